@@ -18,36 +18,35 @@ namespace Dcron.Actors.Executor;
 /// them. It accepts orders only from the highest term seen. Instead of a journal it has a start ledger, from which the
 /// next process reports what had started before a crash.
 /// </summary>
-internal sealed partial class ExecutorActor : UntypedActor
+internal sealed class ExecutorActor : UntypedActor
 {
-    private static readonly TimeSpan TickInterval = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan LeaseWarningInterval = TimeSpan.FromSeconds(30);
+    /// <summary>Results are batched while at least this many due attempts wait for a slot.</summary>
+    internal const int BatchingThreshold = 100;
 
-    private readonly DcronSettings settings;
-    private readonly RunnerSet runners;
-    private readonly ExecutionTraces? traces;
+    internal static readonly TimeSpan MaxBatchDelay = TimeSpan.FromMilliseconds(250);
+
+    private static readonly TimeSpan TickInterval = TimeSpan.FromSeconds(1);
+
+    private readonly string nodeName;
     private readonly Incarnation self;
     private readonly IPeers peers;
     private readonly TimeProvider clock;
-    private readonly ILoggingAdapter log = Context.GetLogger();
     private readonly ExecutorLedger ledger = new();
+    private readonly StartLedger starts;
     private readonly RunningWork running;
     private readonly Orphans orphans;
-    private readonly StartLedger starts;
-    private readonly ExecutionLease lease;
-    private readonly LeaseRenewalPacer pulses;
-    private readonly RoundTrips roundTrips;
+    private readonly SchedulerConnection connection;
     private readonly ExecutorReports reports;
+    private readonly ExecutorCrontabs crontabs;
+    private readonly CapacityMonitor capacity;
+    private readonly WorkAdopter adopter;
+    private readonly ExecutorDrain drain;
+    private readonly AttemptStarter starter;
+    private readonly LeaseRenewer renewer;
     private readonly ExecutorMeters meters;
-    private readonly NodeCrontabs? crontabs;
     private readonly WakeTimer timer;
     private readonly ITimer everySecond;
-    private IActorRef scheduler = ActorRefs.Nobody;
-    private long lastBatchNumber;
     private int isTickQueued;
-    private DateTimeOffset warnAgainAt;
-    private DateTimeOffset clockCheckedAt;
-    private DateTimeOffset? missedSince;
 
     public ExecutorActor(
         DcronSettings settings,
@@ -60,14 +59,14 @@ internal sealed partial class ExecutorActor : UntypedActor
         NodeCrontabs? crontabs = null
     )
     {
-        (this.crontabs, meters) = (crontabs, crontabs?.Meters ?? new());
-        this.settings = settings;
+        nodeName = settings.NodeName;
         this.self = self;
         this.peers = peers;
-        this.runners = runners;
         this.clock = clock;
-        this.traces = traces;
-        clockCheckedAt = lastStart = clock.Now();
+        var log = Context.GetLogger();
+        var profile = ReloadedSettings.For(Context.System).Profile;
+        meters = crontabs?.Meters ?? new();
+        var createdAt = clock.Now();
         var actor = Self;
         starts = StartLedger.Open(
             settings.StartsFile,
@@ -76,7 +75,8 @@ internal sealed partial class ExecutorActor : UntypedActor
             log,
             fallback: settings.Fallback
         );
-        reports = new ExecutorReports(ledger, starts, runners.Shims, self, log);
+        connection = new SchedulerConnection(ledger, self, settings, profile, log);
+        reports = new ExecutorReports(ledger, starts, runners.Shims, self, connection, peers, actor, clock, log);
         running = new RunningWork(
             runners,
             new OutputCopier(log, clock, new SystemLog()),
@@ -91,10 +91,68 @@ internal sealed partial class ExecutorActor : UntypedActor
             Lines = crontabs?.Lines,
         };
         orphans = new Orphans(settings.Orphans, clock, ended => actor.Tell(ended, ActorRefs.NoSender));
-        lease = new ExecutionLease(settings.Lease, bootClock);
-        pulses = new LeaseRenewalPacer(peers.AreLinked ? LeaseRenewalPacer.GetIntervalSeconds(settings.Lease) : 1);
-        roundTrips = new RoundTrips(bootClock);
+        var lease = new ExecutionLease(settings.Lease, bootClock);
         timer = WakeTimer.Punctual(clock, Self);
+        this.crontabs = new ExecutorCrontabs(crontabs, ledger, connection, peers, settings);
+        capacity = new CapacityMonitor(ledger, runners, settings, log);
+        adopter = new WorkAdopter(
+            ledger,
+            starts,
+            running,
+            orphans,
+            reports,
+            this.crontabs,
+            connection,
+            runners,
+            settings,
+            clock,
+            log
+        );
+        drain = new ExecutorDrain(
+            ledger,
+            starts,
+            running,
+            orphans,
+            reports,
+            adopter,
+            connection,
+            runners,
+            peers,
+            settings,
+            clock,
+            log
+        );
+        starter = new AttemptStarter(
+            ledger,
+            starts,
+            running,
+            orphans,
+            reports,
+            this.crontabs,
+            adopter,
+            drain,
+            lease,
+            timer,
+            meters,
+            traces,
+            settings,
+            clock,
+            createdAt
+        );
+        renewer = new LeaseRenewer(
+            lease,
+            ledger,
+            starter,
+            adopter,
+            this.crontabs,
+            runners,
+            peers,
+            self,
+            settings,
+            profile,
+            bootClock,
+            log
+        );
         everySecond = clock.CreateTimer(_ => QueueTick(actor), null, TimeSpan.Zero, TickInterval);
     }
 
@@ -103,20 +161,19 @@ internal sealed partial class ExecutorActor : UntypedActor
         var outputs = running.Outputs;
         var time = clock;
         Context.ActorOf(Props.Create(() => new LiveOutputActor(outputs, time)), LiveOutputActor.Name);
-        MeasureCapacity();
-        Adopt();
+        capacity.Measure();
+        adopter.Adopt();
     }
 
     protected override void PostStop()
     {
         timer.Dispose();
         everySecond.Dispose();
-        if (crontabs is null)
+        if (!crontabs.IsWatching)
             meters.Dispose();
-        RelayedCrontabs?.Session = null;
-        running.StopAllAsLost(except: IsLeftToSuccessor);
-        foreach (var id in crontabs?.Running.Keys.Where(ledger.IsRunning) ?? [])
-            ForgetRunningLine(id);
+        crontabs.DisconnectPlanner();
+        running.StopAllAsLost(except: drain.IsLeftToSuccessor);
+        crontabs.ForgetRunningLines();
         orphans.Dispose();
         reports.FlushSettled();
         starts.Dispose();
@@ -127,49 +184,55 @@ internal sealed partial class ExecutorActor : UntypedActor
         switch (message)
         {
             case Wake:
-                StartDue();
+                starter.StartDue();
                 break;
             case OrderBatch m:
                 OnOrders(m);
                 break;
             case WorkEnded m:
-                OnEnded(m);
+                starter.OnEnded(m);
+                drain.CheckProgress();
                 break;
             case OrphanEnded m:
-                OnOrphanEnded(m);
+                adopter.OnOrphanEnded(m);
+                drain.CheckProgress();
                 break;
-            case Flush:
-                SendOrDelayReports();
+            case ExecutorReports.Flush:
+                reports.SendOrDelay();
                 break;
             case Pulse m:
-                OnPulse(m);
+                renewer.OnPulse(m, Sender.Path.Address);
                 break;
             case Tick:
                 OnTick();
                 break;
             case AttemptsRecorded m when m.To == self:
-                OnRecorded(m.Number);
+                if (reports.HandleHistoryAcknowledgement(m.Number))
+                    drain.CheckProgress();
                 break;
             case Hello m:
                 OnHello(m);
                 break;
             case CrontabReport m:
-                scheduler.Tell(m);
+                connection.Scheduler.Tell(m);
                 break;
             case CrontabOrders m when m.To == self && m.Term == ledger.Term:
-                SendToPlanner(m);
+                crontabs.SendToPlanner(m);
                 break;
             case StopWork m:
-                OnStop(m);
+                drain.Begin(m, Sender);
                 break;
             case AskStopTime:
-                ReplyWithStopTime();
+                drain.BlockStarts();
+                // Reports the last start, not the current time, because attempts that became due during the drain have
+                // not started either.
+                Sender.Tell(starter.LastStart);
                 break;
             case EndAll:
-                EndAllWork();
+                drain.EndAllWork();
                 break;
             case KillAll:
-                KillAllWork();
+                drain.KillAllWork();
                 break;
             case AskAttempts m:
                 Sender.Tell(ShowAttempts(m));
@@ -184,85 +247,32 @@ internal sealed partial class ExecutorActor : UntypedActor
 
     private void OnHello(Hello hello)
     {
-        if (hello.To != self)
+        var previousTerm = ledger.Term;
+        if (!connection.TryConnect(hello, Sender))
             return;
-        var before = ledger.Term;
-        if (!ledger.TryAcceptTerm(hello.Term))
-        {
-            log.Warning(
-                "Rejected a scheduler with stale term {0}: this node has seen term {1}.",
-                hello.Term,
-                ledger.Term
-            );
-            return;
-        }
-
-        if (hello.Term > before)
-            log.Info("Connected to the active scheduler (term {0}).", hello.Term);
-        scheduler = Sender;
-        lastBatchNumber = 0;
-        CheckSchedulerSupportsAdoption(hello);
-        TrackSession(hello);
-        SendLedger(hello, before);
-        ConnectPlanner(hello);
-        if (reports.RequeueAll(clock.Now()))
-            Self.Tell(Flush.Instance);
-        SendDrainNoticeIfNeeded(Sender);
-    }
-
-    private void SendLedger(Hello hello, long previousTerm)
-    {
-        var parts = ledger.Entries().Chunk(MaxEntries).DefaultIfEmpty([]).ToList();
-        foreach (var (part, entries) in parts.Index())
-        {
-            Sender.Tell(
-                new LedgerReport(
-                    hello.Term,
-                    self,
-                    previousTerm,
-                    [.. entries],
-                    hello.Session,
-                    part,
-                    More: part < parts.Count - 1
-                )
-                {
-                    Predecessors = predecessors,
-                    Profile = profile.Value,
-                    ReturnGrace = settings.IsAdoptionEnabled ? settings.ReturnGrace : TimeSpan.Zero,
-                    WatchesCrontabs = crontabs is not null,
-                }
-            );
-        }
+        if (!connection.AwaitsRestart)
+            adopter.TerminateUnconfirmed();
+        connection.SendLedger(hello, previousTerm, adopter.Predecessors, crontabs.IsWatching);
+        crontabs.ConnectPlanner(hello, Self);
+        reports.RequeueAll(clock.Now());
+        drain.SendNoticeIfNeeded();
     }
 
     private void OnOrders(OrderBatch batch)
     {
-        if (batch.To != self)
-        {
-            LogMisaddressed(batch);
+        if (!connection.Accepts(batch))
             return;
-        }
-
-        if (batch.Term < ledger.Term)
+        if (connection.TryAdvanceTo(batch))
         {
-            log.Warning("Rejected orders from term {0}: this node is in term {1}.", batch.Term, ledger.Term);
-            return;
-        }
-
-        // Batches apply in sequence. A duplicate is only acknowledged, and the scheduler resends one that arrived
-        // early.
-        if (batch.Number == lastBatchNumber + 1)
-        {
-            lastBatchNumber = batch.Number;
             foreach (var order in batch.Orders)
                 ExecuteOrder(order);
             if (batch.Number == 1)
-                ConfirmAdoption();
-            StartDue();
-            CheckDrainProgress();
+                adopter.Confirm();
+            starter.StartDue();
+            drain.CheckProgress();
         }
 
-        Sender.Tell(new OrdersTaken(batch.Term, self, lastBatchNumber));
+        connection.Acknowledge(batch, Sender);
     }
 
     private void ExecuteOrder(Order order)
@@ -270,23 +280,22 @@ internal sealed partial class ExecutorActor : UntypedActor
         switch (order)
         {
             case Order.Arm x:
-                if (ledger.Arm(x.Attempt))
-                    RecordArmed(x.Attempt);
+                starter.Arm(x.Attempt);
                 break;
             case Order.Disarm x:
-                QueueReport(ledger.Disarm(x.Attempt, x.Revocation));
+                reports.Add(ledger.Disarm(x.Attempt, x.Revocation));
                 break;
             case Order.Acknowledge x:
                 reports.HandleSchedulerAcknowledgement(x.Attempt);
                 break;
             case Order.Kill x:
-                StopAttempt(x.Attempt, Outcome.Cancelled, x.Reason);
+                starter.StopAttempt(x.Attempt, Outcome.Cancelled, x.Reason);
                 break;
             case Order.SyncCrontabs:
-                SendToPlanner(order);
+                crontabs.SendToPlanner(order);
                 break;
             case Order.CutOff x:
-                TerminateAfterLateReturn(x.Attempt);
+                adopter.TerminateAfterLateReturn(x.Attempt);
                 break;
             default:
                 throw new InvalidOperationException($"Unknown order {order.GetType().Name}.");
@@ -303,34 +312,35 @@ internal sealed partial class ExecutorActor : UntypedActor
     private void OnTick()
     {
         Volatile.Write(ref isTickQueued, 0);
-        DetectClockGap();
+        starter.DetectClockGap();
         var now = clock.Now();
-        ReviewSlots();
+        capacity.Measure();
+        starter.ReviewBacklogs();
         if (!peers.AreLocal)
-            meters.UpdateGauges(ledger.ArmedCount, RunningOnNode, ledger.Term);
-        RequestLease(now);
-        AskForHelloIfRetagged();
-        WarnIfLeaseMissing(now);
-        if (reports.RequeueOverdue(now))
-            Self.Tell(Flush.Instance);
+            meters.UpdateGauges(ledger.ArmedCount, crontabs.RunningOnNode, ledger.Term);
+        renewer.RequestLease(now, Self);
+        connection.AskForHelloIfRetagged();
+        renewer.WarnIfLeaseMissing(now);
+        reports.RequeueOverdue(now);
         reports.FlushSettled();
-        if (missedSince is not null)
-            StartDue();
-        SendDrainNoticeIfNeeded(scheduler);
-        SendHistory();
-        CheckDrainProgress();
+        if (starter.HasClockGap)
+            starter.StartDue();
+        drain.SendNoticeIfNeeded();
+        reports.SendHistory();
+        drain.CheckProgress();
     }
 
-    /// <summary>Ledger entries per message, which must stay well below the remoting frame size.</summary>
-    private const int MaxEntries = 5000;
+    private NodeAttempts ShowAttempts(AskAttempts asked) =>
+        NodeAttempts.FromAttempts(
+            crontabs.ListLocalAttempts(asked.Job).Concat(ledger.GetUnfinished(clock.Now(), asked.Job)),
+            asked.Max
+        ) with
+        {
+            WaitReason = asked.Job is { } job ? ledger.GetWaitReason(job, nodeName) : null,
+        };
 
     private sealed class Tick : INotInfluenceReceiveTimeout
     {
         public static readonly Tick Instance = new();
-    }
-
-    private sealed class Flush
-    {
-        public static readonly Flush Instance = new();
     }
 }

@@ -3,6 +3,7 @@ using Akka.Event;
 using Dcron.Actors.AkkaInternals;
 using Dcron.Actors.Executor.Starts;
 using Dcron.Actors.History;
+using Dcron.Actors.Nodes;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Wire;
 using Dcron.Runners.Shell.Shim;
@@ -18,6 +19,10 @@ internal sealed class ExecutorReports(
     StartLedger starts,
     Shims? shims,
     Incarnation self,
+    SchedulerConnection connection,
+    IPeers peers,
+    IActorRef executor,
+    TimeProvider clock,
     ILoggingAdapter log
 )
 {
@@ -28,23 +33,22 @@ internal sealed class ExecutorReports(
     private readonly ReportRetry retry = new();
 
     /// <summary>Whether a pending report answers an order, so that a user's command may be waiting for it.</summary>
-    public bool HasAnswer { get; private set; }
+    private bool hasAnswer;
 
-    /// <summary>
-    /// Queues a report. Returns true for the first pending one, in which case the caller must schedule
-    /// <see cref="Send"/>.
-    /// </summary>
-    public bool Add(Report report)
+    /// <summary>Null if no report is being delayed.</summary>
+    public DateTimeOffset? BatchDeadline { get; private set; }
+
+    public void Add(Report report)
     {
         pending.Add(report);
-        HasAnswer |= report is Report.Disarmed or Report.DisarmRefused;
-        return pending.Count == 1;
+        hasAnswer |= report is Report.Disarmed or Report.DisarmRefused;
+        // Flush through the mailbox, so that reports from already queued messages join the same batch.
+        if (pending.Count == 1)
+            executor.Tell(Flush.Instance);
     }
 
-    /// <summary>
-    /// Records an attempt's result, whether or not it ran. The return value is as for <see cref="Add"/>.
-    /// </summary>
-    public bool AddResult(ArmedAttempt attempt, AttemptResult result, string output, long cut)
+    /// <summary>Records an attempt's result, whether or not it ran.</summary>
+    public void AddResult(ArmedAttempt attempt, AttemptResult result, string output = "", long cut = 0)
     {
         ledger.Finish(attempt.Id, result);
         if (result.StartedAt is not null)
@@ -65,11 +69,36 @@ internal sealed class ExecutorReports(
                 Settle(id);
         }
 
-        return Add(new Report.Finished(attempt.Id, result));
+        Add(new Report.Finished(attempt.Id, result));
     }
 
-    public void Send(IActorRef scheduler)
+    // Each message causes a durable write, which competes for CPU with attempts that are waiting to start.
+    public void SendOrDelay()
     {
+        var now = clock.Now();
+        var until = BatchDeadline ?? now + ExecutorActor.MaxBatchDelay;
+        if (
+            ledger.AwaitingSlot >= ExecutorActor.BatchingThreshold
+            && !hasAnswer
+            && !now.HasReached(until, ExecutorActor.MaxBatchDelay)
+        )
+        {
+            if (BatchDeadline is not null)
+                return;
+
+            // The next round of starts sets the timer.
+            BatchDeadline = until;
+            executor.Tell(Wake.Instance);
+            return;
+        }
+
+        Send();
+    }
+
+    private void Send()
+    {
+        BatchDeadline = null;
+        var scheduler = connection.Scheduler;
         starts.Flush();
         var parts = ForwardingRef.IsRemote(scheduler)
             ? MessageBudget.Split(pending, MaxReportsPerMessage, MessageSize.Of)
@@ -77,29 +106,23 @@ internal sealed class ExecutorReports(
         foreach (var part in parts)
             scheduler.Tell(new ReportBatch(ledger.Term, self, part));
         pending.Clear();
-        HasAnswer = false;
+        hasAnswer = false;
+        SendHistory();
     }
 
-    /// <summary>
-    /// Queues all unacknowledged results for a new scheduler session. The return value is as for <see cref="Add"/>.
-    /// </summary>
-    public bool RequeueAll(DateTimeOffset now)
+    /// <summary>Queues all unacknowledged results for a new scheduler session.</summary>
+    public void RequeueAll(DateTimeOffset now)
     {
         pending.Clear();
         retry.Restart(now);
-        return AddUnacknowledged(DateTimeOffset.MaxValue);
+        RequeueUnacknowledged(DateTimeOffset.MaxValue);
     }
 
-    /// <summary>
-    /// Requeues results whose acknowledgement is overdue. The return value is as for <see cref="Add"/>.
-    /// </summary>
-    public bool RequeueOverdue(DateTimeOffset now)
+    /// <summary>Requeues results whose acknowledgement is overdue.</summary>
+    public void RequeueOverdue(DateTimeOffset now)
     {
-        if (retry.GetResendCutoff(now) is not { } endedBefore)
-            return false;
-        var any = AddUnacknowledged(endedBefore);
-        retry.ScheduleNext(any, now);
-        return any;
+        if (retry.GetResendCutoff(now) is { } endedBefore)
+            retry.ScheduleNext(RequeueUnacknowledged(endedBefore), now);
     }
 
     public void HandleSchedulerAcknowledgement(AttemptId id)
@@ -116,16 +139,20 @@ internal sealed class ExecutorReports(
         foreach (var record in batch.Attempts)
             if (ledger.RecordHistoryAck(record.Id))
                 Settle(record.Id);
+        SendHistory();
         return true;
     }
 
-    public void SendHistory(IReadOnlyList<ICanTell> targets, DateTimeOffset now, IActorRef sender)
+    public void SendHistory()
     {
+        if (BatchDeadline is not null)
+            return;
+        var targets = peers.Histories();
         if (targets.Count == 0)
             return;
-        foreach (var send in history.TakeDue(now))
+        foreach (var send in history.TakeDue(clock.Now()))
             targets[send.Target % targets.Count]
-                .Tell(new RecordAttempts(self, send.Batch.Number, send.Batch.Attempts), sender);
+                .Tell(new RecordAttempts(self, send.Batch.Number, send.Batch.Attempts), executor);
     }
 
     /// <summary>
@@ -144,10 +171,18 @@ internal sealed class ExecutorReports(
         shims?.Settle(id);
     }
 
-    private bool AddUnacknowledged(DateTimeOffset endedBefore)
+    private bool RequeueUnacknowledged(DateTimeOffset endedBefore)
     {
         var unacknowledged = ledger.GetUnacknowledged(endedBefore);
         pending.AddRange(unacknowledged);
+        if (unacknowledged.Count > 0)
+            executor.Tell(Flush.Instance);
         return unacknowledged.Count > 0;
+    }
+
+    /// <summary>To the executor: call <see cref="SendOrDelay"/>.</summary>
+    public sealed class Flush
+    {
+        public static readonly Flush Instance = new();
     }
 }

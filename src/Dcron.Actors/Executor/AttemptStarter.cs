@@ -1,7 +1,28 @@
+using Dcron.Actors.Executor.Starts;
+using Dcron.Actors.Primitives;
+using Dcron.Actors.Settings;
+using Dcron.Actors.Telemetry;
+
 namespace Dcron.Actors.Executor;
 
-// Starting attempts and recording their results.
-internal sealed partial class ExecutorActor
+/// <summary>Starts due attempts, applies the overlap and misfire policies, and records the results.</summary>
+internal sealed class AttemptStarter(
+    ExecutorLedger ledger,
+    StartLedger starts,
+    RunningWork running,
+    Orphans orphans,
+    ExecutorReports reports,
+    ExecutorCrontabs crontabs,
+    WorkAdopter adopter,
+    ExecutorDrain drain,
+    ExecutionLease lease,
+    WakeTimer timer,
+    ExecutorMeters meters,
+    ExecutionTraces? traces,
+    DcronSettings settings,
+    TimeProvider clock,
+    DateTimeOffset createdAt
+)
 {
     /// <summary>
     /// The maximum starts per round, so that heartbeats and revocations in the mailbox are not starved.
@@ -17,13 +38,24 @@ internal sealed partial class ExecutorActor
     private readonly List<DueStart> due = [];
     private readonly List<(WorkEnded Ended, DateTimeOffset StartedAt)> immediateResults = [];
 
+    private DateTimeOffset clockCheckedAt = createdAt;
+    private DateTimeOffset? missedSince;
+
     /// <summary>
     /// Neither this process nor an earlier one has started an attempt with a later start time, even if the clock was
     /// set back since.
     /// </summary>
-    private DateTimeOffset lastStart;
+    public DateTimeOffset LastStart { get; private set; } = createdAt;
 
-    private void StartDue()
+    // A node that may not start attempts must not stop others either. Overlap decisions do not depend on free slots.
+    public bool CanStartAttempts => !drain.IsDraining && lease.IsValid && starts.MayStart;
+
+    /// <summary>Whether the attempts that were missed during a clock gap have yet to be skipped.</summary>
+    public bool HasClockGap => missedSince is not null;
+
+    private DateTimeOffset? NextOverlapDecisionAt => CanStartAttempts ? ledger.NextOverlapDecision : null;
+
+    public void StartDue()
     {
         running.StopOverdue();
         SkipMissed();
@@ -49,7 +81,7 @@ internal sealed partial class ExecutorActor
             {
                 if (attempt.LineDigest is not null)
                     StartLine(attempt, at);
-                else if (running.Start(attempt, CreateHandover(attempt, at)) is { } ended)
+                else if (running.Start(attempt, adopter.CreateHandover(attempt, at)) is { } ended)
                     immediateResults.Add((ended, at));
                 else
                     RecordStarted(attempt, at);
@@ -61,13 +93,71 @@ internal sealed partial class ExecutorActor
         var next = CanStartAttempts ? ledger.NextStart : null;
         if (immediateResults.Count >= MaxImmediateResults || !(next <= clock.Now()))
             RecordImmediateResults();
-        if (batchDeadline is not null)
-            SendOrDelayReports();
-        timer.WakeAt(Instants.Earliest(next, NextOverlapDecisionAt, clock.Now() + running.NextDeadline, batchDeadline));
+        if (reports.BatchDeadline is not null)
+            reports.SendOrDelay();
+        timer.WakeAt(
+            Instants.Earliest(next, NextOverlapDecisionAt, clock.Now() + running.NextDeadline, reports.BatchDeadline)
+        );
     }
 
-    private void RecordArmed(ArmedAttempt attempt)
+    private void StartLine(ArmedAttempt ordered, DateTimeOffset at)
     {
+        if (crontabs.Resolve(ordered, out var why) is { } line)
+        {
+            var attempt = ordered with
+            {
+                Work = line.Job.Work,
+                Labels = line.Job.Labels,
+                CopyOutput = line.Job.CopyOutput,
+                Timeout = line.Job.Timeout,
+            };
+            crontabs.TrackRunningLine(attempt);
+            running.Start(attempt, adopter.CreateHandover(attempt, at), line.Launch);
+            RecordStarted(attempt, at);
+            return;
+        }
+
+        reports.AddResult(ordered, new AttemptResult(Outcome.Skipped, null, why, null, at));
+    }
+
+    public void ReviewBacklogs()
+    {
+        if (ledger.AwaitingSlot == 0 || !CanStartAttempts)
+            return;
+        ledger.TrimBacklogs(clock.Now());
+        FinishSkippedAttempts();
+        StartDue();
+    }
+
+    private void FinishSkippedAttempts()
+    {
+        if (ledger.TakeSkipped() is not { Count: > 0 } skipped)
+            return;
+        foreach (var (attempt, reason) in skipped)
+            reports.AddResult(attempt, new AttemptResult(Outcome.Skipped, null, reason, null, clock.Now()));
+    }
+
+    private void ApplyOverlapPolicy()
+    {
+        if (!CanStartAttempts)
+            return;
+        foreach (var overlapped in ledger.DecideOverlaps(clock.Now()))
+            StopAttempt(overlapped.Attempt.Id, overlapped.Outcome, overlapped.Reason);
+    }
+
+    public void StopAttempt(AttemptId id, Outcome outcome, string reason)
+    {
+        orphans.End(id);
+        if (ledger.IsRunning(id))
+            running.Stop(id, Outcome.Cancelled, reason);
+        else if (ledger.FindArmed(id) is { } armed)
+            reports.AddResult(armed, new AttemptResult(outcome, null, reason, null, clock.Now()));
+    }
+
+    public void Arm(ArmedAttempt attempt)
+    {
+        if (!ledger.Arm(attempt))
+            return;
         meters.RecordArmed(attempt);
         traces?.EmitArmSpan(attempt, clock.GetUtcNow());
     }
@@ -76,7 +166,7 @@ internal sealed partial class ExecutorActor
     {
         meters.RecordStarted(attempt, at);
         traces?.EmitStartSpan(attempt, at);
-        QueueReport(new Report.Started(attempt.Id, at));
+        reports.Add(new Report.Started(attempt.Id, at));
     }
 
     private void RecordImmediateResults()
@@ -100,7 +190,7 @@ internal sealed partial class ExecutorActor
         missedSince = null;
         var now = clock.Now();
         foreach (var missed in ledger.FindMissed(since, now))
-            FinishAttempt(
+            reports.AddResult(
                 missed,
                 new AttemptResult(
                     Outcome.Skipped,
@@ -108,14 +198,12 @@ internal sealed partial class ExecutorActor
                     $"misfire: its time passed unseen on node {settings.NodeName}, which slept from {Instants.Text(since)} to {Instants.Text(now)} or had its clock put forward",
                     null,
                     now
-                ),
-                "",
-                0
+                )
             );
     }
 
     // This runs every second, so a longer gap means that the process was suspended or the clock jumped.
-    private void DetectClockGap()
+    public void DetectClockGap()
     {
         var now = clock.Now();
         if (now - clockCheckedAt > MisfirePolicy.Threshold)
@@ -131,7 +219,7 @@ internal sealed partial class ExecutorActor
         while (due.Count < max && ledger.StartNextDue(now) is { } start)
         {
             due.Add(start);
-            lastStart = Instants.Later(lastStart, Instants.Later(now, start.Attempt.StartAt));
+            LastStart = Instants.Later(LastStart, Instants.Later(now, start.Attempt.StartAt));
         }
 
         return due.Count > 0;
@@ -141,7 +229,7 @@ internal sealed partial class ExecutorActor
     private void FailDueAttempts()
     {
         foreach (var (attempt, at) in due)
-            FinishAttempt(
+            reports.AddResult(
                 attempt,
                 new AttemptResult(
                     Outcome.Failed,
@@ -149,20 +237,17 @@ internal sealed partial class ExecutorActor
                     "not started: the node can neither write nor remove its file of starts; its log says why",
                     null,
                     at
-                ),
-                "",
-                0
+                )
             );
     }
 
-    private void OnEnded(WorkEnded ended)
+    public void OnEnded(WorkEnded ended)
     {
         running.Forget(ended.Attempt.Id);
-        ForgetRunningLine(ended.Attempt.Id);
+        crontabs.ForgetRunningLine(ended.Attempt.Id);
         RecordResult(ended, ledger.GetStartTime(ended.Attempt.Id));
         // A slot has become free.
         StartDue();
-        CheckDrainProgress();
     }
 
     private void RecordResult(WorkEnded ended, DateTimeOffset startedAt)
@@ -172,6 +257,6 @@ internal sealed partial class ExecutorActor
             Usage = ended.Usage,
         };
         meters.RecordEnded(ended.Attempt, result);
-        FinishAttempt(ended.Attempt, result, ended.Output.ToText(), ended.Output.OmittedBytes);
+        reports.AddResult(ended.Attempt, result, ended.Output.ToText(), ended.Output.OmittedBytes);
     }
 }

@@ -1,48 +1,53 @@
 using Akka.Event;
 using Dcron.Actors.Executor.Copies;
 using Dcron.Actors.Executor.Starts;
+using Dcron.Actors.Settings;
 using Dcron.Actors.Wire;
+using Dcron.Runners;
 using Dcron.Runners.Attempts;
 using Dcron.Runners.Shell.Shim;
 
 namespace Dcron.Actors.Executor;
 
-// Adoption of work from the node's previous process: commands in shims, and orphans without a shim.
-internal sealed partial class ExecutorActor
+/// <summary>Adopts work from the node's previous process: commands in shims, and orphans without a shim.</summary>
+internal sealed class WorkAdopter(
+    ExecutorLedger ledger,
+    StartLedger starts,
+    RunningWork running,
+    Orphans orphans,
+    ExecutorReports reports,
+    ExecutorCrontabs crontabs,
+    SchedulerConnection connection,
+    RunnerSet runners,
+    DcronSettings settings,
+    TimeProvider clock,
+    ILoggingAdapter log
+)
 {
     private readonly List<AttemptId> unconfirmedExclusive = [];
-    private ImmutableArray<Incarnation> predecessors = [];
 
-    /// <summary>False if the scheduler's release records a departed node's attempts as lost immediately.</summary>
-    private bool schedulerAwaitsRestart = true;
+    public ImmutableArray<Incarnation> Predecessors { get; private set; } = [];
 
-    private bool CanHandOverCommands => settings.IsAdoptionEnabled && schedulerAwaitsRestart;
+    public bool CanHandOverCommands => settings.IsAdoptionEnabled && connection.AwaitsRestart;
 
-    private void CheckSchedulerSupportsAdoption(Hello hello)
+    // An older scheduler may already have restarted these attempts elsewhere, and would not terminate them here.
+    public void TerminateUnconfirmed()
     {
-        if (settings.IsAdoptionEnabled && schedulerAwaitsRestart && !hello.AwaitsReturn)
-            log.Warning(
-                "The active scheduler runs an earlier release, so commands will not survive a restart of this node. Upgrade the scheduler nodes."
-            );
-        schedulerAwaitsRestart = hello.AwaitsReturn;
-        if (schedulerAwaitsRestart)
-            return;
-        // An older scheduler may already have restarted these attempts elsewhere, and would not terminate them here.
         foreach (var id in unconfirmedExclusive)
             TerminateAfterLateReturn(id);
     }
 
     // The first order batch proves that the scheduler has the ledger.
-    private void ConfirmAdoption()
+    public void Confirm()
     {
         unconfirmedExclusive.Clear();
         runners.Shims?.Confirm();
     }
 
-    private void TerminateAfterLateReturn(AttemptId id) =>
+    public void TerminateAfterLateReturn(AttemptId id) =>
         running.Stop(id, Outcome.Lost, $"terminated because node {settings.NodeName} returned too late");
 
-    private Handover? CreateHandover(ArmedAttempt attempt, DateTimeOffset startedAt)
+    public Handover? CreateHandover(ArmedAttempt attempt, DateTimeOffset startedAt)
     {
         if (!CanHandOverCommands || attempt.Work is not ShellWork)
             return null;
@@ -51,7 +56,7 @@ internal sealed partial class ExecutorActor
     }
 
     // This process reports the attempts that earlier processes started.
-    private void Adopt()
+    public void Adopt()
     {
         var held = (runners.Shims?.TakeAdopted() ?? []).ToDictionary(command => command.Id);
         var recorded = starts.Unsettled.ToDictionary(before => before.Id);
@@ -59,7 +64,7 @@ internal sealed partial class ExecutorActor
         // attempt's owner. A shim alone proves nothing: its owner's other work would be taken as never started, and run
         // again.
         var owners = held.Values.Where(command => recorded.ContainsKey(command.Id)).Select(command => command.Owner);
-        predecessors = [.. owners.Except(starts.Predecessors), .. starts.Predecessors];
+        Predecessors = [.. owners.Except(starts.Predecessors), .. starts.Predecessors];
         foreach (var command in held.Values)
         {
             if (recorded.Remove(command.Id, out var before))
@@ -93,13 +98,13 @@ internal sealed partial class ExecutorActor
                 starts.RecordProcess(attempt.Id, process.Pid);
             if (attempt.Exclusive)
                 unconfirmedExclusive.Add(attempt.Id);
-            TrackRunningLine(attempt);
+            crontabs.TrackRunningLine(attempt);
             running.Adopt(attempt, command);
         }
         else
         {
             var output = OutputCopier.GetHistoryOutputAfterEarlierCopy(attempt, command.Output, command.Files);
-            FinishAttempt(attempt, recorded, output.ToText(), output.OmittedBytes);
+            reports.AddResult(attempt, recorded, output.ToText(), output.OmittedBytes);
         }
     }
 
@@ -107,23 +112,20 @@ internal sealed partial class ExecutorActor
     {
         ledger.Adopt(before.ToArmed(), before.StartedAt);
         if (before.Result is { } result)
-            FinishAttempt(before.ToArmed(), CutOff.UpgradeLegacyResult(before.Id, result), "", 0);
+            reports.AddResult(before.ToArmed(), CutOff.UpgradeLegacyResult(before.Id, result));
         else if (orphans.Watch(before) is { } gone)
             RecordOrphanResult(gone);
     }
 
-    private void OnOrphanEnded(OrphanEnded ended)
+    public void OnOrphanEnded(OrphanEnded ended)
     {
         orphans.Forget(ended.Attempt.Id);
         RecordOrphanResult(ended);
-        CheckDrainProgress();
     }
 
     private void RecordOrphanResult(OrphanEnded ended) =>
-        FinishAttempt(
+        reports.AddResult(
             ended.Attempt.ToArmed(),
-            new AttemptResult(Outcome.Lost, null, ended.Reason, ended.Attempt.StartedAt, clock.Now()),
-            "",
-            0
+            new AttemptResult(Outcome.Lost, null, ended.Reason, ended.Attempt.StartedAt, clock.Now())
         );
 }

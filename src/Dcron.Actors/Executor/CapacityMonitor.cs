@@ -1,25 +1,21 @@
 using Akka.Event;
-using Dcron.Actors.Protocol;
+using Dcron.Actors.Settings;
+using Dcron.Runners;
 
 namespace Dcron.Actors.Executor;
 
-// Slot capacity, and the handling of attempts that wait for a slot.
-internal sealed partial class ExecutorActor
+/// <summary>Keeps an executor's slot capacity within the process's open file limit.</summary>
+internal sealed class CapacityMonitor(
+    ExecutorLedger ledger,
+    RunnerSet runners,
+    DcronSettings settings,
+    ILoggingAdapter log
+)
 {
     private long idleFiles;
     private bool warnedOfFileLimit;
 
-    private void ReviewSlots()
-    {
-        MeasureCapacity();
-        if (ledger.AwaitingSlot == 0 || !CanStartAttempts)
-            return;
-        ledger.TrimBacklogs(clock.Now());
-        FinishSkippedAttempts();
-        StartDue();
-    }
-
-    private void MeasureCapacity()
+    public void Measure()
     {
         var files = runners.MeasureOpenFiles(ComputeCapacity(files: null).RequiredFiles);
         // The measurement itself needs a descriptor: if it fails for lack of one, the lowered limit must stay.
@@ -57,33 +53,4 @@ internal sealed partial class ExecutorActor
 
     private ExecutorCapacity ComputeCapacity(OpenFiles? files) =>
         ExecutorCapacity.Create(settings.MaxRunning, settings.MaxRunningIsConfigured, settings.ReservedSlots, files);
-
-    private void FinishSkippedAttempts()
-    {
-        if (ledger.TakeSkipped() is not { Count: > 0 } skipped)
-            return;
-        foreach (var (attempt, reason) in skipped)
-            FinishAttempt(attempt, new AttemptResult(Outcome.Skipped, null, reason, null, clock.Now()), "", 0);
-    }
-
-    private IEnumerable<AttemptView> ListUnfinishedAttempts(JobId? job) =>
-        LocalAttempts
-            .Where(local => job is null || local.Id.Execution.Job == job)
-            .Select(WithLocalQueue)
-            .Concat(ledger.GetUnfinished(clock.Now(), job));
-
-    // The local planner arms nothing ahead, so an armed attempt is waiting in the local executor.
-    private AttemptView WithLocalQueue(AttemptView local) =>
-        local.State == AttemptState.Armed && RelayedCrontabs?.LocalPulse?.Queued > 0
-            ? local with
-            {
-                State = AttemptState.Queued,
-            }
-            : local;
-
-    private NodeAttempts ShowAttempts(AskAttempts asked) =>
-        NodeAttempts.FromAttempts(ListUnfinishedAttempts(asked.Job), asked.Max) with
-        {
-            WaitReason = asked.Job is { } job ? ledger.GetWaitReason(job, settings.NodeName) : null,
-        };
 }

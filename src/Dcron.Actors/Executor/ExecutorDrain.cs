@@ -1,10 +1,27 @@
 using Akka.Actor;
 using Akka.Event;
+using Dcron.Actors.Executor.Starts;
+using Dcron.Actors.Nodes;
+using Dcron.Actors.Settings;
+using Dcron.Runners;
 
 namespace Dcron.Actors.Executor;
 
-// The executor's part of a graceful shutdown. The Draining class enforces the timeouts.
-internal sealed partial class ExecutorActor
+/// <summary>The executor's part of a graceful shutdown, whose timeouts <see cref="Draining"/> enforces.</summary>
+internal sealed class ExecutorDrain(
+    ExecutorLedger ledger,
+    StartLedger starts,
+    RunningWork running,
+    Orphans orphans,
+    ExecutorReports reports,
+    WorkAdopter adopter,
+    SchedulerConnection connection,
+    RunnerSet runners,
+    IPeers peers,
+    DcronSettings settings,
+    TimeProvider clock,
+    ILoggingAdapter log
+)
 {
     private static readonly TimeSpan RevocationTimeout = TimeSpan.FromSeconds(3);
 
@@ -19,15 +36,17 @@ internal sealed partial class ExecutorActor
     private bool handsOverCommands;
     private DateTimeOffset giveUpArmedAt;
 
+    public bool IsDraining => drainRequester is not null;
+
     /// <summary>Running attempts that the drain does not wait for.</summary>
     private int LeftToSuccessor => handsOverCommands ? runners.Shims!.AdoptableCount : 0;
 
-    private bool IsLeftToSuccessor(AttemptId id) => handsOverCommands && runners.Shims!.IsAdoptable(id);
+    public bool IsLeftToSuccessor(AttemptId id) => handsOverCommands && runners.Shims!.IsAdoptable(id);
 
     // No other node runs per-node lines, so one long run must not block them all for the whole drain timeout.
-    private void OnStop(StopWork stop)
+    public void Begin(StopWork stop, IActorRef asker)
     {
-        handsOverCommands = stop != StopWork.Instance && CanHandOverCommands;
+        handsOverCommands = stop != StopWork.Instance && adopter.CanHandOverCommands;
         List<AttemptId> awaited =
             peers.AreLocal && settings.DrainTimeout > LineStopWindow
                 ?
@@ -40,11 +59,11 @@ internal sealed partial class ExecutorActor
                 : [];
         if (awaited.Count == 0)
         {
-            Drain(stop, Sender);
+            Drain(stop, asker);
             return;
         }
 
-        pendingDrain = new PendingDrain(stop, Sender, awaited, clock.GetTimestamp());
+        pendingDrain = new PendingDrain(stop, asker, awaited, clock.GetTimestamp());
         log.Info("Waiting for {0} running crontab lines to finish. Lines continue to start meanwhile.", awaited.Count);
     }
 
@@ -68,19 +87,19 @@ internal sealed partial class ExecutorActor
                 others,
                 ledger.ArmedCount
             );
-        scheduler.Tell(new DrainNotice(ledger.Term, self));
-        CheckDrainProgress();
+        connection.SendDrainNotice();
+        CheckProgress();
     }
 
     // Also sent if the start ledger is unwritable and nothing can start. Otherwise attempts placed here would wait
     // forever.
-    private void SendDrainNoticeIfNeeded(IActorRef to)
+    public void SendNoticeIfNeeded()
     {
-        if (drainRequester is not null || !starts.MayStart)
-            to.Tell(new DrainNotice(ledger.Term, self));
+        if (IsDraining || !starts.MayStart)
+            connection.SendDrainNotice();
     }
 
-    private void CheckDrainProgress()
+    public void CheckProgress()
     {
         if (pendingDrain is { } pending && IsDue(pending))
         {
@@ -108,15 +127,10 @@ internal sealed partial class ExecutorActor
     private bool AreResultsSettled() =>
         ledger.RunningCount == 0 ? ledger.IsIdle : ledger.Entries().All(entry => entry.Phase != LedgerPhase.Finished);
 
-    // Reports the last start, not the current time, because attempts that became due during the drain have not started
-    // either.
-    private void ReplyWithStopTime()
-    {
-        drainRequester ??= ActorRefs.Nobody;
-        Sender.Tell(lastStart);
-    }
+    /// <summary>Prevents further starts, even if no drain was requested.</summary>
+    public void BlockStarts() => drainRequester ??= ActorRefs.Nobody;
 
-    private void EndAllWork()
+    public void EndAllWork()
     {
         running.StopAllAsLost(except: IsLeftToSuccessor);
         orphans.EndAll();
@@ -124,7 +138,7 @@ internal sealed partial class ExecutorActor
             HandOverCommands();
     }
 
-    private void KillAllWork()
+    public void KillAllWork()
     {
         running.KillAll(except: IsLeftToSuccessor);
         HandOverCommands();

@@ -1,0 +1,92 @@
+using Akka.Actor;
+using Dcron.Actors.Nodes;
+using Dcron.Actors.Settings;
+using Dcron.Core.Crontabs;
+
+namespace Dcron.Actors.Executor;
+
+/// <summary>
+/// Resolves watched crontab lines from this node's own files, and relays between the local planner and the scheduler.
+/// </summary>
+internal sealed class ExecutorCrontabs(
+    NodeCrontabs? crontabs,
+    ExecutorLedger ledger,
+    SchedulerConnection connection,
+    IPeers peers,
+    DcronSettings settings
+)
+{
+    /// <summary>Null in the local executor, and on a node that watches nothing.</summary>
+    private NodeCrontabs? RelayedCrontabs => peers.AreLocal ? null : crontabs;
+
+    private ImmutableArray<AttemptView> LocalAttempts => RelayedCrontabs?.Attempts ?? [];
+
+    public bool IsWatching => crontabs is not null;
+
+    /// <inheritdoc cref="NodeCrontabs.LocalPulse"/>
+    public PulseRequest? LocalPulse => RelayedCrontabs?.LocalPulse;
+
+    public int RunningOnNode =>
+        ledger.RunningCount + LocalAttempts.Count(attempt => attempt.State == AttemptState.Running);
+
+    public string? Problem =>
+        RelayedCrontabs is not null && !connection.AwaitsRestart
+            ? "Plain lines run without history, and once lines do not run, because the scheduler runs an earlier release. Upgrade the scheduler nodes"
+            : RelayedCrontabs?.ScanProblem ?? RelayedCrontabs?.Problem;
+
+    public void ConnectPlanner(Hello hello, IActorRef executor)
+    {
+        if (RelayedCrontabs is not { } relayed)
+            return;
+        // Releases that do not await a node's restart do not support crontabs either.
+        relayed.Session = hello.AwaitsReturn
+            ? new SchedulerSession(hello.Term, hello.To, hello.Session, executor)
+            : null;
+        SendToPlanner(new Order.SyncCrontabs());
+    }
+
+    public void DisconnectPlanner() => RelayedCrontabs?.Session = null;
+
+    public void SendToPlanner(object message) => RelayedCrontabs?.Planner.Tell(message, ActorRefs.NoSender);
+
+    public void TrackRunningLine(ArmedAttempt attempt)
+    {
+        if (attempt.LineDigest is { } digest)
+            crontabs?.Running[attempt.Id] = digest;
+    }
+
+    public void ForgetRunningLine(AttemptId id) => crontabs?.Running.TryRemove(id, out _);
+
+    public void ForgetRunningLines()
+    {
+        foreach (var id in crontabs?.Running.Keys.Where(ledger.IsRunning) ?? [])
+            ForgetRunningLine(id);
+    }
+
+    /// <inheritdoc cref="NodeCrontabs.Resolve"/>
+    public WatchedLine? Resolve(ArmedAttempt ordered, out string why)
+    {
+        why = StoredReason.Declined(settings.NodeName);
+        if (crontabs?.Resolve(ordered, out why) is { } line)
+            return line;
+
+        // A declined attempt is retried, which is pointless for a per-node line that cannot be read.
+        if (crontabs?.Scan?.Inactive.FirstOrDefault(one => one.Job == ordered.Id.Execution.Job) is { Cause: var cause })
+            why = peers.AreLocal
+                ? StoredReason.Inactive(settings.NodeName, cause)
+                : StoredReason.DeclinedAsInactive(settings.NodeName, cause);
+        return null;
+    }
+
+    public IEnumerable<AttemptView> ListLocalAttempts(JobId? job) =>
+        LocalAttempts.Where(local => job is null || local.Id.Execution.Job == job).Select(WithLocalQueue);
+
+    // The local planner arms nothing ahead, so an armed attempt is waiting in the local executor.
+    private AttemptView WithLocalQueue(AttemptView local) =>
+        local.State == AttemptState.Armed && LocalPulse?.Queued > 0
+            ? local with
+            {
+                State = AttemptState.Queued,
+            }
+            : local;
+}

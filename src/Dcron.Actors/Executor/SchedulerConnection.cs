@@ -1,0 +1,167 @@
+using Akka.Actor;
+using Akka.Event;
+using Dcron.Actors.Primitives;
+using Dcron.Actors.Settings;
+
+namespace Dcron.Actors.Executor;
+
+/// <summary>
+/// An executor's session with the active scheduler: the handshake, the sequence of order batches, and reloaded tags.
+/// </summary>
+internal sealed class SchedulerConnection(
+    ExecutorLedger ledger,
+    Incarnation self,
+    DcronSettings settings,
+    Reloadable<NodeProfile?> profile,
+    ILoggingAdapter log
+)
+{
+    /// <summary>Ledger entries per message, which must stay well below the remoting frame size.</summary>
+    private const int MaxEntries = 5000;
+
+    /// <summary>The maximum number of orders listed in a log line.</summary>
+    private const int MaxLoggedOrders = 3;
+
+    private (long Term, long Number, NodeProfile? Profile) session;
+    private ImmutableSortedDictionary<string, string>? ignoredTags;
+    private long lastBatchNumber;
+
+    public IActorRef Scheduler { get; private set; } = ActorRefs.Nobody;
+
+    /// <summary>False if the scheduler's release records a departed node's attempts as lost immediately.</summary>
+    public bool AwaitsRestart { get; private set; } = true;
+
+    /// <summary>Returns false if the hello is for another process or from a stale term.</summary>
+    public bool TryConnect(Hello hello, IActorRef sender)
+    {
+        if (hello.To != self)
+            return false;
+        var before = ledger.Term;
+        if (!ledger.TryAcceptTerm(hello.Term))
+        {
+            log.Warning(
+                "Rejected a scheduler with stale term {0}: this node has seen term {1}.",
+                hello.Term,
+                ledger.Term
+            );
+            return false;
+        }
+
+        if (hello.Term > before)
+            log.Info("Connected to the active scheduler (term {0}).", hello.Term);
+        Scheduler = sender;
+        lastBatchNumber = 0;
+        if (settings.IsAdoptionEnabled && AwaitsRestart && !hello.AwaitsReturn)
+            log.Warning(
+                "The active scheduler runs an earlier release, so commands will not survive a restart of this node. Upgrade the scheduler nodes."
+            );
+        AwaitsRestart = hello.AwaitsReturn;
+        return true;
+    }
+
+    public void SendLedger(
+        Hello hello,
+        long previousTerm,
+        ImmutableArray<Incarnation> predecessors,
+        bool watchesCrontabs
+    )
+    {
+        // A repeated hello gets the ledger again, but the scheduler may keep the first answer.
+        if ((hello.Term, hello.Session) != (session.Term, session.Number))
+            session = (hello.Term, hello.Session, profile.Value);
+        var parts = ledger.Entries().Chunk(MaxEntries).DefaultIfEmpty([]).ToList();
+        foreach (var (part, entries) in parts.Index())
+        {
+            Scheduler.Tell(
+                new LedgerReport(
+                    hello.Term,
+                    self,
+                    previousTerm,
+                    [.. entries],
+                    hello.Session,
+                    part,
+                    More: part < parts.Count - 1
+                )
+                {
+                    Predecessors = predecessors,
+                    Profile = profile.Value,
+                    ReturnGrace = settings.IsAdoptionEnabled ? settings.ReturnGrace : TimeSpan.Zero,
+                    WatchesCrontabs = watchesCrontabs,
+                }
+            );
+        }
+    }
+
+    /// <summary>Returns false for orders that are addressed to another process or come from a stale term.</summary>
+    public bool Accepts(OrderBatch batch)
+    {
+        if (batch.To != self)
+            LogMisaddressed(batch);
+        else if (batch.Term < ledger.Term)
+            log.Warning("Rejected orders from term {0}: this node is in term {1}.", batch.Term, ledger.Term);
+        else
+            return true;
+        return false;
+    }
+
+    // Batches apply in sequence. A duplicate is only acknowledged, and the scheduler resends one that arrived early.
+    public bool TryAdvanceTo(OrderBatch batch)
+    {
+        if (batch.Number != lastBatchNumber + 1)
+            return false;
+        lastBatchNumber = batch.Number;
+        return true;
+    }
+
+    public void Acknowledge(OrderBatch batch, IActorRef sender) =>
+        sender.Tell(new OrdersTaken(batch.Term, self, lastBatchNumber));
+
+    public void SendDrainNotice() => Scheduler.Tell(new DrainNotice(ledger.Term, self));
+
+    // Reloaded tags are sent with the ledger. A scheduler plans on a node only after it has the ledger, so it never
+    // uses stale startup tags.
+    public void AskForHelloIfRetagged()
+    {
+        var tags = profile.Value?.Tags;
+        // Releases that do not await a node's restart do not support reloads either.
+        if (!AwaitsRestart)
+            WarnOfIgnoredTags(tags);
+        else if (!ReferenceEquals(tags, session.Profile?.Tags))
+            Scheduler.Tell(new OrdersTaken(ledger.Term, self, lastBatchNumber) { WantsHello = true });
+    }
+
+    private void WarnOfIgnoredTags(ImmutableSortedDictionary<string, string>? tags)
+    {
+        if (ReferenceEquals(tags, ignoredTags))
+            return;
+        ignoredTags = tags;
+        log.Warning(
+            "The active scheduler runs an earlier release, which ignores reloaded tags. If you have changed this node's tags, restart the node."
+        );
+    }
+
+    private void LogMisaddressed(OrderBatch batch)
+    {
+        var named = string.Join(", ", batch.Orders.Take(MaxLoggedOrders).Select(DescribeOrder));
+        var more = batch.Orders.Length > MaxLoggedOrders ? $" and {batch.Orders.Length - MaxLoggedOrders} more" : "";
+        log.Info(
+            "Ignoring orders addressed to another process of this node (incarnation {0}; this is {1}): {2}{3}.",
+            batch.To,
+            self,
+            named,
+            more
+        );
+    }
+
+    // Never log the order itself, because its work may contain secrets.
+    private static string DescribeOrder(Order order) =>
+        order switch
+        {
+            Order.Arm x => $"arm {x.Attempt.Id}",
+            Order.Disarm x => $"disarm {x.Attempt}",
+            Order.Kill x => $"kill {x.Attempt}",
+            Order.Acknowledge x => $"acknowledge {x.Attempt}",
+            Order.CutOff x => $"cut off {x.Attempt}",
+            _ => order.GetType().Name,
+        };
+}
