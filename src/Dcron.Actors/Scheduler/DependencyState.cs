@@ -51,6 +51,12 @@ internal sealed class DependencyState(NotedParents noted)
     /// <returns>The reservation number for the <see cref="ParentsSaved"/> that follows.</returns>
     public long Reserve(JobId job, ImmutableArray<JobId> parents) => graph.Reserve(job, parents);
 
+    public void PublishChanges(PartitionRouter partitions)
+    {
+        if (TakeChanges() is { } known)
+            partitions.TellAll(known);
+    }
+
     /// <summary>The changes that the partitions have not received yet. Null if there are none.</summary>
     public DependentsKnown? TakeChanges()
     {

@@ -18,7 +18,7 @@ namespace Dcron.Actors.Scheduler;
 /// It owns the term and the partition count. Its successor begins a higher term and recovers the partitions from the
 /// journal.
 /// </summary>
-internal sealed partial class SchedulerActor : UntypedPersistentActor
+internal sealed class SchedulerActor : UntypedPersistentActor
 {
     private readonly DcronSettings settings;
     private readonly PartitionOptions options;
@@ -31,18 +31,18 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
     private readonly WakeTimer timer;
 
     private readonly SchedulerState state = new();
-    private readonly ExecutorMembers members = new();
+    private readonly PartitionRouter partitions = new();
     private readonly ClusterStart start = new();
     private readonly LoadWatch loads = new();
     private readonly DependencyState dependencies;
-    private readonly WaitingPuts puts;
+    private readonly JobCommandRouter commands;
+    private readonly ExecutorLinks executors;
+    private readonly SlotAllocator slots;
+    private readonly RollbackRecovery rollback;
     private readonly SortedDictionary<int, JournalView> journals = [];
     private readonly HashSet<int> partitionsUp = [];
-    private IReadOnlyList<IActorRef> partitions = [];
     private bool isMembershipVerified;
-    private MemberList? membershipTable;
     private TimeSpan? termWriteDuration;
-    private bool hasSentNodesKnown;
     private long snapshotSequenceNr;
 
     public SchedulerActor(
@@ -56,29 +56,34 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
         this.options = options;
         this.clock = clock;
         this.features = new FeatureRouter(features, StartFeature);
-        registry = settings.AcceptsLinks ? null : ExecutorRegistry.Empty;
         dependencies = new DependencyState(state.Parents);
-        puts = new WaitingPuts(settings.ClientTimeout);
+        commands = new JobCommandRouter(
+            Self,
+            partitions,
+            dependencies,
+            new WaitingPuts(settings.ClientTimeout),
+            options.Formats,
+            PersistParentsAndRoute,
+            clock
+        );
+        executors = new ExecutorLinks(Context, settings, state, partitions, SetTimer, clock);
+        slots = new SlotAllocator(settings.Limits, state, partitions, clock);
+        rollback = new RollbackRecovery(settings, log);
         timer = new WakeTimer(clock, Self);
-        limits = settings.Limits;
     }
 
     public override string PersistenceId => "scheduler";
 
     private DateTimeOffset TermStartedAt => state.Terms[^1].At;
 
-    // One lease period into the term, executors that left before it can no longer start anything.
-    private DateTimeOffset OldLeasesExpireAt => TermStartedAt + settings.Lease;
-
-    private SchedulerFacts Facts => new(membershipTable, registry ?? ExecutorRegistry.Empty, initialPause);
+    private SchedulerFacts Facts => new(executors.MembershipTable, executors.Registry, rollback.InitialPause);
 
     protected override void PostStop()
     {
         cluster.Unsubscribe(Self);
         Context.System.EventStream.Unsubscribe(Self);
         timer.Dispose();
-        meters.Dispose();
-        limitReloads?.Dispose();
+        slots.Dispose();
         base.PostStop();
     }
 
@@ -122,7 +127,7 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
     private void BeginTerm(MemberList? table)
     {
         isMembershipVerified = true;
-        membershipTable = table;
+        executors.MembershipTable = table;
         Stash.UnstashAll();
         BeginTerm();
     }
@@ -134,7 +139,8 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
         var now = clock.Now();
         if (state.Partitions == 0)
             Persist(new ClusterCreated(settings.Partitions, now), e => state.Apply(e));
-        Persist(new TermBegan(state.Term + 1, settings.NodeName, now) { Rollback = ReadRollback(now) }, e =>
+        var lastRollback = rollback.ReadRollback(state.Terms, now);
+        Persist(new TermBegan(state.Term + 1, settings.NodeName, now) { Rollback = lastRollback }, e =>
         {
             state.Apply(e);
             termWriteDuration = clock.Now() - e.At;
@@ -152,10 +158,10 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
                 settings.Partitions
             );
         dependencies.BeginTerm();
-        SubscribeToLimits();
-        partitions = [.. Enumerable.Range(0, state.Partitions).Select(StartPartition)];
+        slots.SubscribeToLimits(Context.System, Self);
+        partitions.Start(state.Partitions, StartPartition);
         features.Start();
-        if (initialPause is null)
+        if (rollback.InitialPause is null)
             DeleteRollbackNotice();
         mediator.Tell(
             new Publish(
@@ -183,11 +189,11 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
         var ofTerm = options with
         {
             Rollback = state.Terms[^1].Rollback,
-            StartsPaused = initialPause is not null,
+            StartsPaused = rollback.InitialPause is not null,
             ReturnGraceLog = returnGraceLog,
             ReportsSetbacks = () => features.Accepts(new JobsToEvaluate([])),
         };
-        var current = settings with { Limits = limits };
+        var current = settings with { Limits = slots.Limits };
         var props = Props.Create(() =>
             new PartitionActor(index, term, current, ofTerm, self, history, mediator, clock)
         );
@@ -204,7 +210,7 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
                     state.Term,
                     TermStartedAt,
                     Self,
-                    partitions,
+                    partitions.All,
                     settings,
                     Context.System,
                     clock,
@@ -230,28 +236,28 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
         {
             // From clients, about jobs.
             case JobCommand.Put m:
-                Put(m, Sender, mayWait: true);
+                commands.Put(m, Sender, mayWait: true);
                 break;
             case JobCommand.Delete m:
-                SupersedeAndRoute(m, Sender);
+                commands.SupersedeAndRoute(m, Sender);
                 break;
             case JobCommand.MarkSucceeded m when options.Formats is { } gate:
-                AwaitFormat(m, gate);
+                commands.AwaitFormat(m, Sender, gate);
                 break;
-            case MarkFormatDecided m:
-                OnMarkFormatDecided(m);
+            case JobCommandRouter.MarkFormatDecided m:
+                commands.OnMarkFormatDecided(m);
                 break;
             case JobCommand m:
-                Route(m.Job, new RoutedCommand(m, Sender));
+                partitions.Route(m.Job, new RoutedCommand(m, Sender));
                 break;
             case FindJob m:
-                Route(m.Job, new PartitionQuery(m.Evaluate, Sender));
+                partitions.Route(m.Job, new PartitionQuery(m.Evaluate, Sender));
                 break;
             case AskOpen m:
-                Route(m.Id.Job, new PartitionQuery(m.Evaluate, Sender));
+                partitions.Route(m.Id.Job, new PartitionQuery(m.Evaluate, Sender));
                 break;
             case AskEarlier m:
-                Route(m.Job, new PartitionQuery(m.Evaluate, Sender));
+                partitions.Route(m.Job, new PartitionQuery(m.Evaluate, Sender));
                 break;
             case ListJobs m:
                 ListAllPartitions(m);
@@ -266,7 +272,7 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
                 SubscribeProjection(m);
                 break;
             case ReadBackup { Part: BackupPart.Jobs or BackupPart.Trash } m:
-                partitions.ElementAtOrDefault(m.Partition)?.Tell(new PartitionQuery(m.BuildPage, Sender));
+                partitions.All.ElementAtOrDefault(m.Partition)?.Tell(new PartitionQuery(m.BuildPage, Sender));
                 break;
 
             // From clients, about the cluster.
@@ -277,7 +283,7 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
                 ApplyDrainDecision(DrainRules.Decide(state.Drains, m));
                 break;
             case DownNodes m:
-                TellPartitions(m);
+                partitions.TellAll(m);
                 break;
             case ReadBackup { Part: BackupPart.Drains }:
                 Sender.Tell(new BackupPage { Drains = state.Drains.Nodes });
@@ -290,7 +296,7 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
                 Sender.Tell(BuildStatus());
                 break;
             case AskQueue m:
-                Sender.Tell(Slots.BuildQueueView(m, clock.Now()));
+                Sender.Tell(slots.BuildQueueView(m));
                 break;
 
             // From its partitions and features.
@@ -315,22 +321,22 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
                 break;
             case ParentsSaved m:
                 dependencies.HandleParentsSaved(m);
-                PublishDependents();
+                dependencies.PublishChanges(partitions);
                 break;
             case ParentResults m:
-                Route(m.Dependent, m);
+                partitions.Route(m.Dependent, m);
                 break;
             case ParentResultsAcknowledged m:
-                Route(m.Parent, m);
+                partitions.Route(m.Parent, m);
                 break;
             case UpstreamProbe m:
-                Route(m.Next ?? m.Dependent, m);
+                partitions.Route(m.Next ?? m.Dependent, m);
                 break;
             case SlotsReported m:
-                OnSlotsReported(m);
+                slots.OnSlotsReported(m);
                 break;
             case LimitsChanged m:
-                OnLimitsChanged(m);
+                slots.OnLimitsChanged(m);
                 break;
             case LoadsWanted:
                 loads.Enable(clock.Now());
@@ -339,33 +345,35 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
 
             // About nodes.
             case ClusterEvent.IMemberEvent m:
-                OnMember(m);
+                executors.OnMember(m);
                 break;
             case ClusterEvent.UnreachableMember m:
-                members.LinkOf(m.Member)?.Tell(new LinkReachable(false));
+                executors.SetReachable(m.Member, false);
                 break;
             case ClusterEvent.ReachableMember m:
-                members.LinkOf(m.Member)?.Tell(new LinkReachable(true));
+                executors.SetReachable(m.Member, true);
                 break;
             case RegistryPersisted m:
-                OnRegistry(m);
+                executors.OnRegistry(m);
+                features.Publish(Facts);
+                SetTimer();
                 break;
             case LinkRouted m:
-                OnRoute(m);
+                executors.OnRoute(m);
                 break;
             case NodeReady m:
                 OnNodeReady(m);
                 break;
             case NodeDied m:
-                members.RecordDeath(m);
+                executors.RecordDeath(m);
                 SetTimer();
                 break;
             case MemberList m:
-                membershipTable = m;
+                executors.MembershipTable = m;
                 features.Publish(Facts);
                 break;
             case NodesShown m:
-                TellPartitions(new NodeLoads(m.Nodes));
+                partitions.TellAll(new NodeLoads(m.Nodes));
                 break;
             case TermKnown m:
                 start.RecordEarlierTerm(m.Term);
@@ -376,12 +384,12 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
             case Wake:
                 OnWake();
                 break;
-            case FormatDecided:
-                RetryPuts(mayWait: false);
+            case JobCommandRouter.FormatDecided:
+                commands.RetryPuts(mayWait: false);
                 break;
             case HeartbeatPing m:
                 Sender.Tell(new HeartbeatPong(m.Index, m.Number, null));
-                GrantSlots();
+                slots.GrantSlots();
                 break;
             case SaveSnapshotSuccess m:
                 snapshotSequenceNr = m.Metadata.SequenceNr;
@@ -401,17 +409,9 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
 
     private ActorSelection Directory => Context.ActorSelection($"/user/{ClusterPeers.DirectoryName}");
 
-    private void Route(JobId job, object message) => partitions[job.PartitionOf(partitions.Count)].Tell(message);
-
-    private void TellPartitions(object message)
-    {
-        foreach (var partition in partitions)
-            partition.Tell(message);
-    }
-
     private void ListAllPartitions(ListJobs query)
     {
-        var asks = partitions.Select(p =>
+        var asks = partitions.All.Select(p =>
             p.Ask<JobsListed>(
                 reply => new PartitionQuery(query.Evaluate, reply),
                 settings.ClientTimeout,
@@ -431,14 +431,32 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
 
     private void SubscribeProjection(FollowJobs follow)
     {
-        foreach (var (i, partition) in partitions.Index())
+        foreach (var (i, partition) in partitions.All.Index())
             partition.Tell(new ProjectionSubscribed(Sender, partitions.Count, follow.Anew.Contains(i), follow.Mark));
     }
 
-    private void PublishDependents()
+    private void PersistParentsAndRoute(ParentsNoted noted, RoutedCommand asked)
     {
-        if (dependencies.TakeChanges() is { } known)
-            TellPartitions(known);
+        if (state.Parents.Has(noted.Job, noted.Parents))
+        {
+            partitions.Route(noted.Job, asked);
+            return;
+        }
+
+        PersistAsync(noted, e =>
+        {
+            state.Apply(e);
+            partitions.Route(noted.Job, asked);
+            if (state.Parents.IsSaveDue)
+                Save();
+        });
+    }
+
+    private void DeleteRollbackNotice()
+    {
+        rollback.ClearInitialPause();
+        features.Publish(Facts);
+        rollback.DeleteNotice();
     }
 
     private void ApplyDrainDecision(DrainRules.Decision decision)
@@ -461,7 +479,7 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
                     "Node {0} is drained: it gets no new attempts, and its pending attempts move to other nodes.",
                     node
                 );
-            TellPartitions(drains);
+            partitions.TellAll(drains);
             foreach (var directory in new ClusterPeers(Context.System).Directories())
                 directory.Tell(drains, Self);
             asker.Tell(decision.Answer);
@@ -470,25 +488,20 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
 
     private void OnPartitionUp(PartitionUp up)
     {
-        var partition = partitions[up.Index];
+        var partition = partitions.All[up.Index];
         partitionsUp.Add(up.Index);
-        partition.Tell(new LimitsChanged(limits));
+        partition.Tell(new LimitsChanged(slots.Limits));
         partition.Tell(state.Drains);
         if (dependencies.HandlePartitionUp(up, partitions.Count))
             Save();
-        PublishDependents();
+        dependencies.PublishChanges(partitions);
         if (dependencies.All is { } known)
             partition.Tell(known);
         if (dependencies.IsComplete)
-            RetryPuts(mayWait: true);
-        // A restarted partition has missed earlier messages.
-        if (settings.AcceptsLinks && registry is { } linkedOnes)
-            partition.Tell(BuildNodesAwaited(linkedOnes));
-        foreach (var link in members.Links.Concat(linked.Values))
-            link.Tell(up);
+            commands.RetryPuts(mayWait: true);
+        executors.OnPartitionUp(up);
         features.Forward(up);
-        if (OldLeasesExpireAt <= clock.Now() && registry is { } read)
-            partition.Tell(BuildNodesKnown(read));
+        executors.SendNodesKnownIfDue(partition);
         CheckClusterStart();
     }
 
@@ -502,6 +515,16 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
         );
     }
 
+    private void OnNodeReady(NodeReady ready)
+    {
+        // An executor that reconnects within this term reports the current term, which says nothing about earlier ones.
+        if (ready.PreviousTerm < state.Term)
+            start.RecordEarlierTerm(ready.PreviousTerm);
+        executors.RecordReady(ready.Node.Incarnation);
+        start.RecordNodeUp();
+        CheckClusterStart();
+    }
+
     private void CheckClusterStart()
     {
         start.ScheduleIfReady(allPartitions: partitionsUp.Count == partitions.Count, clock.Now());
@@ -511,30 +534,15 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
     private void OnWake()
     {
         var now = clock.Now();
-        foreach (var gone in members.TakeGone(now, membershipTable))
-            TellPartitions(gone);
-        if (!hasSentNodesKnown && now >= OldLeasesExpireAt && registry is { } read)
-        {
-            hasSentNodesKnown = true;
-            TellPartitions(BuildNodesKnown(read));
-        }
-
+        executors.ReportExpiredLeases(now);
         if (start.TakeDue(now, awaitsJobs: !settings.FirstStartLoaded.IsCompleted))
-            TellPartitions(new ClusterStarted());
+            partitions.TellAll(new ClusterStarted());
         if (loads.TakeDue(now))
             Directory.Tell(new AskNodes());
         SetTimer();
     }
 
-    private void SetTimer() =>
-        timer.WakeAt(
-            Instants.Earliest(
-                members.NextGone,
-                hasSentNodesKnown || registry is null ? null : OldLeasesExpireAt,
-                start.Next,
-                loads.Next
-            )
-        );
+    private void SetTimer() => timer.WakeAt(Instants.Earliest(executors.NextLeaseExpiry, start.Next, loads.Next));
 
     private void Save()
     {
@@ -562,7 +570,7 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
             )
             {
                 Terms = state.Terms,
-                Members = membershipTable,
+                Members = executors.MembershipTable,
                 // Null would mean a release without stall detection. No symptom can have lasted long enough before the
                 // monitor's first report.
                 Stalls = [],

@@ -16,7 +16,7 @@ namespace Dcron.Actors.Links.Gateway;
 /// registry, confirms the leases of registered executors, relays their messages, and reports their connectivity to the
 /// scheduler. It makes no decisions: after a crash, its connections close and all state is sent again.
 /// </summary>
-internal sealed partial class GatewayActor : UntypedActor
+internal sealed class GatewayActor : UntypedActor
 {
     /// <summary>This many link calls of maximum size fit in one message.</summary>
     private const int MaxCalls = 200;
@@ -24,41 +24,43 @@ internal sealed partial class GatewayActor : UntypedActor
     /// <summary>Changes are batched for this long, because each report scans the registry.</summary>
     private static readonly TimeSpan ReportDelay = TimeSpan.FromMilliseconds(50);
 
-    private static readonly ImmutableArray<string> Roles = [NodeRoles.Executor];
-
     private readonly Cluster cluster = Cluster.Get(Context.System);
-    private readonly ILoggingAdapter log = Context.GetLogger();
-    private readonly LinkTimeouts timeouts = LinkDefaults.GetTimeouts(Context.System);
-    private readonly Dictionary<Incarnation, ExecutorSession> sessions = [];
     private readonly Dictionary<Incarnation, BarredExecutor> downed = [];
-    private readonly DcronSettings settings;
     private readonly GatewayDependencies dependencies;
     private readonly TimeProvider clock;
-    private readonly IBootClock boot;
     private readonly Incarnation self;
-    private readonly RefusalLog refusals;
-    private readonly NameClashes clashes;
+    private readonly RegistryReplica replica = new();
+    private readonly TrustRelay trust;
+    private readonly LeaseResponder leases;
+    private readonly ExecutorConnections connections;
+    private readonly LinkedNodesBuilder nodes;
     private readonly WakeTimer everySecond;
     private readonly ITimer reportTimer;
     private readonly EventHandler onTrust;
-    private HashSet<string?> memberNames = [];
     private IActorRef registryActor = ActorRefs.Nobody;
-    private ExecutorRegistry registry = ExecutorRegistry.Empty;
-    private GatewayView view;
-    private long term;
-    private bool isBehind;
     private bool isReportScheduled;
 
     public GatewayActor(DcronSettings settings, GatewayDependencies dependencies, TimeProvider clock, IBootClock boot)
     {
-        this.settings = settings;
         this.dependencies = dependencies;
         this.clock = clock;
-        this.boot = boot;
+        var log = Context.GetLogger();
         var actor = Self;
         self = new Incarnation(cluster.SelfUniqueAddress.Uid);
-        refusals = new RefusalLog(log, clock);
-        clashes = new NameClashes(timeouts);
+        trust = new TrustRelay(dependencies.Trust, dependencies.Scheduler);
+        leases = new LeaseResponder(self, replica, dependencies.Membership, log, clock, boot);
+        connections = new ExecutorConnections(
+            Context.System,
+            actor,
+            settings,
+            replica,
+            trust,
+            new RefusalLog(log, clock),
+            ScheduleReport,
+            clock,
+            boot
+        );
+        nodes = new LinkedNodesBuilder(settings, replica, connections);
         everySecond = new WakeTimer(clock, actor);
         reportTimer = clock.CreateTimer(
             _ => actor.Tell(new ReportDue(), ActorRefs.NoSender),
@@ -67,7 +69,6 @@ internal sealed partial class GatewayActor : UntypedActor
             Timeout.InfiniteTimeSpan
         );
         onTrust = (_, _) => actor.Tell(new TrustChanged(), ActorRefs.NoSender);
-        view = GatewayViewBuilder.Build(cluster, term, registry);
     }
 
     protected override void PreStart()
@@ -87,7 +88,7 @@ internal sealed partial class GatewayActor : UntypedActor
         dependencies.Trust?.Changed -= onTrust;
         everySecond.Dispose();
         reportTimer.Dispose();
-        foreach (var line in connections.Keys)
+        foreach (var line in connections.Open)
             line.Dispose();
     }
 
@@ -96,31 +97,31 @@ internal sealed partial class GatewayActor : UntypedActor
         switch (message)
         {
             // From connections.
-            case MessageReceived m:
+            case ExecutorConnections.MessageReceived m:
                 OnMessageReceived(m);
                 break;
             case PeerSocket m:
-                AcceptConnection(m);
+                connections.AcceptConnection(m);
                 break;
-            case ConnectionLost m:
-                OnConnectionLost(m);
+            case ExecutorConnections.ConnectionLost m:
+                connections.OnConnectionLost(m);
                 break;
-            case PortVerified m:
+            case ExecutorConnections.PortVerified m:
                 m.Caller.VerifiedPort = m.Port;
                 break;
-            case PortProbed m:
-                OnProbed(m);
+            case ExecutorConnections.PortProbed m:
+                connections.OnProbed(m);
                 break;
 
             // From the scheduler and from clients.
             case OrderBatch m:
-                ForwardToExecutor(m.To, m.Term, m);
+                connections.ForwardToExecutor(m.To, m.Term, m, Sender);
                 break;
             case CrontabOrders m:
-                ForwardToExecutor(m.To, m.Term, m);
+                connections.ForwardToExecutor(m.To, m.Term, m, Sender);
                 break;
             case Hello m:
-                ForwardToExecutor(m.To, m.Term, m);
+                connections.ForwardToExecutor(m.To, m.Term, m, Sender);
                 break;
             case RegistryUpdate m:
                 HandleRegistryUpdate(m);
@@ -134,7 +135,7 @@ internal sealed partial class GatewayActor : UntypedActor
 
             // From this node.
             case Pulse m:
-                OnVerdict(m);
+                leases.OnVerdict(m);
                 break;
             case Wake:
                 Tick();
@@ -146,7 +147,7 @@ internal sealed partial class GatewayActor : UntypedActor
                 ScheduleReport();
                 break;
             case TrustChanged:
-                OnTrustChanged();
+                trust.OnTrustChanged(connections.Open, Self);
                 break;
             default:
                 Unhandled(message);
@@ -154,21 +155,44 @@ internal sealed partial class GatewayActor : UntypedActor
         }
     }
 
+    private void OnMessageReceived(ExecutorConnections.MessageReceived heard)
+    {
+        var (line, message, lane) = heard;
+        if (connections.Receive(line, message) is not { } caller)
+            return;
+        switch (lane, message)
+        {
+            case (Lane.Scheduler, ExecutorMessage):
+                caller.Scheduler.Tell(message);
+                break;
+            case (Lane.History, _):
+                dependencies.History.Tell(message, caller.HistoryReplyTo);
+                break;
+            case (Lane.Hub, PulseRequest m):
+                leases.HandleLeaseRequest(caller, m);
+                break;
+            case (Lane.Hub, TrustReport m):
+                trust.OnTrustReport(line, m);
+                break;
+            case (Lane.Hub, LinkShutdown m):
+                connections.OnShutdown(line, caller, m);
+                break;
+            default:
+                caller.TakeAsker(lane)?.Tell(message);
+                break;
+        }
+    }
+
     private void HandleRegistryUpdate(RegistryUpdate update)
     {
-        if (update.To != self || update.Term < term)
+        if (update.To != self || update.Term < replica.Term)
             return;
-        var before = (registry, term);
         registryActor = Sender;
-        term = update.Term;
-        registry = update.Change.Version > registry.Version ? registry.With(update.Change) : registry;
-        isBehind = registry.Version < update.Change.Version;
-        if (before != (registry, term))
+        if (replica.Apply(update))
         {
-            RefreshView();
-            foreach (var caller in sessions.Values)
-                AdmitOrRefuse(caller);
-            foreach (var process in downed.Keys.Where(p => !registry.Nodes.ContainsKey(p)).ToList())
+            connections.RefreshView();
+            connections.ReviewAdmissions();
+            foreach (var process in downed.Keys.Where(p => !replica.Registry.Nodes.ContainsKey(p)).ToList())
                 downed.Remove(process);
             ScheduleReport();
         }
@@ -178,34 +202,11 @@ internal sealed partial class GatewayActor : UntypedActor
 
     private void Tick()
     {
-        foreach (var line in connections.Keys)
-            line.Tick(timeouts.Broken);
-        foreach (var (process, caller) in sessions)
-        {
-            if (caller.Connection is not null || registry.Nodes.ContainsKey(process))
-                continue;
-            sessions.Remove(process);
-            clocks.Forget(process);
-        }
-
-        clashes.Tick();
-        if (unanswered.Count > 0)
-            RequestVerdict();
-        RefreshView();
-        UpdateDirectory();
+        connections.Tick(leases.Forget);
+        leases.RepeatVerdictRequest();
+        connections.RefreshView();
+        dependencies.Directory.Tell(nodes.Build());
         everySecond.WakeAt(clock.Now().AddSeconds(1));
-    }
-
-    // Sends executors the current scheduler nodes from gossip, whose confirmations their leases need.
-    private void RefreshView()
-    {
-        memberNames = [.. cluster.State.Members.Select(m => NodeRoles.NameOf(m.Roles))];
-        var seen = GatewayViewBuilder.Build(cluster, term, registry);
-        if (GatewayViewBuilder.AreEquivalent(seen, view))
-            return;
-        view = seen;
-        foreach (var line in connections.Keys.ToList())
-            Greet(line);
     }
 
     private void ScheduleReport()
@@ -218,105 +219,32 @@ internal sealed partial class GatewayActor : UntypedActor
     private void SendReports()
     {
         isReportScheduled = false;
-        RefreshView();
-        UpdateDirectory();
+        connections.RefreshView();
+        dependencies.Directory.Tell(nodes.Build());
         SendConnectionsReport();
     }
 
     private void SendConnectionsReport()
     {
-        var calls = sessions
-            .Values.Where(caller => caller is { Connection: not null, IsAdmitted: false })
-            .Select(caller => caller.Call)
-            .Take(MaxCalls);
-        var absent = registry.Nodes.Keys.Where(process => FindResponsiveSession(process) is null).Select(GetAbsence);
+        var calls = connections.PendingCalls.Take(MaxCalls);
+        var absent = replica
+            .Registry.Nodes.Keys.Where(process => connections.FindResponsiveSession(process) is null)
+            .Select(connections.GetAbsence);
         registryActor.Tell(
-            new ConnectionsReport(self, isBehind ? 0 : registry.Version, [.. calls], [.. absent], [.. downed.Values])
+            new ConnectionsReport(
+                self,
+                replica.IsBehind ? 0 : replica.Registry.Version,
+                [.. calls],
+                [.. absent],
+                [.. downed.Values]
+            )
         );
-    }
-
-    private void UpdateDirectory()
-    {
-        // The list must fit a message, and the registry has counted only the tags with which each node registered.
-        var room = ExecutorRegistry.MaxBytes - registry.Bytes;
-        var views = new List<NodeView>(registry.Admitted.Count);
-        foreach (var node in registry.Admitted.Values)
-        {
-            var tags = sessions.GetValueOrDefault(node.Process)?.LastPulse?.Profile?.Tags;
-            var growth = tags is null ? 0 : LinkedNode.EstimateTagsSize(tags) - LinkedNode.EstimateTagsSize(node.Tags);
-            if (growth <= room)
-                room -= growth;
-            else
-                tags = null;
-            views.Add(CreateNodeView(node, tags ?? node.Tags));
-        }
-
-        dependencies.Directory.Tell(
-            new LinkedNodes(term, [.. NodeProblems.LimitCauses(views)]) { Clashes = clashes.Problems }
-        );
-    }
-
-    private NodeView CreateNodeView(LinkedNode node, ImmutableSortedDictionary<string, string> tags)
-    {
-        var caller = sessions.GetValueOrDefault(node.Process);
-        var pulse = caller?.LastPulse;
-        var status = FindResponsiveSession(node.Process) is null ? "unreachable" : "up";
-        return new NodeView(
-            node.Name,
-            node.Address,
-            Roles,
-            tags,
-            status,
-            pulse?.Armed,
-            pulse?.Running,
-            pulse?.Queued,
-            caller?.ClockOffset
-        )
-        {
-            IsLinked = true,
-            Version = node.Version,
-            MaxRunning = pulse?.Capacity,
-            MaxRequests = pulse?.MaxRequests ?? 0,
-            RunningRequests = pulse?.RunningRequests ?? 0,
-            InheritsAllVariables = pulse is { InheritsAllVariables: true },
-            CouldAdopt = pulse is { CouldAdopt: true },
-            Adoptable = pulse?.Adoptable ?? 0,
-            Problems = NodeProblems.Create(pulse?.ShimProblem, pulse?.Profile, pulse?.CrontabProblem),
-            Disagreement =
-                node.Lease == settings.Lease
-                    ? null
-                    : $"its dcron.executor.warrant is {DurationText.Format(node.Lease)}, "
-                        + $"but {DurationText.Format(settings.Lease)} on {settings.NodeName}; use the same value on all nodes",
-        };
-    }
-
-    private ExecutorSession? FindResponsiveSession(Incarnation process) =>
-        sessions.TryGetValue(process, out var caller)
-        && caller.IsAdmitted
-        && caller.Connection?.SilentSeconds <= timeouts.Silent
-            ? caller
-            : null;
-
-    private void ForwardToExecutor(Incarnation to, long ofTerm, object order)
-    {
-        if (ofTerm != term || !sessions.TryGetValue(to, out var caller) || !caller.IsAdmitted)
-            return;
-        caller.Scheduler = Sender;
-        try
-        {
-            caller.Connection?.Send(order, Lane.Scheduler);
-        }
-        catch (Exception e)
-        {
-            // One bad message must not crash the gateway and close all other connections.
-            refusals.Warn($"{order.GetType().Name} for node {caller.Call.Node.Name} cannot be serialized: {e.Message}");
-        }
     }
 
     private void ForwardQuery(AskLinked asked)
     {
-        var node = registry.Admitted.GetValueOrDefault(asked.Node);
-        if (node is not null && FindResponsiveSession(node.Process) is { } caller)
+        var node = replica.Registry.Admitted.GetValueOrDefault(asked.Node);
+        if (node is not null && connections.FindResponsiveSession(node.Process) is { } caller)
             caller.Ask(asked.Question, Sender);
         else if (asked.IsPassedOn)
             return;
@@ -331,12 +259,14 @@ internal sealed partial class GatewayActor : UntypedActor
     private void HandleDownNodes(DownNodes asked)
     {
         foreach (var name in asked.Nodes)
-            if (registry.Admitted.TryGetValue(name, out var node))
+            if (replica.Registry.Admitted.TryGetValue(name, out var node))
                 downed[node.Process] = new BarredExecutor(node.Process, asked.Why);
         ScheduleReport();
     }
 
     private sealed record ReportDue;
+
+    private sealed record TrustChanged;
 }
 
 /// <summary>What a gateway needs from its node.</summary>

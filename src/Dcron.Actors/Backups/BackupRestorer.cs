@@ -1,3 +1,5 @@
+using Dcron.Actors.Channels;
+using Dcron.Actors.Client;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Wire;
 using Dcron.Core.Findings;
@@ -5,9 +7,17 @@ using Dcron.Core.Identity;
 
 namespace Dcron.Actors.Backups;
 
-// A restore takes many writes. A cluster-wide pause that names the backup covers all of them, so that nothing runs in a
-// partly restored cluster, users see why, and only the same restore can resume.
-public sealed partial class ClusterBackups
+/// <summary>Restores a backup into an empty cluster.</summary>
+/// <remarks>
+/// A restore takes many writes. A cluster-wide pause that names the backup covers all of them, so that nothing runs in
+/// a partly restored cluster, users see why, and only the same restore can resume.
+/// </remarks>
+internal sealed class BackupRestorer(
+    BackupRequests requests,
+    IDcronClient client,
+    ChannelCopy channelCopy,
+    TimeProvider clock
+)
 {
     private const string IncompleteAdvice =
         "The restore is incomplete, and all jobs remain paused. Repeat it with the same backup before you resume anything.";
@@ -33,7 +43,7 @@ public sealed partial class ClusterBackups
         var createdAt = Instants.Text(backup.CreatedAt);
         var pauseReason =
             $"the restore of backup {backup.Sha256[..12]} of {createdAt}, {(wish.CatchUp ? "with" : "without")} catch-up, is not finished";
-        await CheckReleasesAsync(cancel);
+        await requests.CheckReleasesAsync(cancel);
         var isResuming = await EnsureEmptyOrResumableAsync(pauseReason, cancel);
         if (tokens.Count > 0)
             await CheckTokenCapacityAsync(tokens, cancel);
@@ -65,7 +75,7 @@ public sealed partial class ClusterBackups
         return new Restored(contents, notes);
     }
 
-    private static bool IsRestorePause(PauseRule pause) =>
+    public static bool IsRestorePause(PauseRule pause) =>
         pause is { Label: null, By: ClusterFindings.RestorePauseAuthor };
 
     private static SetPause ToSetPause(PauseRule pause) =>
@@ -80,7 +90,7 @@ public sealed partial class ClusterBackups
     /// <returns>True if this resumes an interrupted restore, or false if the cluster is empty.</returns>
     private async Task<bool> EnsureEmptyOrResumableAsync(string pauseReason, CancellationToken cancel)
     {
-        var pauses = await ReadPausesAsync(cancel);
+        var pauses = await requests.ReadPausesAsync(cancel);
         if (pauses.FirstOrDefault(IsRestorePause) is { } begun)
             return begun.Reason == pauseReason
                 ? true
@@ -115,7 +125,7 @@ public sealed partial class ClusterBackups
     /// <returns>Notes about the channels that will not work as they did.</returns>
     private async Task<List<string>> CheckChannelsAsync(List<ManagedChannel> channels, CancellationToken cancel)
     {
-        var present = (await AskAsync<BackupPage>(new ReadBackup(BackupPart.Channels), cancel)).Channels;
+        var present = (await requests.AskAsync<BackupPage>(new ReadBackup(BackupPart.Channels), cancel)).Channels;
         var (entry, refusal) = ChannelRules.Decide(present, new ChannelCommand.Restore([.. channels]), version: 0);
         if (refusal.Length > 0)
             throw new BackupRefusedException(refusal);
@@ -141,7 +151,7 @@ public sealed partial class ClusterBackups
 
     private async Task CheckTokenCapacityAsync(List<AccessToken> tokens, CancellationToken cancel)
     {
-        var book = TokenState.Empty.Apply(new TokenEntry(await ReadTokensAsync(cancel), []));
+        var book = TokenState.Empty.Apply(new TokenEntry(await requests.ReadTokensAsync(cancel), []));
         if (TokenRules.Decide(book, new TokenCommand.Restore([.. tokens]), clock.Now()).Answer.Refusal is { } why)
             throw new BackupRefusedException(why);
     }
@@ -159,7 +169,7 @@ public sealed partial class ClusterBackups
         var kept = new List<string>();
         try
         {
-            await RetryAsync(() =>
+            await requests.RetryAsync(() =>
                 client.PauseJobsAsync(
                     new SetPause(null, pauseReason, ClusterFindings.RestorePauseAuthor, Until: null),
                     cancel
@@ -174,12 +184,12 @@ public sealed partial class ClusterBackups
                     ).OfType<string>()
                 );
                 if (!page.Troubles.IsEmpty)
-                    await AskAsync<AlertsShown>(new RestoreIncidents(page.Troubles), cancel);
+                    await requests.AskAsync<AlertsShown>(new RestoreIncidents(page.Troubles), cancel);
             }
 
             // A user may have replaced the cluster-wide pause meanwhile.
-            if ((await ReadPausesAsync(cancel)).Any(pause => pause.Reason == pauseReason))
-                await RetryAsync(() =>
+            if ((await requests.ReadPausesAsync(cancel)).Any(pause => pause.Reason == pauseReason))
+                await requests.RetryAsync(() =>
                     finalPause is null
                         ? client.LiftPauseAsync(PauseRule.AllJobs, cancel)
                         : client.PauseJobsAsync(finalPause, cancel)
@@ -200,13 +210,16 @@ public sealed partial class ClusterBackups
     private async Task WriteClusterStateAsync(BackupPage page, CancellationToken cancel)
     {
         foreach (var drain in page.Drains)
-            await AskAsync<DrainAnswer>(new DrainNode(drain.Node, drain.Reason, drain.By) { At = drain.At }, cancel);
+            await requests.AskAsync<DrainAnswer>(
+                new DrainNode(drain.Node, drain.Reason, drain.By) { At = drain.At },
+                cancel
+            );
         foreach (var pause in page.Pauses.Where(pause => pause.Label is not null && IsActive(pause)))
-            await AskAsync<PauseAnswer>(ToSetPause(pause), cancel);
+            await requests.AskAsync<PauseAnswer>(ToSetPause(pause), cancel);
         foreach (var calendar in page.Calendars)
         {
             if (
-                await AskAsync<CalendarReply>(new CalendarCommand.Put(calendar), cancel)
+                await requests.AskAsync<CalendarReply>(new CalendarCommand.Put(calendar), cancel)
                 is CalendarReply.Refused refused
             )
                 throw new BackupRefusedException($"Calendar '{calendar.Name}': {refused.Reason}. {IncompleteAdvice}");
@@ -214,13 +227,13 @@ public sealed partial class ClusterBackups
 
         if (
             !page.Channels.IsEmpty
-            && await AskAsync<ChannelAnswer>(new ChannelCommand.Restore(page.Channels), cancel)
+            && await requests.AskAsync<ChannelAnswer>(new ChannelCommand.Restore(page.Channels), cancel)
                 is { Refusal: [_, ..] refusal }
         )
             throw new BackupRefusedException($"{refusal} {IncompleteAdvice}");
         if (
             !page.Tokens.IsEmpty
-            && (await AskAsync<TokenAnswer>(new TokenCommand.Restore(page.Tokens), cancel)).Refusal is { } why
+            && (await requests.AskAsync<TokenAnswer>(new TokenCommand.Restore(page.Tokens), cancel)).Refusal is { } why
         )
             throw new BackupRefusedException($"{why} {IncompleteAdvice}");
     }
@@ -238,7 +251,7 @@ public sealed partial class ClusterBackups
             Until = own.Until,
             Caller = author,
         };
-        return await AskAsync<JobReply>(pause, cancel) is JobReply.Accepted ? null : job.Name.Value;
+        return await requests.AskAsync<JobReply>(pause, cancel) is JobReply.Accepted ? null : job.Name.Value;
     }
 
     /// <returns>The job's name if it already existed, otherwise null.</returns>
@@ -247,7 +260,7 @@ public sealed partial class ClusterBackups
         var put = new JobCommand.Put(job.Definition) { Saved = job, CatchesUp = request.CatchUp };
         try
         {
-            return await AskAsync<JobReply>(put, cancel) switch
+            return await requests.AskAsync<JobReply>(put, cancel) switch
             {
                 JobReply.Refused refused => throw new BackupRefusedException(
                     $"Job '{job.Name}': {refused.Reason}. {IncompleteAdvice}"

@@ -2,12 +2,23 @@ using Akka.Actor;
 using Akka.Event;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Protocol;
+using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Links.Gateway;
 
-// Execution leases. The registry confirms the executor, and the membership table confirms this node, so one verdict
-// serves all executors.
-internal sealed partial class GatewayActor
+/// <summary>Confirms the execution leases of linked executors.</summary>
+/// <remarks>
+/// The registry confirms the executor, and the membership table confirms this node, so one verdict serves all
+/// executors.
+/// </remarks>
+internal sealed class LeaseResponder(
+    Incarnation self,
+    RegistryReplica replica,
+    IActorRef? membership,
+    ILoggingAdapter log,
+    TimeProvider clock,
+    IBootClock boot
+)
 {
     private const long VerdictCacheMilliseconds = 50;
 
@@ -20,7 +31,7 @@ internal sealed partial class GatewayActor
     /// <summary>The membership table's verdict on this node, with the boot clock time of the request.</summary>
     private Pulse? ownVerdict;
 
-    private void HandleLeaseRequest(ExecutorSession caller, PulseRequest request)
+    public void HandleLeaseRequest(ExecutorSession caller, PulseRequest request)
     {
         var ahead = request.Clock - clock.Now();
         if (ahead.Duration() > Century || request.RoundTrip > Century || request.RoundTrip < TimeSpan.Zero)
@@ -30,16 +41,24 @@ internal sealed partial class GatewayActor
             log.Warning("Node {0}: {1}.", request.Node, NodeView.ClockWarning(offset));
         caller.LastPulse = request;
         caller.ClockOffset = offset;
-        if (dependencies.Membership is null || boot.Milliseconds - ownVerdict?.Stamp < VerdictCacheMilliseconds)
+        if (membership is null || boot.Milliseconds - ownVerdict?.Stamp < VerdictCacheMilliseconds)
             SendLeaseResponse(caller);
         else if (unanswered.Add(caller) && unanswered.Count == 1)
             RequestVerdict();
     }
 
-    private void RequestVerdict() =>
-        dependencies.Membership.Tell(new CompleteLeaseConfirmation(new Pulse(term, self, boot.Milliseconds)));
+    public void RepeatVerdictRequest()
+    {
+        if (unanswered.Count > 0)
+            RequestVerdict();
+    }
 
-    private void OnVerdict(Pulse verdict)
+    public void Forget(Incarnation process) => clocks.Forget(process);
+
+    private void RequestVerdict() =>
+        membership.Tell(new CompleteLeaseConfirmation(new Pulse(replica.Term, self, boot.Milliseconds)));
+
+    public void OnVerdict(Pulse verdict)
     {
         ownVerdict = verdict;
         foreach (var caller in unanswered)
@@ -58,6 +77,6 @@ internal sealed partial class GatewayActor
                 ObservationAge =
                     ownVerdict.Verdict.ObservationAge + TimeSpan.FromMilliseconds(boot.Milliseconds - ownVerdict.Stamp),
             };
-        line.Send(new Pulse(term, request.From, request.Stamp) { Verdict = verdict });
+        line.Send(new Pulse(replica.Term, request.From, request.Stamp) { Verdict = verdict });
     }
 }

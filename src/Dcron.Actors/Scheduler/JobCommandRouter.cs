@@ -1,12 +1,23 @@
 using Akka.Actor;
 using Dcron.Actors.Protocol;
+using Dcron.Actors.Scheduler.Partitions;
+using Dcron.Actors.Upgrades;
 
 namespace Dcron.Actors.Scheduler;
 
-// The checks and journal writes that precede routing a put or delete to a partition.
-internal sealed partial class SchedulerActor
+/// <summary>Checks the storage format and the dependencies before it routes a put, delete or mark.</summary>
+/// <param name="persistAndRoute">Writes a job's parents to the scheduler's journal, then routes its command.</param>
+internal sealed class JobCommandRouter(
+    IActorRef self,
+    PartitionRouter partitions,
+    DependencyState dependencies,
+    WaitingPuts puts,
+    FormatGate? formats,
+    Action<ParentsNoted, RoutedCommand> persistAndRoute,
+    TimeProvider clock
+)
 {
-    private void Put(JobCommand.Put put, IActorRef asker, bool mayWait)
+    public void Put(JobCommand.Put put, IActorRef asker, bool mayWait)
     {
         if (HoldForFormat(put, asker, mayWait))
             return;
@@ -16,7 +27,7 @@ internal sealed partial class SchedulerActor
             SupersedeAndRoute(put, asker);
     }
 
-    private void RetryPuts(bool mayWait)
+    public void RetryPuts(bool mayWait)
     {
         foreach (var (put, asker) in puts.TakeAll(clock.Now()))
             Put(put, asker, mayWait);
@@ -37,26 +48,14 @@ internal sealed partial class SchedulerActor
     {
         RefuseSupersededPuts(put.Job);
         var asked = new RoutedCommand(put, asker, dependencies.Reserve(put.Job, after.Jobs));
-        PublishDependents();
-        if (state.Parents.Has(put.Job, after.Jobs))
-        {
-            Route(put.Job, asked);
-            return;
-        }
-
-        PersistAsync(new ParentsNoted(put.Job, after.Jobs), e =>
-        {
-            state.Apply(e);
-            Route(put.Job, asked);
-            if (state.Parents.IsSaveDue)
-                Save();
-        });
+        dependencies.PublishChanges(partitions);
+        persistAndRoute(new ParentsNoted(put.Job, after.Jobs), asked);
     }
 
-    private void SupersedeAndRoute(JobCommand command, IActorRef asker)
+    public void SupersedeAndRoute(JobCommand command, IActorRef asker)
     {
         RefuseSupersededPuts(command.Job);
-        Route(command.Job, new RoutedCommand(command, asker));
+        partitions.Route(command.Job, new RoutedCommand(command, asker));
     }
 
     // A waiting put is older than this command, and must not undo it later.
@@ -74,13 +73,13 @@ internal sealed partial class SchedulerActor
     /// not wait longer.</param>
     private bool HoldForFormat(JobCommand.Put put, IActorRef asker, bool mayWait)
     {
-        if (options.Formats is not { } gate || JobFormats.FindFormat3Feature(put.Definition) is not { } feature)
+        if (formats is not { } gate || JobFormats.FindFormat3Feature(put.Definition) is not { } feature)
             return false;
         var passing = gate.EnableAsync(StoreFormat.V3);
         if (mayWait && !passing.IsCompleted)
         {
             puts.Add(put, asker, clock.Now());
-            _ = passing.PipeTo(Self, success: _ => new FormatDecided());
+            _ = passing.PipeTo(self, success: _ => new FormatDecided());
             return true;
         }
 
@@ -90,5 +89,26 @@ internal sealed partial class SchedulerActor
         return true;
     }
 
-    private sealed record FormatDecided;
+    // Release 0.2.0 cannot read the event of a mark, so the store gets format 3 before a partition gets the command.
+    public void AwaitFormat(JobCommand.MarkSucceeded mark, IActorRef asker, FormatGate gate)
+    {
+        var asked = new RoutedCommand(mark, asker);
+        _ = gate.EnableAsync(StoreFormat.V3)
+            .PipeTo(self, success: passed => new MarkFormatDecided(
+                asked,
+                passed ? null : FormatGate.ExplainMarkRefusal(gate.GetBlockingNodes(StoreFormat.V3))
+            ));
+    }
+
+    public void OnMarkFormatDecided(MarkFormatDecided mark)
+    {
+        if (mark.Refusal is { } refusal)
+            mark.Asked.Asker.Tell(new JobReply.Refused(refusal));
+        else
+            partitions.Route(mark.Asked.Command.Job, mark.Asked);
+    }
+
+    internal sealed record MarkFormatDecided(RoutedCommand Asked, string? Refusal) : INoSerializationVerificationNeeded;
+
+    internal sealed record FormatDecided;
 }

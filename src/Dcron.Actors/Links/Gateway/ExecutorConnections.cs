@@ -1,20 +1,50 @@
 using System.Net;
 using Akka.Actor;
+using Akka.Cluster;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Remoting;
+using Dcron.Actors.Settings;
+using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Links.Gateway;
 
-// The lifecycle of a connection, from greeting to close.
-internal sealed partial class GatewayActor
+/// <summary>Owns a gateway's executor sessions and their connections, from greeting to close.</summary>
+internal sealed class ExecutorConnections(
+    ActorSystem system,
+    IActorRef self,
+    DcronSettings settings,
+    RegistryReplica replica,
+    TrustRelay trust,
+    RefusalLog refusals,
+    Action scheduleReport,
+    TimeProvider clock,
+    IBootClock boot
+)
 {
+    private readonly Cluster cluster = Cluster.Get(system);
+    private readonly LinkTimeouts timeouts = LinkDefaults.GetTimeouts(system);
+    private readonly Dictionary<Incarnation, ExecutorSession> sessions = [];
+
     /// <summary>Each connection's session, which is null until the executor identifies itself.</summary>
     private readonly Dictionary<LinkConnection, ExecutorSession?> connections = [];
 
+    private HashSet<string?> memberNames = [];
+    private GatewayView view = GatewayViewBuilder.Build(Cluster.Get(system), replica.Term, replica.Registry);
+
+    public NameClashes NameClashes => field ??= new NameClashes(timeouts);
+
+    public IEnumerable<LinkConnection> Open => connections.Keys;
+
+    /// <summary>The link calls of connected executors that have not been admitted yet.</summary>
+    public IEnumerable<LinkCall> PendingCalls =>
+        sessions
+            .Values.Where(caller => caller is { Connection: not null, IsAdmitted: false })
+            .Select(caller => caller.Call);
+
     private Func<Incarnation, string?> NodeNameLookup =>
         field ??= process =>
-            registry.Nodes.GetValueOrDefault(process)?.Name
+            replica.Registry.Nodes.GetValueOrDefault(process)?.Name
             ?? cluster
                 .State.Members.Where(m => m.UniqueAddress.Uid == process.Value)
                 .Select(m => NodeRoles.NameOf(m.Roles) ?? "")
@@ -23,14 +53,16 @@ internal sealed partial class GatewayActor
     private Func<string, bool> IsNameInUse =>
         field ??= name =>
             memberNames.Contains(name)
-            || (registry.Admitted.TryGetValue(name, out var node) && FindResponsiveSession(node.Process) is not null);
+            || (
+                replica.Registry.Admitted.TryGetValue(name, out var node)
+                && FindResponsiveSession(node.Process) is not null
+            );
 
-    private void AcceptConnection(PeerSocket peer)
+    public void AcceptConnection(PeerSocket peer)
     {
         var line = new LinkConnection(peer);
-        var hub = Self;
         connections[line] = null;
-        _ = Task.Run(() => ListenAsync(line, hub));
+        _ = Task.Run(() => ListenAsync(line, self));
         Greet(line);
         // The certificate may have been revoked since the handshake.
         if (peer.Tls is { IsTrusted: false })
@@ -61,21 +93,22 @@ internal sealed partial class GatewayActor
             Close(line);
     }
 
-    private void OnMessageReceived(MessageReceived heard)
+    /// <summary>Handles a link call, and checks any other message.</summary>
+    /// <returns>The session of the sender if the message is to be dispatched, otherwise null.</returns>
+    public ExecutorSession? Receive(LinkConnection line, object message)
     {
-        var (line, message, lane) = heard;
         if (!connections.TryGetValue(line, out var caller))
-            return;
+            return null;
         if (caller is null && message is LinkCall call)
             HandleLinkCall(line, call);
         if (caller is not { IsAdmitted: true, Call.Node: var node })
-            return;
+            return null;
         if (!PeerAuthorization.RefersOnlyToSender(message, node.Name, node.Process, NodeNameLookup))
         {
             refusals.Warn(
                 $"Rejected a message from node {node.Name} ({message.GetType().Name}): it impersonates another node"
             );
-            return;
+            return null;
         }
 
         if (
@@ -84,31 +117,19 @@ internal sealed partial class GatewayActor
         )
         {
             Refuse(line, new LinkRefused(why, IsFinal: false));
-            return;
+            return null;
         }
 
-        switch (lane, message)
-        {
-            case (Lane.Scheduler, ExecutorMessage):
-                caller.Scheduler.Tell(message);
-                break;
-            case (Lane.History, _):
-                dependencies.History.Tell(message, caller.HistoryReplyTo);
-                break;
-            case (Lane.Hub, PulseRequest m):
-                HandleLeaseRequest(caller, m);
-                break;
-            case (Lane.Hub, TrustReport m):
-                OnTrustReport(line, m);
-                break;
-            case (Lane.Hub, LinkShutdown m):
-                caller.Termination = (new Absence(node.Process, m.StoppedBy, HasLeft: true), boot.Milliseconds);
-                Close(line);
-                break;
-            default:
-                caller.TakeAsker(lane)?.Tell(message);
-                break;
-        }
+        return caller;
+    }
+
+    public void OnShutdown(LinkConnection line, ExecutorSession caller, LinkShutdown shutdown)
+    {
+        caller.Termination = (
+            new Absence(caller.Call.Node.Process, shutdown.StoppedBy, HasLeft: true),
+            boot.Milliseconds
+        );
+        Close(line);
     }
 
     private void HandleLinkCall(LinkConnection line, LinkCall call)
@@ -117,7 +138,8 @@ internal sealed partial class GatewayActor
         var port = new IPEndPoint(line.Peer.Host, call.Port);
         var node = call.Node with { Address = port.ToString() };
         var caller = sessions.GetValueOrDefault(node.Process);
-        var isAnother = (registry.Nodes.GetValueOrDefault(node.Process) ?? caller?.Call.Node ?? node).Name != node.Name;
+        var isAnother =
+            (replica.Registry.Nodes.GetValueOrDefault(node.Process) ?? caller?.Call.Node ?? node).Name != node.Name;
         if (
             (
                 isAnother
@@ -134,17 +156,23 @@ internal sealed partial class GatewayActor
         if (caller?.Connection is { } earlier)
             Close(earlier);
         line.PulseIntervalSeconds = LeaseRenewalPacer.GetIntervalSeconds(node.Lease);
-        connections[line] = sessions[node.Process] = caller ??= new ExecutorSession(Context.System, Self.Path, call);
+        connections[line] = sessions[node.Process] = caller ??= new ExecutorSession(system, self.Path, call);
         caller.Call = call with { Node = node };
         caller.Connection = line;
         caller.Termination = null;
         caller.VerifiedPort = null;
         AdmitOrRefuse(caller);
-        ScheduleReport();
+        scheduleReport();
         if (settings.FastCrashDetection && call.Port != 0 && caller.Connection is not null)
             _ = LivenessPort
                 .IsOwnedByAsync(node.Process, port, clock)
-                .PipeTo(Self, success: isIts => new PortVerified(caller, isIts ? port : null));
+                .PipeTo(self, success: isIts => new PortVerified(caller, isIts ? port : null));
+    }
+
+    public void ReviewAdmissions()
+    {
+        foreach (var caller in sessions.Values)
+            AdmitOrRefuse(caller);
     }
 
     private void AdmitOrRefuse(ExecutorSession caller)
@@ -152,18 +180,23 @@ internal sealed partial class GatewayActor
         if (caller.Connection is not { } line)
             return;
         if (
-            LinkAdmissionRules.CheckAgainstRegistry(caller.Call.Node, registry, caller.IsAdmitted, IsNameInUse) is
+            LinkAdmissionRules.CheckAgainstRegistry(
+                caller.Call.Node,
+                replica.Registry,
+                caller.IsAdmitted,
+                IsNameInUse
+            ) is
             { } refusal
         )
         {
             if (refusal == LinkAdmissionRules.CreateNameTakenRefusal(caller.Call.Node.Name))
-                clashes.RecordRefusal(caller.Call.Node.Name, line.Peer.Host.ToString());
+                NameClashes.RecordRefusal(caller.Call.Node.Name, line.Peer.Host.ToString());
             Refuse(line, refusal);
         }
         else if (
             !caller.IsAdmitted
-            && caller.Call.Term <= term
-            && registry.Nodes.TryGetValue(caller.Call.Node.Process, out var listed)
+            && caller.Call.Term <= replica.Term
+            && replica.Registry.Nodes.TryGetValue(caller.Call.Node.Process, out var listed)
         )
         {
             caller.IsAdmitted = true;
@@ -176,8 +209,7 @@ internal sealed partial class GatewayActor
         if (!refusal.IsFinal)
             LogRejection(line, refusal.Why);
         // Send the trust data, so that a revoked node knows that restarting will not help.
-        if (dependencies.Trust is { } trust)
-            line.Send(GetExcerpts(trust).ForNode(line.Peer.Tls!.Peer.Name));
+        trust.SendExcerpt(line);
         line.Send(refusal);
         Close(line);
     }
@@ -195,10 +227,10 @@ internal sealed partial class GatewayActor
             return;
         caller.Connection = null;
         caller.IsAdmitted = false;
-        ScheduleReport();
+        scheduleReport();
     }
 
-    private void OnConnectionLost(ConnectionLost broken)
+    public void OnConnectionLost(ConnectionLost broken)
     {
         if (!connections.TryGetValue(broken.Line, out var caller))
             return;
@@ -210,13 +242,13 @@ internal sealed partial class GatewayActor
         _ = new PortProbe(clock)
             .RefusedSinceAsync(port.Address.ToString(), port.Port)
             .PipeTo(
-                Self,
+                self,
                 success: since => new PortProbed(caller, call, since),
                 failure: _ => new PortProbed(caller, call, null)
             );
     }
 
-    private void OnProbed(PortProbed probed)
+    public void OnProbed(PortProbed probed)
     {
         // If the executor has reconnected since the probe began, it was still alive.
         if (probed is not { RefusedSince: { } since, Caller: var caller } || !ReferenceEquals(caller.Call, probed.Call))
@@ -226,21 +258,73 @@ internal sealed partial class GatewayActor
             ? new NodeClock(process, offset, caller.LastPulse?.RoundTrip)
             : null;
         caller.Termination = (new Absence(process, CrashDetector.EstimateStopTime(since, measured)), boot.Milliseconds);
-        ScheduleReport();
+        scheduleReport();
     }
 
-    private Absence GetAbsence(Incarnation process) =>
+    public Absence GetAbsence(Incarnation process) =>
         sessions.GetValueOrDefault(process)?.Termination is var (proof, at)
         && (proof.HasLeft || boot.Milliseconds - at < CrashVotes.VoteLifetime.TotalMilliseconds)
             ? proof
             : new Absence(process);
 
-    private sealed record MessageReceived(LinkConnection Line, object Message, Lane Lane);
+    public ExecutorSession? FindSession(Incarnation process) => sessions.GetValueOrDefault(process);
+
+    public ExecutorSession? FindResponsiveSession(Incarnation process) =>
+        sessions.TryGetValue(process, out var caller)
+        && caller.IsAdmitted
+        && caller.Connection?.SilentSeconds <= timeouts.Silent
+            ? caller
+            : null;
+
+    public void ForwardToExecutor(Incarnation to, long ofTerm, object order, IActorRef sender)
+    {
+        if (ofTerm != replica.Term || !sessions.TryGetValue(to, out var caller) || !caller.IsAdmitted)
+            return;
+        caller.Scheduler = sender;
+        try
+        {
+            caller.Connection?.Send(order, Lane.Scheduler);
+        }
+        catch (Exception e)
+        {
+            // One bad message must not crash the gateway and close all other connections.
+            refusals.Warn($"{order.GetType().Name} for node {caller.Call.Node.Name} cannot be serialized: {e.Message}");
+        }
+    }
+
+    // Sends executors the current scheduler nodes from gossip, whose confirmations their leases need.
+    public void RefreshView()
+    {
+        memberNames = [.. cluster.State.Members.Select(m => NodeRoles.NameOf(m.Roles))];
+        var seen = GatewayViewBuilder.Build(cluster, replica.Term, replica.Registry);
+        if (GatewayViewBuilder.AreEquivalent(seen, view))
+            return;
+        view = seen;
+        foreach (var line in connections.Keys.ToList())
+            Greet(line);
+    }
+
+    public void Tick(Action<Incarnation> onSessionRemoved)
+    {
+        foreach (var line in connections.Keys)
+            line.Tick(timeouts.Broken);
+        foreach (var (process, caller) in sessions)
+        {
+            if (caller.Connection is not null || replica.Registry.Nodes.ContainsKey(process))
+                continue;
+            sessions.Remove(process);
+            onSessionRemoved(process);
+        }
+
+        NameClashes.Tick();
+    }
+
+    internal sealed record MessageReceived(LinkConnection Line, object Message, Lane Lane);
 
     /// <param name="Fault">The peer's protocol violation, or null if the connection just ended.</param>
-    private sealed record ConnectionLost(LinkConnection Line, string? Fault);
+    internal sealed record ConnectionLost(LinkConnection Line, string? Fault);
 
-    private sealed record PortVerified(ExecutorSession Caller, IPEndPoint? Port);
+    internal sealed record PortVerified(ExecutorSession Caller, IPEndPoint? Port);
 
-    private sealed record PortProbed(ExecutorSession Caller, LinkCall Call, DateTimeOffset? RefusedSince);
+    internal sealed record PortProbed(ExecutorSession Caller, LinkCall Call, DateTimeOffset? RefusedSince);
 }

@@ -2,25 +2,48 @@ using Akka.Actor;
 using Akka.Cluster;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Protocol;
+using Dcron.Actors.Settings;
 
 namespace Dcron.Actors.Scheduler;
 
-// Keeps one link per executor. Member executors come from gossip, and linked ones from the executor registry.
-internal sealed partial class SchedulerActor
+/// <summary>
+/// Keeps one link per executor: member executors come from gossip, and linked ones from the executor registry.
+/// </summary>
+internal sealed class ExecutorLinks(
+    IActorContext context,
+    DcronSettings settings,
+    SchedulerState state,
+    PartitionRouter partitions,
+    Action setTimer,
+    TimeProvider clock
+)
 {
+    private readonly ExecutorMembers members = new();
     private readonly Dictionary<Incarnation, IActorRef> linked = [];
     private readonly HashSet<Incarnation> linkedThatAnswered = [];
 
     /// <summary>Null until it has been read. No executor may be declared gone before that.</summary>
-    private ExecutorRegistry? registry;
+    private ExecutorRegistry? registry = settings.AcceptsLinks ? null : ExecutorRegistry.Empty;
+    private bool hasSentNodesKnown;
+
+    public ExecutorRegistry Registry => registry ?? ExecutorRegistry.Empty;
+
+    /// <summary>Null if the cluster has none.</summary>
+    public MemberList? MembershipTable { get; set; }
+
+    public DateTimeOffset? NextLeaseExpiry =>
+        Instants.Earliest(members.NextGone, hasSentNodesKnown || registry is null ? null : OldLeasesExpireAt);
+
+    // One lease period into the term, executors that left before it can no longer start anything.
+    private DateTimeOffset OldLeasesExpireAt => state.Terms[^1].At + settings.Lease;
 
     // Each member with role executor has a link, from when it is up until it is removed.
-    private void OnMember(ClusterEvent.IMemberEvent e)
+    public void OnMember(ClusterEvent.IMemberEvent e)
     {
         var member = e.Member;
         // The directories of scheduler nodes serve the node list, so they need the drains.
         if (e is ClusterEvent.MemberUp && member.HasRole(NodeRoles.Scheduler))
-            Context
+            context
                 .ActorSelection(new RootActorPath(member.Address) / "user" / ClusterPeers.DirectoryName)
                 .Tell(state.Drains);
         if (!member.HasRole(NodeRoles.Executor))
@@ -36,10 +59,10 @@ internal sealed partial class SchedulerActor
                 break;
             case ClusterEvent.MemberRemoved:
                 if (members.LinkOf(member) is { } link)
-                    Context.Stop(link);
-                TellPartitions(new NodeUnavailable(ClusterMembers.ProcessOf(member), Removed: true));
+                    context.Stop(link);
+                partitions.TellAll(new NodeUnavailable(ClusterMembers.ProcessOf(member), Removed: true));
                 members.Remove(member, clock.Now() + settings.Lease);
-                SetTimer();
+                setTimer();
                 break;
         }
     }
@@ -53,31 +76,58 @@ internal sealed partial class SchedulerActor
             ClusterMembers.ProcessOf(member),
             NodeRoles.TagsOf(member.Roles)
         );
-        var executor = Context.System.ActorSelection(
+        var executor = context.System.ActorSelection(
             new RootActorPath(member.Address) / "user" / ClusterPeers.ExecutorName
         );
         var term = state.Term;
-        var link = Context.ActorOf(
-            Props.Create(() => new ExecutorLink(term, node, executor, partitions, clock)),
+        var all = partitions.All;
+        var link = context.ActorOf(
+            Props.Create(() => new ExecutorLink(term, node, executor, all, clock)),
             $"link-{node.Incarnation}"
         );
         members.Add(member, link);
         return link;
     }
 
-    private void OnNodeReady(NodeReady ready)
+    public void SetReachable(Member member, bool isReachable) =>
+        members.LinkOf(member)?.Tell(new LinkReachable(isReachable));
+
+    public void RecordDeath(NodeDied died) => members.RecordDeath(died);
+
+    public void RecordReady(Incarnation process)
     {
-        // An executor that reconnects within this term reports the current term, which says nothing about earlier ones.
-        if (ready.PreviousTerm < state.Term)
-            start.RecordEarlierTerm(ready.PreviousTerm);
-        if (linked.ContainsKey(ready.Node.Incarnation))
-            linkedThatAnswered.Add(ready.Node.Incarnation);
-        start.RecordNodeUp();
-        CheckClusterStart();
+        if (linked.ContainsKey(process))
+            linkedThatAnswered.Add(process);
+    }
+
+    // A restarted partition has missed earlier messages.
+    public void OnPartitionUp(PartitionUp up)
+    {
+        if (settings.AcceptsLinks && registry is { } linkedOnes)
+            partitions.All[up.Index].Tell(BuildNodesAwaited(linkedOnes));
+        foreach (var link in members.Links.Concat(linked.Values))
+            link.Tell(up);
+    }
+
+    public void SendNodesKnownIfDue(IActorRef partition)
+    {
+        if (OldLeasesExpireAt <= clock.Now() && registry is { } read)
+            partition.Tell(BuildNodesKnown(read));
+    }
+
+    public void ReportExpiredLeases(DateTimeOffset now)
+    {
+        foreach (var gone in members.TakeGone(now, MembershipTable))
+            partitions.TellAll(gone);
+        if (!hasSentNodesKnown && now >= OldLeasesExpireAt && registry is { } read)
+        {
+            hasSentNodesKnown = true;
+            partitions.TellAll(BuildNodesKnown(read));
+        }
     }
 
     private NodesKnown BuildNodesKnown(ExecutorRegistry read) =>
-        new(members.GetPossiblyActive(clock.Now()).Union(read.Nodes.Keys)) { List = membershipTable };
+        new(members.GetPossiblyActive(clock.Now()).Union(read.Nodes.Keys)) { List = MembershipTable };
 
     private NodesAwaited BuildNodesAwaited(ExecutorRegistry read) =>
         new([
@@ -85,12 +135,12 @@ internal sealed partial class SchedulerActor
             .. read.Admitted.Values.Select(node => node.Process),
         ]);
 
-    private void OnRegistry(RegistryPersisted persisted)
+    public void OnRegistry(RegistryPersisted persisted)
     {
         var ends = persisted.Absences.ToDictionary(end => end.Process, end => end.StoppedBy);
         foreach (var barred in persisted.Registry.Barred.Keys)
             Unlink(barred, gone: null);
-        foreach (var (process, node) in (registry ?? ExecutorRegistry.Empty).Nodes)
+        foreach (var (process, node) in Registry.Nodes)
         {
             if (persisted.Registry.Nodes.ContainsKey(process))
                 continue;
@@ -98,18 +148,16 @@ internal sealed partial class SchedulerActor
             var isFree =
                 linkedThatAnswered.Remove(process)
                 || stoppedBy is not null
-                || !node.MayHaveLeaseFromOldCluster(membershipTable);
+                || !node.MayHaveLeaseFromOldCluster(MembershipTable);
             Unlink(process, isFree ? new NodeGone(process, stoppedBy) : NodeGone.Unfenced(process));
         }
 
         if (registry is null)
-            TellPartitions(BuildNodesAwaited(persisted.Registry));
+            partitions.TellAll(BuildNodesAwaited(persisted.Registry));
         registry = persisted.Registry;
-        features.Publish(Facts);
-        SetTimer();
     }
 
-    private void OnRoute(LinkRouted routed)
+    public void OnRoute(LinkRouted routed)
     {
         if (!linked.TryGetValue(routed.Node.Process, out var link))
         {
@@ -117,8 +165,8 @@ internal sealed partial class SchedulerActor
                 return;
             var node = new NodeInfo(routed.Node.Name, routed.Node.Process, routed.Node.Tags);
             // Avoid the expression overload of Props.Create, which is too slow for thousands of links.
-            linked[node.Incarnation] = link = Context.ActorOf(
-                Props.Create<ExecutorLink>(state.Term, node, routed.Gateway, partitions, clock)
+            linked[node.Incarnation] = link = context.ActorOf(
+                Props.Create<ExecutorLink>(state.Term, node, routed.Gateway, partitions.All, clock)
             );
         }
 
@@ -130,6 +178,6 @@ internal sealed partial class SchedulerActor
         if (linked.Remove(process, out var link))
             link.Tell(new LinkEnded(gone));
         else if (gone is not null)
-            TellPartitions(gone);
+            partitions.TellAll(gone);
     }
 }

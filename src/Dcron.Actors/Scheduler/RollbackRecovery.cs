@@ -4,25 +4,27 @@ using Dcron.Actors.Settings;
 
 namespace Dcron.Actors.Scheduler;
 
-// Moves a store rollback from this node's file into the journal, where each term passes it on to the next.
-internal sealed partial class SchedulerActor
+/// <summary>
+/// Moves a store rollback from this node's file into the journal, where each term passes it on to the next.
+/// </summary>
+internal sealed class RollbackRecovery(DcronSettings settings, ILoggingAdapter log)
 {
     private RollbackNotice? rollbackNotice;
 
     // Requested from the pause actor, also after its restart, until every partition has recorded it.
-    private SetPause? initialPause;
+    public SetPause? InitialPause { get; private set; }
 
     /// <summary>The rollback that the new term records. Null if there has never been one.</summary>
-    private StoreRollback? ReadRollback(DateTimeOffset now)
+    public StoreRollback? ReadRollback(ImmutableArray<TermBegan> terms, DateTimeOffset now)
     {
-        var known = state.Terms.Select(term => term.Rollback).OfType<StoreRollback>().MaxBy(rollback => rollback.At);
+        var known = terms.Select(term => term.Rollback).OfType<StoreRollback>().MaxBy(rollback => rollback.At);
         if ((rollbackNotice = settings.RollbackFile?.Read()) is not { } notice)
             return known;
         // If another node has scheduled since, the cluster is in use again, and a late failover must not pause it.
-        if (notice.Paused && state.Terms.All(term => term.At <= notice.At || term.Node == settings.NodeName))
+        if (notice.Paused && terms.All(term => term.At <= notice.At || term.Node == settings.NodeName))
         {
             var reason = $"the store was restored at {Instants.Text(notice.At)}";
-            initialPause = new SetPause(null, reason, By: "store recovery", Until: null) { ByAdministrator = true };
+            InitialPause = new SetPause(null, reason, By: "store recovery", Until: null) { ByAdministrator = true };
         }
 
         if (notice.CatchUp || known?.At >= notice.At)
@@ -36,10 +38,10 @@ internal sealed partial class SchedulerActor
         return rollback;
     }
 
-    private void DeleteRollbackNotice()
+    public void ClearInitialPause() => InitialPause = null;
+
+    public void DeleteNotice()
     {
-        initialPause = null;
-        features.Publish(Facts);
         try
         {
             if (rollbackNotice is { } applied)

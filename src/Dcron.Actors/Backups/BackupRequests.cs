@@ -1,0 +1,63 @@
+using Akka.Actor;
+using Dcron.Actors.Client;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Identity;
+
+namespace Dcron.Actors.Backups;
+
+/// <summary>Sends the requests of a backup or restore to the scheduler, and retries them during a failover.</summary>
+internal sealed class BackupRequests(IActorRef scheduler, IDcronClient client, TimeSpan timeout)
+{
+    // Enough to outlast a failover. All requests here are idempotent.
+    private const int MaxAttempts = 6;
+
+    // An older scheduler would not respond, or would restore jobs without their state. This node would drop a newer
+    // one's job fields.
+    public async Task<ClusterView> CheckReleasesAsync(CancellationToken cancel)
+    {
+        var cluster = await client.ShowClusterAsync(cancel);
+        var own = BackupFile.ThisRelease.ToString();
+        return
+            cluster.Members.FirstOrDefault(node => node.Roles.Contains(NodeRoles.Scheduler) && node.Version != own)
+                is { } other
+            ? throw new BackupRefusedException(
+                $"Scheduler node {other.Name} runs release {other.Version}, but this node runs {own}. Finish the upgrade first."
+            )
+            : cluster;
+    }
+
+    // Asks the pause actor, because the scheduler itself knows no pauses just after a failover.
+    public async Task<ImmutableArray<PauseRule>> ReadPausesAsync(CancellationToken cancel) =>
+        (await AskAsync<BackupPage>(new ReadBackup(BackupPart.Pauses), cancel)).Pauses;
+
+    public async Task<ImmutableArray<AccessToken>> ReadTokensAsync(CancellationToken cancel) =>
+        (await AskAsync<TokenAnswer>(new TokenCommand.List(Caller.Anonymous), cancel)).Tokens;
+
+    public async Task<T> AskAsync<T>(object message, CancellationToken cancel)
+    {
+        var answer = await RetryAsync(() => scheduler.Ask<object>(message, timeout, cancel));
+        // A page is refused when one of its jobs is too large for a message.
+        return answer is not T && answer is JobReply.Refused refused
+            ? throw new BackupRefusedException(refused.Reason)
+            : (T)answer;
+    }
+
+    public async Task<T> RetryAsync<T>(Func<Task<T>> ask)
+    {
+        for (var tried = 1; ; tried++)
+        {
+            try
+            {
+                return await ask();
+            }
+            catch (Exception e) when (e is AskTimeoutException or SchedulerUnavailableException)
+            {
+                if (tried == MaxAttempts)
+                    throw new SchedulerUnavailableException(
+                        $"No scheduler responded within {MaxAttempts * timeout.TotalSeconds:0} s.",
+                        e
+                    );
+            }
+        }
+    }
+}

@@ -1,0 +1,22 @@
+using Akka.Actor;
+
+namespace Dcron.Actors.Scheduler;
+
+/// <summary>Sends messages to the partitions of one term.</summary>
+internal sealed class PartitionRouter
+{
+    /// <summary>The partitions by index. Empty until the term has begun.</summary>
+    public IReadOnlyList<IActorRef> All { get; private set; } = [];
+
+    public int Count => All.Count;
+
+    public void Start(int count, Func<int, IActorRef> start) => All = [.. Enumerable.Range(0, count).Select(start)];
+
+    public void Route(JobId job, object message) => All[job.PartitionOf(Count)].Tell(message);
+
+    public void TellAll(object message)
+    {
+        foreach (var partition in All)
+            partition.Tell(message);
+    }
+}
