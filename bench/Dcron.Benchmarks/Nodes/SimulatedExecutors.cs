@@ -96,7 +96,9 @@ internal sealed class SimulatedExecutors(NodeUnderTest seed, int first, int coun
             );
             var runners = new RunnerSet(new NoopRunner());
             var executor = system.ActorOf(
-                Props.Create<ExecutorActor>(settings, self.Process, peers, runners, clock, new BootClock(), null)
+                Props.Create(() =>
+                    new ExecutorActor(settings, self.Process, peers, runners, clock, new BootClock(), null, null)
+                )
             );
             var uplink = new Uplink(
                 executor,
