@@ -24,7 +24,7 @@ public sealed class RegexTimeoutsSpec
                 Options,
                 Patience
             )
-            where !Regex.IsMatch(use.Value, @"(Timeout\.Infinite|RegexOptions\.\w+)\)\]\s*$", Options, Patience)
+            where !Regex.IsMatch(use.Value, @"(Timeout\.Infinite|RegexOptions\.\w+)\s*\)\]\s*$", Options, Patience)
             select $"{Path.GetFileName(file)}: {use.Value}"
         );
 }

@@ -12,7 +12,8 @@ public sealed class TestConventionsSpec
         Assert.Empty(
             from file in SourceTree.FilesIn("tests")
             where File.ReadLines(file).Contains("using CsCheck;")
-            where Regex.IsMatch(File.ReadAllText(file), @"(?<!\.Seeded\(\))\.Sample\w*\(", RegexOptions.None, Patience)
+            where
+                Regex.IsMatch(File.ReadAllText(file), @"(?<!\.Seeded\(\)\s*)\.Sample\w*\(", RegexOptions.None, Patience)
             select Path.GetFileName(file)
         );
 

@@ -74,7 +74,7 @@ internal static partial class MetricsPage
     // The second half is optional so that a call of another shape fails the test instead of being left out.
     private const string InstrumentPattern =
         @"\.Create(Observable)?(?<kind>Counter|UpDownCounter|Histogram|Gauge)(<\w+>)?\("
-        + @"(\s*""(?<name>[\w.]+)"",[^;]*?(unit: null|""(?<unit>s|By|\{\w+\})""),\s*""(?<description>[^""]+)""[,)])?";
+        + @"(\s*""(?<name>[\w.]+)"",[^;]*?(unit: null|""(?<unit>s|By|\{\w+\})""),\s*""(?<description>[^""]+)""\s*[,)])?";
 
     [GeneratedRegex(InstrumentPattern, RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
     private static partial Regex Instrument();
