@@ -32,7 +32,9 @@ internal sealed class DcronCaller(NodeUnderTest node, Store kind) : ICaller
                 )}} * * * * *", "timezone": "Europe/Berlin", "labels": {"team": "team-{{job % 20}}"}, "timeout": "30s",
                  "overlap": "skip", "history": {"keep": {{work.GetHistoryKeep(job)}} },
                  "work": {"kind": "http", "url": "{{receiverUrl}}{{Workload.GetUrlPath(job)}}"} }
-                """.ReplaceLineEndings("")
+                """.ReplaceLineEndings(
+                    ""
+                )
             )
         );
 
