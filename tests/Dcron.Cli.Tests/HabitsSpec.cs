@@ -47,6 +47,7 @@ public sealed class HabitsSpec
         "dcron: Option '-l' can be given only once. --label takes one exact NAME=VALUE"
     )]
     [InlineData("job ls --state a --state b", "dcron: Option '--state' can be given only once. Run")]
+    [InlineData("report --since 2h", "Unknown option '--since'. Run 'dcron report --help' for usage.")]
     [InlineData("job frobnicate", "Available commands: list, show,")]
     [InlineData(
         "job list --lable a=b",

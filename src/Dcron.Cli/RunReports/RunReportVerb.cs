@@ -44,9 +44,7 @@ internal static class RunReportVerb
             {
                 var words = parsed.GetValue(when) ?? [];
                 if (words.FirstOrDefault(word => word.StartsWith("--", StringComparison.Ordinal)) is { } unknown)
-                    throw Failure.UsageError(
-                        $"Unknown option '{unknown}'. A period needs no option, as in 'dcron report since friday'."
-                    );
+                    throw Failure.UsageError($"Unknown option '{unknown}'. Run 'dcron report --help' for usage.");
                 var filter = new NightFilter(
                     string.Join(' ', words),
                     parsed.GetValue(zone) ?? LocalZone.Find(session.Terminal),
