@@ -67,6 +67,9 @@ public static class StoredReason
     /// <summary>The due time was missed, and the misfire policy skipped it.</summary>
     public static bool IsMisfire(string reason) => HasPrefix(reason, "misfire:");
 
+    /// <summary>The execution was killed on request, and neither the requester nor a reason was recorded.</summary>
+    internal static bool IsUnexplainedKill(string reason) => reason == "killed";
+
     /// <summary>The node refused the attempt or could not start it, so there is no output.</summary>
     public static bool IsNotStarted(string reason) => IsNotAllowed(reason) || HasPrefix(reason, NotStartedPrefix);
 

@@ -61,7 +61,8 @@ public static class RunReportWords
     public static string Sentence(this RunReportGroup group)
     {
         // The title already says "was killed".
-        var cause = group.Cause is "" or "killed" ? "" : ": " + StoredReason.Display(group.Cause).TrimEnd('.');
+        var hasCause = group.Cause.Length > 0 && !StoredReason.IsUnexplainedKill(group.Cause);
+        var cause = hasCause ? ": " + StoredReason.Display(group.Cause).TrimEnd('.') : "";
         return $"{group.Title()}{cause}. {group.Consequence()}".TrimEnd();
     }
 
