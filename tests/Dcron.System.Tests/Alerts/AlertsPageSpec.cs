@@ -38,6 +38,9 @@ public sealed class AlertsPageSpec(UiCluster ui)
         await Assertions
             .Expect(page.FindByRole(AriaRole.Region, "Deliveries"))
             .ToContainTextAsync("rejected for gone@example.org (550 mailbox unavailable)");
+        await Assertions
+            .Expect(page.FindByRole(AriaRole.Region, "Notification channels"))
+            .ToContainTextAsync("morning digest");
         await page.FindByRole(AriaRole.Button, "Send now: morning").ClickAsync();
         await ui.Mail.WaitForMailAsync("lead@example.org", "team=wages");
         await Assertions
