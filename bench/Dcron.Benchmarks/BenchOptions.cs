@@ -26,7 +26,7 @@ internal sealed record BenchOptions(
             {FormatScenarioList(onlyByName: true)}
 
               --short         small numbers, to see that the program works; the figures mean nothing
-              --runs N        everything N times, each on new nodes; the medians are told
+              --runs N        run everything N times on new nodes, and report the medians
               --jobs N,...    this many jobs, one number after the other
               --nodes N,...   this many executors, one number after the other
               --store S,...   sqlite (the default), postgresql, etcd; the server is started for the run

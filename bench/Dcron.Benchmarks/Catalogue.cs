@@ -92,7 +92,7 @@ internal static class Catalogue
         ),
         new(
             "watchers",
-            "1,000 watchers of the event stream: what they cost the node that schedules",
+            "1,000 watchers of the event stream: what they cost the active scheduler",
             "--seconds --settle",
             s => [new Watchers(s.Short ? 5 : 1000, s.GetTiming(60, 60))]
         ),

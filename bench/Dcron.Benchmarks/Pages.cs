@@ -119,7 +119,7 @@ internal sealed class Pages(int jobs, int running, int browsers, Timing timing) 
             );
         await timing.SettleAsync();
         var (with, shown) = await MeasureCpuAsync(node, apiNode);
-        report.Add("CPU of the node that schedules, without pages", without, "%");
+        report.Add("CPU of the active scheduler, without pages", without, "%");
         report.Add($"the same with {browsers} pages of the other", with, "%", below: without + 5);
         report.Add("CPU of the node that shows them", shown, "%");
     }

@@ -53,7 +53,7 @@ internal sealed class Watchers(int watchers, Timing timing) : Scenario
         var scheduler = new CpuMeter(node.RunningProcessId);
         var api = new CpuMeter(apiNode.RunningProcessId);
         await timing.WaitForMeasurementAsync();
-        report.Add($"{when}: CPU of the node that schedules, of one core", scheduler.Cores * 100, "%");
+        report.Add($"{when}: CPU of the active scheduler, of one core", scheduler.Cores * 100, "%");
         report.Add($"{when}: CPU of the node that is watched", api.Cores * 100, "%");
     }
 

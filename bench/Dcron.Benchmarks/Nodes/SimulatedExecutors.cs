@@ -104,7 +104,7 @@ internal sealed class SimulatedExecutors(NodeUnderTest seed, int first, int coun
                 executor,
                 peers,
                 () => RecordHello(number),
-                _ => Console.WriteLine($"{self.Name} was taken out"),
+                _ => Console.WriteLine($"{self.Name} was downed"),
                 _ => { }
             );
             system.ActorOf(
