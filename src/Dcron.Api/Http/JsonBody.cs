@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Text.Json;
 using System.Text.Unicode;
-using Dcron.Application.Dkron;
 using Microsoft.Net.Http.Headers;
 
 namespace Dcron.Api.Http;
@@ -106,13 +105,13 @@ public sealed class JsonBody : IDisposable
             var document = JsonDocument.Parse(bytes, Strict);
             if (document.RootElement.ValueKind == JsonValueKind.Object)
                 return new JsonBody(document);
-            var kind = JsonText.KindOf(document.RootElement);
+            var kind = JsonText.DescribeKind(document.RootElement);
             document.Dispose();
             return Invalid($"The body is {kind}; send a JSON object.");
         }
         catch (JsonException e)
         {
-            return Invalid(JsonText.Explain(e));
+            return Invalid(JsonText.DescribeParseError(e));
         }
     }
 

@@ -8,65 +8,35 @@ namespace Dcron.Api.Http;
 /// </summary>
 internal sealed class TextMembers
 {
-    private const int MaxProblems = 20;
-
     private readonly Dictionary<string, string> texts = [];
 
-    private TextMembers(ApiProblem? refusal) => Refusal = refusal;
+    public ApiProblem? Refusal { get; private init; }
 
-    public ApiProblem? Refusal { get; private set; }
-
+    /// <summary>Null if the member is absent, and empty if it is JSON null.</summary>
     public string? this[string name] => texts.GetValueOrDefault(name);
 
-    public static async Task<TextMembers> ReadAsync(HttpRequest request, params string[] known)
+    public static async Task<TextMembers> ReadAsync(HttpRequest request, params string[] fields)
     {
         if (request.HttpContext.Features.Get<IHttpRequestBodyDetectionFeature>() is { CanHaveBody: false })
-            return new TextMembers(refusal: null);
+            return new TextMembers();
         using var body = await JsonBody.ReadAsync(request);
-        var members = new TextMembers(body.Refusal);
-        if (body.Refusal is null)
-            members.ReadMembers(body.Root, known);
-        return members;
+        if (body.Refusal is not null)
+            return new TextMembers { Refusal = body.Refusal };
+
+        var members = new TextMembers();
+        var advice = fields.Length == 0 ? "this request takes no fields" : "valid fields: " + string.Join(", ", fields);
+        var problems = JsonObjectReader.OpenFlatRequest(body.Root, fields, _ => advice, members.AddText).Problems;
+        return problems.Count == 0 ? members : new TextMembers { Refusal = ApiProblem.InvalidDocument(problems) };
     }
 
-    private void ReadMembers(JsonElement root, string[] known)
+    private Problem? AddText(string name, JsonElement value)
     {
-        var problems = new List<Problem>();
-        foreach (var member in root.EnumerateObject())
-        {
-            if (ReadMember(member, known) is not { } problem)
-                continue;
-            problems.Add(problem);
-            if (problems.Count == MaxProblems)
-                break;
-        }
-
-        if (problems.Count > 0)
-            Refusal = ApiProblem.InvalidDocument(problems);
-    }
-
-    private Problem? ReadMember(JsonProperty member, string[] known)
-    {
-        try
-        {
-            var name = member.Name;
-            if (!known.Contains(name))
-            {
-                var remedy =
-                    known.Length == 0 ? "this request takes no fields" : "valid fields: " + string.Join(", ", known);
-                return new Problem(Excerpt.Shorten(name), $"is not a known field; {remedy}");
-            }
-
-            if (member.Value.ValueKind is not (JsonValueKind.String or JsonValueKind.Null))
-                return new Problem(name, "must be a string");
-            return texts.TryAdd(name, member.Value.GetString() ?? "")
-                ? null
-                : new Problem(name, "is specified twice; remove one");
-        }
-        catch (InvalidOperationException)
-        {
-            // An unpaired surrogate is detected only when the string is decoded.
-            return new Problem("", "contains invalid Unicode");
-        }
+        if (value.ValueKind is not (JsonValueKind.String or JsonValueKind.Null))
+            return new Problem(name, "must be a string");
+        var text = value.ValueKind == JsonValueKind.Null ? "" : JsonText.DecodeString(value);
+        if (text is null)
+            return JsonObjectReader.InvalidUnicode;
+        texts[name] = text;
+        return null;
     }
 }

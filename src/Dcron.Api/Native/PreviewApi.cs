@@ -5,7 +5,6 @@ using Dcron.Api.Description;
 using Dcron.Api.Http;
 using Dcron.Api.Views;
 using Dcron.Application.Access;
-using Dcron.Application.Dkron;
 using Dcron.Core.Calendars;
 using Dcron.Core.Nodes;
 

@@ -36,35 +36,17 @@ public static class GoJson
         }
         catch (JsonException e)
         {
-            throw new GoJsonException(JsonText.Explain(e).TrimEnd('.'));
+            throw new GoJsonException(JsonText.DescribeParseError(e).TrimEnd('.'));
         }
     }
 
     /// <exception cref="GoJsonException">The string contains an unpaired surrogate.</exception>
-    public static string GetString(JsonElement element, string field)
-    {
-        try
-        {
-            return element.GetString() ?? "";
-        }
-        catch (InvalidOperationException)
-        {
-            throw new GoJsonException($"the text of field {field} is not valid Unicode");
-        }
-    }
+    public static string GetString(JsonElement element, string field) =>
+        JsonText.DecodeString(element) ?? throw new GoJsonException($"the text of field {field} is not valid Unicode");
 
     /// <exception cref="GoJsonException">The name contains an unpaired surrogate.</exception>
-    public static string GetName(JsonProperty member)
-    {
-        try
-        {
-            return member.Name;
-        }
-        catch (InvalidOperationException)
-        {
-            throw new GoJsonException("the name of a field is not valid Unicode");
-        }
-    }
+    public static string GetName(JsonProperty member) =>
+        JsonText.DecodeName(member) ?? throw new GoJsonException("the name of a field is not valid Unicode");
 
     public static GoJsonException TypeMismatch(JsonElement element, string field, string goType)
     {

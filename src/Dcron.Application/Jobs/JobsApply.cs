@@ -3,7 +3,6 @@ using System.Text.Json;
 using Dcron.Actors.Protocol;
 using Dcron.Application.Access;
 using Dcron.Application.Changes;
-using Dcron.Application.Dkron;
 using Dcron.Application.Errors;
 
 namespace Dcron.Application.Jobs;
@@ -281,10 +280,10 @@ public sealed class JobsApply(
             return Reject(
                 item,
                 "",
-                new Problem("", $"is {JsonText.KindOf(document)}, but a job document must be an object")
+                new Problem("", $"is {JsonText.DescribeKind(document)}, but a job document must be an object")
             );
         var shown = JsonText.FindMember(document, "name") is { ValueKind: JsonValueKind.String } name
-            ? Excerpt.Shorten(GetStringOrEmpty(name))
+            ? Excerpt.Shorten(JsonText.DecodeString(name) ?? "")
             : "";
         if (!JobDocument.TryReadExported(document, out definition, out pause, out var problems))
             return Reject(item, shown, [.. problems]);
@@ -395,17 +394,5 @@ public sealed class JobsApply(
 
         /// <summary>The only parts of the document that are kept, to compute warnings later.</summary>
         public (Target Target, Schedule Schedule, IReadOnlyList<string> WarningsOfWork)? WarningInputs { get; set; }
-    }
-
-    private static string GetStringOrEmpty(JsonElement text)
-    {
-        try
-        {
-            return text.GetString()!;
-        }
-        catch (InvalidOperationException)
-        {
-            return "";
-        }
     }
 }

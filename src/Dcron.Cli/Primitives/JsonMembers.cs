@@ -18,18 +18,6 @@ internal static class JsonMembers
 
     public static string ToJsonName(string property) => JsonNamingPolicy.CamelCase.ConvertName(property);
 
-    /// <summary>Null if the element is not a string, or is invalid Unicode, which is detected only on access.</summary>
-    public static string? AsText(this JsonElement element)
-    {
-        if (element.ValueKind != JsonValueKind.String)
-            return null;
-        try
-        {
-            return element.GetString();
-        }
-        catch (InvalidOperationException)
-        {
-            return null;
-        }
-    }
+    /// <inheritdoc cref="JsonText.DecodeString"/>
+    public static string? AsText(this JsonElement element) => JsonText.DecodeString(element);
 }

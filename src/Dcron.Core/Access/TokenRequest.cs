@@ -23,12 +23,13 @@ public sealed record TokenRequest(string Name, Role Role, ImmutableArray<JobLabe
     /// </summary>
     public static TokenRequest? Read(JsonElement root, out IReadOnlyList<Problem> problems)
     {
-        var found = new JobDocumentProblems();
-        var request = JobDocumentObject.Open(root, "", found, """{"name": "deploy", "role": "editor"}""")
-            is { } document
-            ? Read(document)
-            : null;
-        problems = [.. found.ToList().Concat(request?.Validate() ?? []).DistinctBy(problem => problem.Field)];
+        var request = JsonObjectReader.ReadDocument(
+            root,
+            """{"name": "deploy", "role": "editor"}""",
+            Read,
+            out var found
+        );
+        problems = [.. found.Concat(request?.Validate() ?? []).DistinctBy(problem => problem.Field)];
         return problems.Count == 0 ? request : null;
     }
 
@@ -66,7 +67,7 @@ public sealed record TokenRequest(string Name, Role Role, ImmutableArray<JobLabe
         && Encoding.UTF8.GetByteCount(text) <= MaxLabelBytes
         && !text.Any(char.IsControl);
 
-    private static TokenRequest Read(JobDocumentObject document)
+    private static TokenRequest Read(JsonObjectReader document)
     {
         var name = document.ReadString("name", new TextRule(MaxNameLength, "deploy")) ?? "";
         var role = RoleWords.Parse(document.ReadString("role", new TextRule(MaxNameLength, "viewer")) ?? "");
@@ -76,7 +77,7 @@ public sealed record TokenRequest(string Name, Role Role, ImmutableArray<JobLabe
         // Elsewhere a null value means absent, but dropping a label would widen the token's scope.
         if (labels is not null && labels.Count < document.ReadRaw("labels")?.GetPropertyCount())
             document.AddProblem("labels", "must all have a value", LabelsExample);
-        var endless = document.ReadRaw("for") is { } given && JobDocumentObject.IsWord(given, "ever");
+        var endless = document.HasKeyword("for", "ever");
         TimeSpan? lasts = endless
             ? null
             : document.ReadDuration("for", MinLifetime, MaxLifetime, "90d") ?? TokenRules.DefaultLifetime;

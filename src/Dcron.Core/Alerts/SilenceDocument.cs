@@ -13,44 +13,42 @@ public static class SilenceDocument
     private static readonly TextRule NoteRule = new(4 * OperatorNote.MaxReasonLength, "migration", Empty: true);
 
     /// <returns>A silence without an ID or creation time. It is invalid if there are problems.</returns>
-    public static Silence Read(JsonElement root, out IReadOnlyList<Problem> problems)
+    public static Silence Read(JsonElement root, out IReadOnlyList<Problem> problems) =>
+        JsonObjectReader.ReadDocument(
+            root,
+            $$"""{"jobs": ["backup"], "until": "{{UntilExample}}"}""",
+            Read,
+            out problems
+        ) ?? new Silence("", default, default, "", "");
+
+    private static Silence Read(JsonObjectReader document)
     {
-        var found = new JobDocumentProblems();
-        var silence = new Silence("", default, default, "", "");
-        if (
-            JobDocumentObject.Open(root, "", found, $$"""{"jobs": ["backup"], "until": "{{UntilExample}}"}""") is
-            { } document
+        var labels = document.ReadMap("labels", Silence.MaxFilters, JobLabel.ValueRule, """{"team": "web"}""", _ =>
+            null
+        );
+        var silence = new Silence(
+            "",
+            default,
+            ReadUntil(document),
+            document.ReadString("by", NoteRule) ?? "",
+            document.ReadString("reason", NoteRule) ?? ""
         )
         {
-            var labels = document.ReadMap("labels", Silence.MaxFilters, JobLabel.ValueRule, """{"team": "web"}""", _ =>
-                null
-            );
-            silence = new Silence(
-                "",
-                default,
-                ReadUntil(document),
-                document.ReadString("by", NoteRule) ?? "",
-                document.ReadString("reason", NoteRule) ?? ""
-            )
-            {
-                Jobs = document.ReadStrings("jobs", Silence.MaxFilters, FilterRule, """["backup-*"]""") ?? [],
-                Labels = [.. labels?.Select(label => new JobLabel(label.Key, label.Value)) ?? []],
-                Nodes = document.ReadStrings("nodes", Silence.MaxFilters, FilterRule, """["worker-1"]""") ?? [],
-                Kinds =
-                [
-                    .. (document.ReadStrings("kinds", Silence.MaxFilters, FilterRule, """["failed"]""") ?? [])
-                        .Distinct()
-                        .Select(word => ReadKind(document, word)),
-                ],
-            };
-            document.ReportUnknownMembers();
-        }
-
-        problems = found.ToList();
+            Jobs = document.ReadStrings("jobs", Silence.MaxFilters, FilterRule, """["backup-*"]""") ?? [],
+            Labels = [.. labels?.Select(label => new JobLabel(label.Key, label.Value)) ?? []],
+            Nodes = document.ReadStrings("nodes", Silence.MaxFilters, FilterRule, """["worker-1"]""") ?? [],
+            Kinds =
+            [
+                .. (document.ReadStrings("kinds", Silence.MaxFilters, FilterRule, """["failed"]""") ?? [])
+                    .Distinct()
+                    .Select(word => ReadKind(document, word)),
+            ],
+        };
+        document.ReportUnknownMembers();
         return silence;
     }
 
-    private static DateTimeOffset ReadUntil(JobDocumentObject document)
+    private static DateTimeOffset ReadUntil(JsonObjectReader document)
     {
         // The journal keeps milliseconds.
         if (document.ReadString("until", FilterRule) is { } text && Instants.TryParseInSafeRange(text, out var until))
@@ -59,7 +57,7 @@ public static class SilenceDocument
         return default;
     }
 
-    private static AlertKind ReadKind(JobDocumentObject document, string word)
+    private static AlertKind ReadKind(JsonObjectReader document, string word)
     {
         var kind = Silence.SilenceableKinds.FirstOrDefault(kind => kind.ToName() == word);
         if (kind == default)

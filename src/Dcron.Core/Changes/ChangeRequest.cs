@@ -50,17 +50,13 @@ public sealed record ChangeRequest(string Action)
         out IReadOnlyList<Problem> problems
     )
     {
-        var found = new JobDocumentProblems();
-        var read = JobDocumentObject.Open(root, "", found, """{"action": "pause", "jobs": ["backup"]}""")
-            is { } document
-            ? Read(document, now)
-            : null;
-        problems = found.ToList();
+        const string example = """{"action": "pause", "jobs": ["backup"]}""";
+        var read = JsonObjectReader.ReadDocument(root, example, document => Read(document, now), out problems);
         request = problems.Count == 0 ? read : null;
         return request is not null;
     }
 
-    private static ChangeRequest? Read(JobDocumentObject document, DateTimeOffset now)
+    private static ChangeRequest? Read(JsonObjectReader document, DateTimeOffset now)
     {
         var word = new TextRule(256);
         var note = new TextRule(int.MaxValue, Lines: true, Empty: true);
@@ -111,7 +107,7 @@ public sealed record ChangeRequest(string Action)
     }
 
     // An omitted filter must not select all jobs.
-    private static ChangeRequest ReadJobSelection(ChangeRequest request, JobDocumentObject document)
+    private static ChangeRequest ReadJobSelection(ChangeRequest request, JsonObjectReader document)
     {
         if (
             new[]
@@ -155,7 +151,7 @@ public sealed record ChangeRequest(string Action)
         return request with { Jobs = names is null ? null : [.. jobs.Distinct()], Search = search, Label = label };
     }
 
-    private static CalendarDefinition? ReadCalendar(JobDocumentObject document)
+    private static CalendarDefinition? ReadCalendar(JsonObjectReader document)
     {
         if (CalendarDocument.TryRead(document.ReadRaw("calendar")!.Value, null, out var calendar, out var problems))
             return calendar;

@@ -22,9 +22,13 @@ public static class CalendarDocument
         out IReadOnlyList<Problem> problems
     )
     {
-        var found = new JobDocumentProblems();
-        definition = CalendarDocumentReader.Read(root, nameFromUrl, found);
-        problems = found.ToList();
+        const string example = """{"dates": ["2026-12-25", "01-01"], "weekly": ["sat", "sun"]}""";
+        definition = JsonObjectReader.ReadDocument(
+            root,
+            example,
+            document => CalendarDocumentReader.Read(document, nameFromUrl),
+            out problems
+        );
         if (problems.Count > 0)
             definition = null;
         return definition is not null;

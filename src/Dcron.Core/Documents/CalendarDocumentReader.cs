@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text.Json;
 using Dcron.Core.Calendars;
 using Dcron.Core.Schedules;
 
@@ -20,7 +19,6 @@ internal static class CalendarDocumentReader
         ("sun", DayOfWeek.Sunday)
     );
 
-    private const string Example = """{"dates": ["2026-12-25", "01-01"], "weekly": ["sat", "sun"]}""";
     private const string DateFormat = "yyyy-MM-dd";
 
     private static readonly TextRule DescriptionRule = new(4096, Lines: true, Empty: true);
@@ -32,11 +30,8 @@ internal static class CalendarDocumentReader
 
     public static string FormatDate(DateOnly day) => day.ToString(DateFormat, CultureInfo.InvariantCulture);
 
-    public static CalendarDefinition? Read(JsonElement root, CalendarId? nameFromUrl, JobDocumentProblems problems)
+    public static CalendarDefinition? Read(JsonObjectReader document, CalendarId? nameFromUrl)
     {
-        if (JobDocumentObject.Open(root, "", problems, Example) is not { } document)
-            return null;
-
         var name = ReadName(document, nameFromUrl);
         var description = document.ReadString("description", DescriptionRule) ?? "";
         var zone = ReadZone(document);
@@ -56,7 +51,7 @@ internal static class CalendarDocumentReader
         return name is null ? null : definition;
     }
 
-    private static CalendarId? ReadName(JobDocumentObject document, CalendarId? nameFromUrl)
+    private static CalendarId? ReadName(JsonObjectReader document, CalendarId? nameFromUrl)
     {
         if (!document.Has("name"))
         {
@@ -84,7 +79,7 @@ internal static class CalendarDocumentReader
         return null;
     }
 
-    private static string? ReadZone(JobDocumentObject from)
+    private static string? ReadZone(JsonObjectReader from)
     {
         if (from.ReadString("timezone", ZoneRule) is not { } zone)
             return null;
@@ -97,7 +92,7 @@ internal static class CalendarDocumentReader
     }
 
     private static (ImmutableSortedSet<DateOnly> Dates, ImmutableSortedSet<YearlyDate> Yearly) ReadDates(
-        JobDocumentObject document
+        JsonObjectReader document
     )
     {
         var dates = ImmutableSortedSet.CreateBuilder<DateOnly>();
@@ -138,7 +133,7 @@ internal static class CalendarDocumentReader
         return (dates.ToImmutable(), yearly.ToImmutable());
     }
 
-    private static ImmutableSortedSet<DayOfWeek> ReadWeekly(JobDocumentObject document)
+    private static ImmutableSortedSet<DayOfWeek> ReadWeekly(JsonObjectReader document)
     {
         var days = ImmutableSortedSet.CreateBuilder<DayOfWeek>();
         foreach (var text in document.ReadStrings("weekly", 7, DayRule, """["sat", "sun"]""") ?? [])
@@ -156,11 +151,7 @@ internal static class CalendarDocumentReader
         return days.ToImmutable();
     }
 
-    private static ImmutableArray<CalendarWindow> ReadWindows(
-        JobDocumentObject document,
-        CalendarId? name,
-        string? zone
-    )
+    private static ImmutableArray<CalendarWindow> ReadWindows(JsonObjectReader document, CalendarId? name, string? zone)
     {
         var windows = ImmutableArray.CreateBuilder<CalendarWindow>();
         // 'H' in a window's start is derived from the calendar's name, as it is from the job's name in a job's
@@ -178,12 +169,10 @@ internal static class CalendarDocumentReader
         return windows.ToImmutable();
     }
 
-    private static CalendarWindow? ReadWindow(JobDocumentObject item, JobId hashSeed, string? zone)
+    private static CalendarWindow? ReadWindow(JsonObjectReader item, JobId hashSeed, string? zone)
     {
-        foreach (var member in (ReadOnlySpan<string>)["start", "duration"])
-            if (!item.Has(member))
-                item.AddProblem(member, "is missing", member == "start" ? StartRule.Example : "8h");
-
+        item.ReportIfMissing("start", StartRule.Example);
+        item.ReportIfMissing("duration", "8h");
         var own = ReadZone(item);
         var duration = item.ReadDuration(
             "duration",
@@ -200,7 +189,7 @@ internal static class CalendarDocumentReader
         return start is null || duration is null ? null : new CalendarWindow(start, duration.Value);
     }
 
-    private static Schedule? ReadStart(JobDocumentObject item, string text, string? zone, JobId hashSeed)
+    private static Schedule? ReadStart(JsonObjectReader item, string text, string? zone, JobId hashSeed)
     {
         if (ScheduleParser.TryParse(text, zone, hashSeed, out var start, out var wrong))
         {
@@ -218,7 +207,7 @@ internal static class CalendarDocumentReader
         return null;
     }
 
-    private static Blackout? ReadBlackout(JobDocumentObject document)
+    private static Blackout? ReadBlackout(JsonObjectReader document)
     {
         var blackout = document.ReadBoolean("blackout") ?? false;
         if (document.ReadObject("appliesTo", """{"labels": {"team": "billing"}}""") is not { } to)

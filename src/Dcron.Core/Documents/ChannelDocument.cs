@@ -10,6 +10,7 @@ namespace Dcron.Core.Documents;
 /// </summary>
 public static class ChannelDocument
 {
+    private const string Example = """{"type": "slack", "url": "https://hooks.slack.com/services/SECRET"}""";
     private const string SmtpPrefix = "smtp.";
     private const int MaxItems = 100;
 
@@ -17,29 +18,20 @@ public static class ChannelDocument
         MultilineRule = SingleLineRule with { Lines = true };
 
     /// <summary>The values by <see cref="ChannelField.Name"/>. An empty string or array gives an empty value.</summary>
-    public static ImmutableSortedDictionary<string, string> Read(JsonElement json, out IReadOnlyList<Problem> problems)
-    {
-        var found = new JobDocumentProblems();
-        var values = ChannelField.NoValues;
-        if (
-            JobDocumentObject.Open(
-                json,
-                "",
-                found,
-                """{"type": "slack", "url": "https://hooks.slack.com/services/SECRET"}"""
-            ) is
-            { } root
-        )
-        {
-            var smtp = root.ReadObject("smtp", """{"host": "smtp.example.org", "from": "dcron@example.org"}""");
-            foreach (var field in ChannelField.All)
-                if ((IsSmtp(field) ? smtp : root) is { } parent && ReadValue(parent, field) is { } value)
-                    values = values.Add(field.Name, value);
-            smtp?.ReportUnknownMembers();
-            root.ReportUnknownMembers();
-        }
+    public static ImmutableSortedDictionary<string, string> Read(
+        JsonElement json,
+        out IReadOnlyList<Problem> problems
+    ) => JsonObjectReader.ReadDocument(json, Example, ReadValues, out problems) ?? ChannelField.NoValues;
 
-        problems = found.ToList();
+    private static ImmutableSortedDictionary<string, string> ReadValues(JsonObjectReader root)
+    {
+        var values = ChannelField.NoValues;
+        var smtp = root.ReadObject("smtp", """{"host": "smtp.example.org", "from": "dcron@example.org"}""");
+        foreach (var field in ChannelField.All)
+            if ((IsSmtp(field) ? smtp : root) is { } parent && ReadValue(parent, field) is { } value)
+                values = values.Add(field.Name, value);
+        smtp?.ReportUnknownMembers();
+        root.ReportUnknownMembers();
         return values;
     }
 
@@ -74,7 +66,7 @@ public static class ChannelDocument
     private static string GetMemberName(ChannelField field) =>
         IsSmtp(field) ? field.Name[SmtpPrefix.Length..] : field.Name;
 
-    private static string? ReadValue(JobDocumentObject parent, ChannelField field)
+    private static string? ReadValue(JsonObjectReader parent, ChannelField field)
     {
         var name = GetMemberName(field);
         return field.Kind switch
@@ -87,9 +79,7 @@ public static class ChannelDocument
             ChannelFieldKind.Number => parent
                 .ReadInteger(name, 0, int.MaxValue, 60)
                 ?.ToString(CultureInfo.InvariantCulture),
-            ChannelFieldKind.List
-                when parent.ReadRaw(name) is { ValueKind: JsonValueKind.Array } list && list.GetArrayLength() == 0 =>
-                "",
+            ChannelFieldKind.List when parent.HasEmptyArray(name) => "",
             ChannelFieldKind.List => parent.ReadStrings(name, MaxItems, SingleLineRule, """["a", "b"]""") is { } items
                 ? string.Join('\n', items.SelectMany(item => ChannelField.SplitItems(item)))
                 : null,

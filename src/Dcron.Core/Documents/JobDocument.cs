@@ -13,6 +13,8 @@ namespace Dcron.Core.Documents;
 /// </summary>
 public static class JobDocument
 {
+    private const string Example = """{"schedule": "0 3 * * *", "work": {"kind": "shell", "command": "backup.sh"}}""";
+
     /// <summary>
     /// The options for writing any job document. The relaxed encoder keeps <c>&amp;&amp;</c> and <c>é</c> readable, so
     /// the output is not safe to embed in HTML.
@@ -40,9 +42,12 @@ public static class JobDocument
         out IReadOnlyList<Problem> problems
     )
     {
-        var found = new JobDocumentProblems();
-        definition = JobDocumentReader.Read(root, nameFromUrl, found);
-        problems = found.ToList();
+        definition = JsonObjectReader.ReadDocument(
+            root,
+            Example,
+            document => JobDocumentReader.Read(document, nameFromUrl),
+            out problems
+        );
         if (problems.Count > 0)
             definition = null;
         return definition is not null;
@@ -57,9 +62,18 @@ public static class JobDocument
         out IReadOnlyList<Problem> problems
     )
     {
-        var found = new JobDocumentProblems();
-        definition = JobDocumentReader.Read(root, null, found, out paused);
-        problems = found.ToList();
+        Pause? pause = null;
+        definition = JsonObjectReader.ReadDocument(
+            root,
+            Example,
+            document =>
+            {
+                pause = JobDocumentReader.ReadPaused(document);
+                return JobDocumentReader.Read(document, null);
+            },
+            out problems
+        );
+        paused = pause;
         if (problems.Count > 0)
             definition = null;
         return definition is not null;

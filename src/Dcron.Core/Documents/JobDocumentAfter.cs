@@ -9,7 +9,7 @@ internal static class JobDocumentAfter
     private const string Example = """{"jobs": ["extract"], "on": "success"}""";
 
     /// <summary>Reports a problem and returns null if the member is invalid.</summary>
-    public static AfterSchedule? Read(JobDocumentObject document, JobId? own)
+    public static AfterSchedule? Read(JsonObjectReader document, JobId? own)
     {
         if (document.Has("schedule"))
             document.AddProblem(
@@ -24,8 +24,7 @@ internal static class JobDocumentAfter
         if (document.ReadObject("after", Example) is not { } after)
             return null;
 
-        if (!after.Has("jobs"))
-            after.AddProblem("jobs", "is missing", """["extract"]""");
+        after.ReportIfMissing("jobs", """["extract"]""");
         var named = after.ReadStrings(
             "jobs",
             AfterSchedule.MaxJobs,
@@ -53,7 +52,7 @@ internal static class JobDocumentAfter
         writer.WriteEndObject();
     }
 
-    private static ImmutableArray<JobId>? ReadJobs(JobDocumentObject after, ImmutableArray<string> names, JobId? own)
+    private static ImmutableArray<JobId>? ReadJobs(JsonObjectReader after, ImmutableArray<string> names, JobId? own)
     {
         var jobs = ImmutableArray.CreateBuilder<JobId>(names.Length);
         foreach (var (i, name) in names.Index())

@@ -10,7 +10,7 @@ internal static class JobDocumentAlerts
 
     private static readonly TextRule RunbookRule = new(2048, "https://wiki.example.org/runbooks/backup", Empty: true);
 
-    public static string ReadRunbook(JobDocumentObject document)
+    public static string ReadRunbook(JsonObjectReader document)
     {
         if (document.ReadString("runbook", RunbookRule) is not { Length: > 0 } text)
             return "";
@@ -21,7 +21,7 @@ internal static class JobDocumentAlerts
         return "";
     }
 
-    public static AlertOptions Read(JobDocumentObject document)
+    public static AlertOptions Read(JsonObjectReader document)
     {
         if (document.ReadObject("alerts", """{"afterFailures": 3, "keepFiringFor": "10m"}""") is not { } alerts)
             return AlertOptions.None;
@@ -35,7 +35,7 @@ internal static class JobDocumentAlerts
         return read;
     }
 
-    public static void CheckThreshold(JobDocumentObject document, JobDefinition job)
+    public static void CheckThreshold(JsonObjectReader document, JobDefinition job)
     {
         if (
             job.PauseAfterFailures == 0

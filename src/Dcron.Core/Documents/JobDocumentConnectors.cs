@@ -9,7 +9,7 @@ internal static class JobDocumentConnectors
     private static readonly TextRule HeaderValueRule = new(8192, "eu", Empty: true);
     private static readonly TextRule CaFileRule = new(4096, "/etc/ssl/ours.pem");
 
-    public static ConnectorWork Read(JobDocumentObject document, ConnectorKind kind)
+    public static ConnectorWork Read(JsonObjectReader document, ConnectorKind kind)
     {
         var work = kind.Fields.Aggregate(new ConnectorWork { Connector = kind.Name }, (before, field) =>
             before.With(field.Name, Read(document, field))
@@ -69,7 +69,7 @@ internal static class JobDocumentConnectors
         writer.WriteEndObject();
     }
 
-    private static string? Read(JobDocumentObject document, ConnectorField field) =>
+    private static string? Read(JsonObjectReader document, ConnectorField field) =>
         field.Type switch
         {
             FieldType.Flag => document.ReadBoolean(field.Name)?.ToString().ToLowerInvariant(),

@@ -13,7 +13,7 @@ internal static class JobDocumentCrontab
     private static readonly TextRule PathRule = new(4096, "/etc/cron.d/backup");
     private static readonly TextRule WordRule = new(256);
 
-    public static CrontabSource? Read(JobDocumentObject document)
+    public static CrontabSource? Read(JsonObjectReader document)
     {
         if (document.ReadObject("crontab", """{"file": "/etc/cron.d/backup", "line": 3}""") is not { } crontab)
             return null;

@@ -13,7 +13,7 @@ internal static class JobDocumentExitCodes
     // Unix stops at 255. Windows programs also return system error codes, such as 3010 for "restart required".
     private const int MaxCode = 65_535;
 
-    public static (ImmutableArray<int> Success, ImmutableArray<int> NoRetry) Read(JobDocumentObject work)
+    public static (ImmutableArray<int> Success, ImmutableArray<int> NoRetry) Read(JsonObjectReader work)
     {
         var success = ReadList(work, Success, least: 0);
         var noRetry = ReadList(work, NoRetry, least: 1);
@@ -31,7 +31,7 @@ internal static class JobDocumentExitCodes
         WriteList(writer, NoRetry, work.NoRetryExitCodes);
     }
 
-    private static ImmutableArray<int> ReadList(JobDocumentObject work, string name, int least)
+    private static ImmutableArray<int> ReadList(JsonObjectReader work, string name, int least)
     {
         var codes = work.ReadIntegers(name, MaxItems, least, MaxCode, example: 2) ?? [];
         if (codes.GroupBy(code => code).FirstOrDefault(same => same.Count() > 1) is { } repeated)

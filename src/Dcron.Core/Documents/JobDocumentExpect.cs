@@ -10,7 +10,7 @@ internal static class JobDocumentExpect
     private static readonly TimeSpan MinDuration = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan MaxDuration = TimeSpan.FromDays(30);
 
-    public static Expectations Read(JobDocumentObject document)
+    public static Expectations Read(JsonObjectReader document)
     {
         if (document.ReadObject("expect", """{"doneBy": "06:00", "runsAtMost": "usual"}""") is not { } expect)
             return Expectations.None;
@@ -46,7 +46,7 @@ internal static class JobDocumentExpect
         writer.WriteEndObject();
     }
 
-    private static TimeOnly? ReadDoneBy(JobDocumentObject expect)
+    private static TimeOnly? ReadDoneBy(JsonObjectReader expect)
     {
         if (expect.ReadString("doneBy", new TextRule(128, "06:00")) is not { } text)
             return null;
@@ -56,7 +56,7 @@ internal static class JobDocumentExpect
         return null;
     }
 
-    private static string? ReadZone(JobDocumentObject expect)
+    private static string? ReadZone(JsonObjectReader expect)
     {
         if (expect.ReadString("timezone", new TextRule(128, "Europe/Berlin")) is not { } zone)
             return null;
@@ -68,9 +68,9 @@ internal static class JobDocumentExpect
         return zone.Trim();
     }
 
-    private static RunLength? ReadLength(JobDocumentObject expect, string name, string example)
+    private static RunLength? ReadLength(JsonObjectReader expect, string name, string example)
     {
-        if (expect.ReadRaw(name) is { } word && JobDocumentObject.IsWord(word, RunLength.UsualWord))
+        if (expect.HasKeyword(name, RunLength.UsualWord))
             return RunLength.Usual;
 
         return expect.ReadDuration(name, MinDuration, MaxDuration, example) is { } length

@@ -59,13 +59,13 @@ internal static class JobDocumentFields
     private static readonly TextRule ScheduleRule = new(1024, "0 3 * * *");
     private static readonly TextRule CalendarNameRule = new(4 * CalendarId.MaxLength, "holidays");
 
-    public static JobDefinition? Read(JobDocumentObject document, JobId? nameFromUrl, JobDocumentProblems problems)
+    public static JobDefinition? Read(JsonObjectReader document, JobId? nameFromUrl)
     {
         var name = ReadName(document, nameFromUrl);
         var (starts, expires) = ReadStartAndExpiry(document);
         Schedule? schedule = document.Has("after")
             ? JobDocumentAfter.Read(document, name)
-            : ReadSchedule(document, name, problems);
+            : ReadSchedule(document, name);
         var work = JobDocumentWork.Read(document);
         var crontab = JobDocumentCrontab.Read(document);
         if (crontab is not null)
@@ -163,7 +163,7 @@ internal static class JobDocumentFields
         JobDocumentCrontab.Write(writer, job.Crontab);
     }
 
-    private static JobId? ReadName(JobDocumentObject document, JobId? nameFromUrl)
+    private static JobId? ReadName(JsonObjectReader document, JobId? nameFromUrl)
     {
         if (!document.Has("name"))
         {
@@ -191,23 +191,22 @@ internal static class JobDocumentFields
         return null;
     }
 
-    private static Schedule? ReadSchedule(JobDocumentObject document, JobId? name, JobDocumentProblems problems)
+    private static Schedule? ReadSchedule(JsonObjectReader document, JobId? name)
     {
         var hasZone = document.Has("timezone");
         var zone = document.ReadString("timezone", ZoneRule);
-        if (!document.Has("schedule"))
-            document.AddProblem("schedule", "is missing", ScheduleRule.Example);
+        document.ReportIfMissing("schedule", ScheduleRule.Example);
         if (document.ReadString("schedule", ScheduleRule) is not { } text)
             return null;
 
         // An invalid name has already been reported. Validate the schedule anyway, with a placeholder name.
         var read = ScheduleParser.TryParse(text, zone, name ?? JobId.Of("job"), out var schedule, out var wrong);
         foreach (var problem in wrong)
-            problems.Add(problem);
+            document.AddProblem(problem.Field, problem.Message, problem.Example);
         return read && hasZone == zone is not null ? schedule : null;
     }
 
-    private static (DateTimeOffset? Starts, DateTimeOffset? Expires) ReadStartAndExpiry(JobDocumentObject document)
+    private static (DateTimeOffset? Starts, DateTimeOffset? Expires) ReadStartAndExpiry(JsonObjectReader document)
     {
         var starts = document.ReadInstant("startsAt");
         var expires = document.ReadInstant("expiresAt");
@@ -216,7 +215,7 @@ internal static class JobDocumentFields
         return (starts, expires);
     }
 
-    private static void CheckCooldown(JobDocumentObject document, JobDefinition job, Schedule? schedule)
+    private static void CheckCooldown(JsonObjectReader document, JobDefinition job, Schedule? schedule)
     {
         if (job.Cooldown == TimeSpan.Zero)
             return;
@@ -232,7 +231,7 @@ internal static class JobDocumentFields
             );
     }
 
-    private static ImmutableArray<CalendarId> ReadCalendars(JobDocumentObject document)
+    private static ImmutableArray<CalendarId> ReadCalendars(JsonObjectReader document)
     {
         var names = ImmutableArray.CreateBuilder<CalendarId>();
         foreach (
@@ -254,7 +253,7 @@ internal static class JobDocumentFields
         return names.ToImmutable();
     }
 
-    public static TimeSpan ReadJitter(JobDocumentObject document)
+    public static TimeSpan ReadJitter(JsonObjectReader document)
     {
         var jitter = document.ReadDuration("jitter", 2 * Second, Day, "5m") ?? TimeSpan.Zero;
         if (jitter.Ticks % TimeSpan.TicksPerSecond != 0)

@@ -13,10 +13,9 @@ internal static class JobDocumentHttp
     private static readonly TextRule PatternRule = new(4096, "^ok");
     private static readonly TextRule RemarkRule = new(1024);
 
-    public static HttpWork ReadHttp(JobDocumentObject work)
+    public static HttpWork ReadHttp(JsonObjectReader work)
     {
-        if (!work.Has("url"))
-            work.AddProblem("url", "is missing", UrlRule.Example);
+        work.ReportIfMissing("url", UrlRule.Example);
         var url = work.ReadString("url", UrlRule);
         if (url is not null && WhyInvalidUrl(url) is { } wrong)
             work.AddProblem("url", wrong, UrlRule.Example);
@@ -92,10 +91,10 @@ internal static class JobDocumentHttp
         writer.WriteEndObject();
     }
 
-    private static bool IsAnyStatus(JobDocumentObject work) =>
-        work.ReadRaw("expectedStatus") is { } word && JobDocumentObject.IsWord(word, JobDocumentWords.AnyStatus);
+    private static bool IsAnyStatus(JsonObjectReader work) =>
+        work.HasKeyword("expectedStatus", JobDocumentWords.AnyStatus);
 
-    private static string? ReadPattern(JobDocumentObject work)
+    private static string? ReadPattern(JsonObjectReader work)
     {
         var pattern = work.ReadString("expectedBody", PatternRule);
         if (pattern is null)
@@ -124,7 +123,7 @@ internal static class JobDocumentHttp
         return pattern;
     }
 
-    private static HttpTls ReadTls(JobDocumentObject work, string? url)
+    private static HttpTls ReadTls(JsonObjectReader work, string? url)
     {
         if (work.ReadObject("tls", """{"caFile": "/etc/ssl/ours.pem"}""") is not { } tls)
             return HttpTls.Default;
@@ -146,7 +145,7 @@ internal static class JobDocumentHttp
     }
 
     private static ImmutableSortedDictionary<string, string> CheckHeaders(
-        JobDocumentObject work,
+        JsonObjectReader work,
         ImmutableSortedDictionary<string, string> headers
     )
     {

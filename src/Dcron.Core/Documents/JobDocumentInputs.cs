@@ -21,7 +21,7 @@ internal static class JobDocumentInputs
         ("secret", InputKind.Secret)
     );
 
-    public static ImmutableArray<JobInput> Read(JobDocumentObject document, Schedule? schedule, WorkSpec? work)
+    public static ImmutableArray<JobInput> Read(JsonObjectReader document, Schedule? schedule, WorkSpec? work)
     {
         var inputs = new List<JobInput>();
         foreach (var item in document.ReadObjects("inputs", MaxInputs, """[{"name": "region", "default": "eu"}]"""))
@@ -71,10 +71,9 @@ internal static class JobDocumentInputs
         writer.WriteEndArray();
     }
 
-    private static JobInput ReadInput(JobDocumentObject item)
+    private static JobInput ReadInput(JsonObjectReader item)
     {
-        if (!item.Has("name"))
-            item.AddProblem("name", "is missing", "region");
+        item.ReportIfMissing("name", "region");
         var name = item.ReadString("name", new TextRule(256, "region"));
         if (name is not null && JobInput.WhyInvalidName(name) is { } wrongName)
             item.AddProblem("name", wrongName, "dry_run");

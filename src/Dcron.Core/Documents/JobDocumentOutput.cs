@@ -11,7 +11,7 @@ internal static class JobDocumentOutput
 
     private static readonly TextRule DirectoryRule = new(4096, "/var/log/jobs");
 
-    public static ImmutableArray<OutputCopy> Read(JobDocumentObject document) =>
+    public static ImmutableArray<OutputCopy> Read(JsonObjectReader document) =>
         [.. document.ReadObjects("copyOutput", MaxCopies, Example).Select(ReadCopy).OfType<OutputCopy>()];
 
     public static void Write(Utf8JsonWriter writer, ImmutableArray<OutputCopy> copies)
@@ -35,7 +35,7 @@ internal static class JobDocumentOutput
         writer.WriteEndArray();
     }
 
-    private static OutputCopy? ReadCopy(JobDocumentObject copy)
+    private static OutputCopy? ReadCopy(JsonObjectReader copy)
     {
         if (!copy.Has("to"))
             copy.AddProblem(

@@ -12,7 +12,7 @@ internal static class JobDocumentPolicies
     public static readonly TextRule TagValueRule = new(256, "eu", Empty: true);
     private static readonly TextRule OwnerRule = new(512, Empty: true);
 
-    public static Owner ReadOwner(JobDocumentObject document)
+    public static Owner ReadOwner(JsonObjectReader document)
     {
         if (document.ReadObject("owner", """{"name": "Ops", "email": "ops@example.org"}""") is not { } owner)
             return Owner.None;
@@ -34,16 +34,16 @@ internal static class JobDocumentPolicies
         writer.WriteEndObject();
     }
 
-    public static Target ReadTarget(JobDocumentObject document)
+    public static Target ReadTarget(JsonObjectReader document)
     {
         if (document.ReadObject("target", """{"tags": {"dc": "eu"}, "nodes": 1}""") is not { } target)
             return Target.AnyOneNode;
         var tags = target.ReadMap("tags", 50, TagValueRule, """{"dc": "eu"}""", WhyInvalidTagName)
             ?? ImmutableSortedDictionary<string, string>.Empty;
         int? nodes = 1;
-        if (target.ReadRaw("nodes") is { ValueKind: JsonValueKind.String } word)
+        if (target.ReadRaw("nodes") is { ValueKind: JsonValueKind.String })
         {
-            if (JobDocumentObject.IsWord(word, JobDocumentWords.AllNodes))
+            if (target.HasKeyword("nodes", JobDocumentWords.AllNodes))
                 nodes = null;
             else
                 target.AddProblem("nodes", "must be a whole number of at least 1, or 'all'", "1");
@@ -79,7 +79,7 @@ internal static class JobDocumentPolicies
         writer.WriteEndObject();
     }
 
-    public static MisfirePolicy ReadMisfire(JobDocumentObject document)
+    public static MisfirePolicy ReadMisfire(JsonObjectReader document)
     {
         if (document.ReadObject("misfire", """{"policy": "latest", "window": "1h"}""") is not { } misfire)
             return MisfirePolicy.Default;
@@ -102,7 +102,7 @@ internal static class JobDocumentPolicies
         writer.WriteEndObject();
     }
 
-    public static RetryPolicy ReadRetry(JobDocumentObject document)
+    public static RetryPolicy ReadRetry(JsonObjectReader document)
     {
         if (document.ReadObject("retry", """{"attempts": 3, "delay": "10s"}""") is not { } retry)
             return RetryPolicy.None;
@@ -146,13 +146,12 @@ internal static class JobDocumentPolicies
         writer.WriteEndObject();
     }
 
-    public static HistoryPolicy ReadHistory(JobDocumentObject document)
+    public static HistoryPolicy ReadHistory(JsonObjectReader document)
     {
         if (document.ReadObject("history", """{"keep": 1000, "maxAge": "720h"}""") is not { } history)
             return HistoryPolicy.Default;
         var keep = history.ReadInteger("keep", 1, 1_000_000, 1000) ?? HistoryPolicy.Default.Keep;
-        var unlimited =
-            history.ReadRaw("maxAge") is { } word && JobDocumentObject.IsWord(word, JobDocumentWords.NoLimit);
+        var unlimited = history.HasKeyword("maxAge", JobDocumentWords.NoLimit);
         var maxAge = unlimited
             ? null
             : history.ReadDuration("maxAge", Second, 36_500 * Day, "720h") ?? HistoryPolicy.Default.MaxAge;

@@ -11,34 +11,12 @@ namespace Dcron.Core.Documents;
 /// </summary>
 internal static class JobDocumentReader
 {
-    private const string Example = """{"schedule": "0 3 * * *", "work": {"kind": "shell", "command": "backup.sh"}}""";
     public const string EditExample = """{"timeout": "10m", "labels": {"team": "billing"}}""";
 
     internal static readonly TextRule PauseTextRule = new(2048, Empty: true);
 
-    public static JobDefinition? Read(JsonElement root, JobId? nameFromUrl, JobDocumentProblems problems) =>
-        JobDocumentObject.Open(root, "", problems, Example) is { } document
-            ? Read(document, nameFromUrl, problems)
-            : null;
-
-    /// <param name="paused">The job's pause, which only exports contain. See
-    /// <see cref="JobDocument.WritePause"/>.</param>
-    public static JobDefinition? Read(
-        JsonElement root,
-        JobId? nameFromUrl,
-        JobDocumentProblems problems,
-        out Pause? paused
-    )
-    {
-        paused = null;
-        if (JobDocumentObject.Open(root, "", problems, Example) is not { } document)
-            return null;
-        paused = ReadPaused(document);
-        return Read(document, nameFromUrl, problems);
-    }
-
     // A bulk edit accepts the same values as a job document.
-    public static JobEdit ReadEdit(JobDocumentObject document)
+    public static JobEdit ReadEdit(JsonObjectReader document)
     {
         var none = ImmutableSortedDictionary<string, string>.Empty;
         var name = new TextRule(128);
@@ -77,22 +55,19 @@ internal static class JobDocumentReader
         return edit;
 
         ImmutableArray<string> ReadNames(string member, int most) =>
-            document.ReadRaw(member) is { ValueKind: JsonValueKind.Array } names && names.GetArrayLength() == 0
-                ? []
-                : document.ReadStrings(member, most, name, """["old"]""") ?? [];
+            document.HasEmptyArray(member) ? [] : document.ReadStrings(member, most, name, """["old"]""") ?? [];
 
-        bool IsNone(string member) =>
-            document.ReadRaw(member) is { } word && JobDocumentObject.IsWord(word, JobDocumentWords.NoLimit);
+        bool IsNone(string member) => document.HasKeyword(member, JobDocumentWords.NoLimit);
     }
 
-    private static JobDefinition? Read(JobDocumentObject document, JobId? nameFromUrl, JobDocumentProblems problems)
+    public static JobDefinition? Read(JsonObjectReader document, JobId? nameFromUrl)
     {
-        var definition = JobDocumentFields.Read(document, nameFromUrl, problems);
+        var definition = JobDocumentFields.Read(document, nameFromUrl);
         document.ReportUnknownMembers(HintForUnknownField);
         return definition;
     }
 
-    private static Pause? ReadPaused(JobDocumentObject document)
+    public static Pause? ReadPaused(JsonObjectReader document)
     {
         if (document.ReadObject("paused", """{"reason": "disk replacement"}""") is not { } pause)
             return null;

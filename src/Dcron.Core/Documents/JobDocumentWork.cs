@@ -34,10 +34,9 @@ internal static class JobDocumentWork
         "DCRON_NODE",
     ];
 
-    public static WorkSpec? Read(JobDocumentObject document)
+    public static WorkSpec? Read(JsonObjectReader document)
     {
-        if (!document.Has("work"))
-            document.AddProblem("work", "is missing", Example);
+        document.ReportIfMissing("work", Example);
         if (document.ReadObject("work", Example) is not { } work)
             return null;
 
@@ -106,13 +105,13 @@ internal static class JobDocumentWork
         writer.WriteEndObject();
     }
 
-    private static WorkSpec? FinishReading(JobDocumentObject work, WorkSpec? read)
+    private static WorkSpec? FinishReading(JsonObjectReader work, WorkSpec? read)
     {
         work.ReportUnknownMembers();
         return read;
     }
 
-    private static ShellWork ReadShell(JobDocumentObject work)
+    private static ShellWork ReadShell(JsonObjectReader work)
     {
         var command = work.Has("command");
         var arguments = work.Has("arguments");
@@ -180,7 +179,7 @@ internal static class JobDocumentWork
 
     // Remove the CRs of Windows line endings, which a shell treats as part of the last word. Scripts that read Windows
     // files can leave a trailing one.
-    private static string? ReadCommand(JobDocumentObject work)
+    private static string? ReadCommand(JsonObjectReader work)
     {
         var command = work.ReadString("command", CommandRule)
             ?.Replace("\r\n", "\n", StringComparison.Ordinal)
@@ -190,7 +189,7 @@ internal static class JobDocumentWork
         return command;
     }
 
-    private static string? ReadEncoding(JobDocumentObject work)
+    private static string? ReadEncoding(JsonObjectReader work)
     {
         var name = work.ReadString("outputEncoding", NameRule with { Example = "windows-1252" });
         if (name is not null && TextEncodings.Find(name) is null)
@@ -198,7 +197,7 @@ internal static class JobDocumentWork
         return name;
     }
 
-    private static long? ReadMemoryLimit(JobDocumentObject work)
+    private static long? ReadMemoryLimit(JsonObjectReader work)
     {
         if (work.ReadString("memoryLimit", NameRule with { Example = "512MiB" }) is not { } text)
             return null;
@@ -215,7 +214,7 @@ internal static class JobDocumentWork
         return null;
     }
 
-    private static ForeignWork ReadForeign(JobDocumentObject work) =>
+    private static ForeignWork ReadForeign(JsonObjectReader work) =>
         new()
         {
             Executor = ReadExecutor(work),
@@ -231,7 +230,7 @@ internal static class JobDocumentWork
         WriteText(writer, "reason", foreign.Reason, "");
     }
 
-    private static string ReadExecutor(JobDocumentObject work)
+    private static string ReadExecutor(JsonObjectReader work)
     {
         var name = work.ReadString("executor", NameRule with { Example = "gcppubsub", Empty = true }) ?? "";
         if (name.StartsWith(ConnectorWork.ExecutorPrefix, StringComparison.Ordinal))
@@ -242,7 +241,7 @@ internal static class JobDocumentWork
         return name;
     }
 
-    private static string? ReadUser(JobDocumentObject work)
+    private static string? ReadUser(JsonObjectReader work)
     {
         var user = work.ReadString("user", NameRule with { Example = "www-data" });
         if (user is not null && (user.StartsWith('-') || user.Any(c => char.IsWhiteSpace(c) || c is ':' or '/')))

@@ -61,11 +61,12 @@ public sealed record JobEdit
         out IReadOnlyList<Problem> problems
     )
     {
-        var found = new JobDocumentProblems();
-        var read = JobDocumentObject.Open(root, "", found, JobDocumentReader.EditExample) is { } document
-            ? JobDocumentReader.ReadEdit(document)
-            : null;
-        problems = found.ToList();
+        var read = JsonObjectReader.ReadDocument(
+            root,
+            JobDocumentReader.EditExample,
+            JobDocumentReader.ReadEdit,
+            out problems
+        );
         edit = problems.Count == 0 ? read : null;
         return edit is not null;
     }

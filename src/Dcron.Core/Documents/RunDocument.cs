@@ -24,43 +24,38 @@ public sealed record RunDocument(bool Force, RunOverrides Overrides)
     /// <summary>
     /// Reads the request and reports all of its problems at once. Do not use the result if there are any.
     /// </summary>
-    public static RunDocument Read(JsonElement root, out IReadOnlyList<Problem> problems)
-    {
-        var found = new JobDocumentProblems();
-        var read = Default;
-        if (JobDocumentObject.Open(root, "", found, """{"force": true}""") is { } document)
-        {
-            var environment = document.ReadMap(
-                "environment",
-                200,
-                JobDocumentWork.VariableValueRule,
-                """{"LEVEL": "debug"}""",
-                JobDocumentWork.WhyInvalidVariableName
-            );
-            // Accept an empty list, which API clients commonly send.
-            var arguments =
-                document.ReadRaw("arguments") is { ValueKind: JsonValueKind.Array } list && list.GetArrayLength() == 0
-                    ? []
-                    : document.ReadStrings("arguments", 1000, JobDocumentWork.ArgumentRule, """["--full"]""") ?? [];
-            var variables = WithInputs(
-                document,
-                environment ?? ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal)
-            );
-            read = new RunDocument(document.ReadBoolean("force") ?? false, new RunOverrides(variables, arguments))
-            {
-                InPlaceOf = ReadExecution(document, "inPlaceOf"),
-                By = document.ReadString("by", AuthorRule) ?? "",
-            };
-            document.ReportUnknownMembers();
-        }
+    public static RunDocument Read(JsonElement root, out IReadOnlyList<Problem> problems) =>
+        JsonObjectReader.ReadDocument(root, """{"force": true}""", Read, out problems) ?? Default;
 
-        problems = found.ToList();
-        return read;
+    private static RunDocument Read(JsonObjectReader document)
+    {
+        var environment = document.ReadMap(
+            "environment",
+            200,
+            JobDocumentWork.VariableValueRule,
+            """{"LEVEL": "debug"}""",
+            JobDocumentWork.WhyInvalidVariableName
+        );
+        // Accept an empty list, which API clients commonly send.
+        var arguments = document.HasEmptyArray("arguments")
+            ? []
+            : document.ReadStrings("arguments", 1000, JobDocumentWork.ArgumentRule, """["--full"]""") ?? [];
+        var variables = WithInputs(
+            document,
+            environment ?? ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal)
+        );
+        var run = new RunDocument(document.ReadBoolean("force") ?? false, new RunOverrides(variables, arguments))
+        {
+            InPlaceOf = ReadExecution(document, "inPlaceOf"),
+            By = document.ReadString("by", AuthorRule) ?? "",
+        };
+        document.ReportUnknownMembers();
+        return run;
     }
 
     // Only the job's partition knows the current definition, so it checks whether the job accepts these inputs.
     private static ImmutableSortedDictionary<string, string> WithInputs(
-        JobDocumentObject document,
+        JsonObjectReader document,
         ImmutableSortedDictionary<string, string> variables
     ) =>
         document.ReadMap(
@@ -77,7 +72,7 @@ public sealed record RunDocument(bool Force, RunOverrides Overrides)
             )
             : variables;
 
-    private static ExecutionId? ReadExecution(JobDocumentObject document, string name)
+    private static ExecutionId? ReadExecution(JsonObjectReader document, string name)
     {
         if (document.ReadString(name, ExecutionIdRule) is not { } text)
             return null;

@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Dcron.Api.Http;
-using Dcron.Application.Dkron;
 using Dcron.Application.Errors;
 
 namespace Dcron.Api.Native.Bulk;
@@ -47,7 +46,7 @@ internal static class JobDocuments
         }
         catch (JsonException e)
         {
-            throw new RefusalException(ProblemKind.InvalidJson, JsonText.Explain(e));
+            throw new RefusalException(ProblemKind.InvalidJson, JsonText.DescribeParseError(e));
         }
         catch (TooLongException)
         {

@@ -1,54 +1,97 @@
 using System.Text.Json;
+using static Dcron.Core.Primitives.JsonText;
 
 namespace Dcron.Core.Documents;
 
 /// <summary>
-/// Reads the members of one JSON object by name and type, and records problems under their paths.
-/// <see cref="ReportUnknownMembers"/> reports the members that were never read.
+/// Reads the members of one JSON object by name and type. It records each problem under the member's path and
+/// continues, so that all problems are reported at once. A method returns null for an absent, null or invalid member.
 /// </summary>
-internal sealed class JobDocumentObject
+public sealed class JsonObjectReader
 {
+    /// <summary>How a flat request reports invalid Unicode.</summary>
+    public static readonly Problem InvalidUnicode = new("", "contains invalid Unicode");
+
+    private const int MaxFlatProblems = 20;
+    private const string DuplicateMessage = "is specified twice; remove one";
+
     private readonly Dictionary<string, JsonElement> members = [];
     private readonly List<string> knownNames = [];
     private readonly string path;
-    private readonly JobDocumentProblems problems;
+    private readonly ProblemList problems;
 
-    private JobDocumentObject(JsonElement element, string path, JobDocumentProblems problems)
+    private JsonObjectReader(string path, ProblemList problems)
     {
         this.path = path;
         this.problems = problems;
-        foreach (var member in element.EnumerateObject())
-        {
-            if (DecodeName(member) is not { } name)
-                AddProblem("", "has a field whose name is not valid Unicode");
-            else if (!members.TryAdd(name, member.Value))
-                AddProblem(name, "is specified twice; remove one");
-        }
     }
 
-    /// <summary>Reports a problem and returns null if the element is not an object.</summary>
-    public static JobDocumentObject? Open(
-        JsonElement element,
-        string path,
-        JobDocumentProblems problems,
-        string example
+    /// <summary>The problems found so far in the whole document.</summary>
+    public IReadOnlyList<Problem> Problems => this.problems.ToList();
+
+    /// <summary>Reads a whole document. The result is unreliable if there are problems.</summary>
+    /// <returns>Null if the root is not an object.</returns>
+    public static T? ReadDocument<T>(
+        JsonElement root,
+        string example,
+        Func<JsonObjectReader, T?> read,
+        out IReadOnlyList<Problem> problems
+    )
+        where T : class
+    {
+        var found = new ProblemList();
+        var result = Open(root, "", found, example) is { } document ? read(document) : null;
+        problems = found.ToList();
+        return result;
+    }
+
+    /// <summary>Opens a request that has a fixed list of fields, and checks its members in document order.</summary>
+    /// <param name="suggestFix">Returns the advice for an unknown member.</param>
+    /// <param name="validateValue">Returns the problem with a known member's value, or null.</param>
+    public static JsonObjectReader OpenFlatRequest(
+        JsonElement root,
+        string[] fields,
+        Func<string, string> suggestFix,
+        Func<string, JsonElement, Problem?>? validateValue = null
     )
     {
-        if (element.ValueKind == JsonValueKind.Object)
-            return new JobDocumentObject(element, path, problems);
-        problems.Add(path, $"must be an object, not {DescribeKind(element)}", example);
-        return null;
+        var request = new JsonObjectReader("", new ProblemList());
+        foreach (var problem in root.EnumerateObject().Select(AddMember).OfType<Problem>().Take(MaxFlatProblems))
+            request.problems.Add(problem);
+        return request;
+
+        Problem? AddMember(JsonProperty member)
+        {
+            if (DecodeName(member) is not { } name)
+                return InvalidUnicode;
+            if (!fields.Contains(name))
+                return new Problem(Excerpt.Shorten(name), "is not a known field; " + suggestFix(name));
+            if (validateValue?.Invoke(name, member.Value) is { } problem)
+                return problem;
+            return request.members.TryAdd(name, member.Value) ? null : new Problem(name, DuplicateMessage);
+        }
     }
 
     public bool Has(string name) => ReadRaw(name) is not null;
 
-    public void AddProblem(string name, string message, string? example = null) =>
-        this.problems.Add(GetPath(name), message, example);
+    public bool HasKeyword(string name, string keyword) => ReadRaw(name) is { } value && DecodeString(value) == keyword;
 
-    public JobDocumentObject? ReadObject(string name, string example) =>
+    public bool HasEmptyArray(string name) =>
+        ReadRaw(name) is { ValueKind: JsonValueKind.Array } array && array.GetArrayLength() == 0;
+
+    public void ReportIfMissing(string name, string? example, string message = "is missing")
+    {
+        if (!Has(name))
+            AddProblem(name, message, example);
+    }
+
+    public void AddProblem(string name, string message, string? example = null) =>
+        this.problems.Add(new Problem(GetPath(name), message, example));
+
+    public JsonObjectReader? ReadObject(string name, string example) =>
         ReadRaw(name) is { } element ? Open(element, GetPath(name), this.problems, example) : null;
 
-    public string? ReadString(string name, TextRule rule) =>
+    internal string? ReadString(string name, TextRule rule) =>
         ReadRaw(name) is { } element ? ParseString(element, name, rule) : null;
 
     public bool? ReadBoolean(string name)
@@ -67,25 +110,25 @@ internal sealed class JobDocumentObject
         }
     }
 
-    public int? ReadInteger(string name, int least, int most, int example) =>
-        ReadRaw(name) is { } element ? ParseInteger(element, name, least, most, example) : null;
+    public int? ReadInteger(string name, int min, int max, int example) =>
+        ReadRaw(name) is { } element ? ParseInteger(element, name, min, max, example) : null;
 
-    public double? ReadNumber(string name, double least, double most, string example)
+    public double? ReadNumber(string name, double min, double max, string example)
     {
         if (ReadRaw(name) is not { } element)
             return null;
         if (
             element.ValueKind == JsonValueKind.Number
             && element.TryGetDouble(out var number)
-            && number >= least
-            && number <= most
+            && number >= min
+            && number <= max
         )
             return number;
-        AddProblem(name, $"must be a number from {least} to {most}", example);
+        AddProblem(name, $"must be a number from {min} to {max}", example);
         return null;
     }
 
-    public TimeSpan? ReadDuration(string name, TimeSpan least, TimeSpan most, string example)
+    public TimeSpan? ReadDuration(string name, TimeSpan min, TimeSpan max, string example)
     {
         if (ReadRaw(name) is not { } element)
             return null;
@@ -96,10 +139,10 @@ internal sealed class JobDocumentObject
             AddProblem(name, $"must be a duration string, not {DescribeKind(element)}", example);
         else if (!DurationText.TryParse(text, out var duration))
             AddProblem(name, $"is not a valid duration: expected {DurationText.Rule}", example);
-        else if (duration < least)
-            AddProblem(name, $"must be at least {DurationText.Format(least)}", example);
-        else if (duration > most)
-            AddProblem(name, $"must be at most {DurationText.Format(most)}", example);
+        else if (duration < min)
+            AddProblem(name, $"must be at least {DurationText.Format(min)}", example);
+        else if (duration > max)
+            AddProblem(name, $"must be at most {DurationText.Format(max)}", example);
         else
             return duration;
         return null;
@@ -109,22 +152,18 @@ internal sealed class JobDocumentObject
     {
         if (ReadRaw(name) is not { } element)
             return null;
-        if (
-            element.ValueKind == JsonValueKind.String
-            && DecodeString(element) is { } text
-            && Instants.TryParse(text, out var instant)
-        )
+        if (DecodeString(element) is { } text && Instants.TryParse(text, out var instant))
             return instant;
         AddProblem(name, "must be an RFC 3339 timestamp with a date, time and offset", "2027-01-31T07:00:00Z");
         return null;
     }
 
-    public T? ReadEnum<T>(string name, JobDocumentWords<T> words)
+    internal T? ReadEnum<T>(string name, JobDocumentWords<T> words)
         where T : struct, Enum
     {
         if (ReadRaw(name) is not { } element)
             return null;
-        var text = element.ValueKind == JsonValueKind.String ? DecodeString(element) : null;
+        var text = DecodeString(element);
         if (text is not null && words.Parse(text) is { } value)
             return value;
         var given = text is null ? DescribeKind(element) : $"'{TextRule.ToPrintable(text)}'";
@@ -136,26 +175,25 @@ internal sealed class JobDocumentObject
         return null;
     }
 
-    /// <summary>
-    /// Reads an object of strings. <paramref name="wrongName"/> returns an error for an invalid key, or null.
-    /// </summary>
-    public ImmutableSortedDictionary<string, string>? ReadMap(
+    /// <summary>Reads an object of strings.</summary>
+    /// <param name="whyInvalidKey">Returns the error for an invalid key, or null.</param>
+    internal ImmutableSortedDictionary<string, string>? ReadMap(
         string name,
-        int most,
+        int maxCount,
         TextRule rule,
         string example,
-        Func<string, string?> wrongName,
+        Func<string, string?> whyInvalidKey,
         bool acceptsScalars = false
     )
     {
         if (ReadObject(name, example) is not { } map)
             return null;
-        if (map.members.Count > most)
-            AddProblem(name, $"must not have more than {most} key-value pairs");
+        if (map.members.Count > maxCount)
+            AddProblem(name, $"must not have more than {maxCount} key-value pairs");
         var read = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
         foreach (var (key, element) in map.members)
         {
-            if (wrongName(key) is { } wrong)
+            if (whyInvalidKey(key) is { } wrong)
                 map.AddProblem(key, wrong, example);
             else if (element.ValueKind == JsonValueKind.Null)
                 continue;
@@ -175,9 +213,9 @@ internal sealed class JobDocumentObject
         return read.ToImmutable();
     }
 
-    public ImmutableArray<string>? ReadStrings(string name, int most, TextRule rule, string example)
+    internal ImmutableArray<string>? ReadStrings(string name, int maxCount, TextRule rule, string example)
     {
-        if (ReadArrayItems(name, most, example) is not { } items)
+        if (ReadArrayItems(name, maxCount, example) is not { } items)
             return null;
         var read = ImmutableArray.CreateBuilder<string>(items.Count);
         foreach (var (element, item) in items)
@@ -188,23 +226,23 @@ internal sealed class JobDocumentObject
     }
 
     /// <summary>Reads an array of objects. Other items are reported and skipped.</summary>
-    public IReadOnlyList<JobDocumentObject> ReadObjects(string name, int most, string example) =>
+    public IReadOnlyList<JsonObjectReader> ReadObjects(string name, int maxCount, string example) =>
         [
-            .. (ReadArrayItems(name, most, example) ?? [])
+            .. (ReadArrayItems(name, maxCount, example) ?? [])
                 .Select(item => Open(item.Element, GetPath(item.Name), this.problems, example))
-                .OfType<JobDocumentObject>(),
+                .OfType<JsonObjectReader>(),
         ];
 
     /// <summary>Reads an array of integers, or a single integer.</summary>
-    public ImmutableArray<int>? ReadIntegers(string name, int most, int least, int greatest, int example)
+    public ImmutableArray<int>? ReadIntegers(string name, int maxCount, int min, int max, int example)
     {
         if (ReadRaw(name) is { ValueKind: JsonValueKind.Number } one)
-            return ParseInteger(one, name, least, greatest, example) is { } only ? [only] : null;
-        if (ReadArrayItems(name, most, $"[{example}]") is not { } items)
+            return ParseInteger(one, name, min, max, example) is { } only ? [only] : null;
+        if (ReadArrayItems(name, maxCount, $"[{example}]") is not { } items)
             return null;
         var read = ImmutableArray.CreateBuilder<int>(items.Count);
         foreach (var (element, item) in items)
-            if (ParseInteger(element, item, least, greatest, example) is { } number)
+            if (ParseInteger(element, item, min, max, example) is { } number)
                 read.Add(number);
 
         return read.ToImmutable();
@@ -241,6 +279,26 @@ internal sealed class JobDocumentObject
         }
     }
 
+    private static JsonObjectReader? Open(JsonElement element, string path, ProblemList problems, string example)
+    {
+        if (element.ValueKind != JsonValueKind.Object)
+        {
+            problems.Add(new Problem(path, $"must be an object, not {DescribeKind(element)}", example));
+            return null;
+        }
+
+        var reader = new JsonObjectReader(path, problems);
+        foreach (var member in element.EnumerateObject())
+        {
+            if (DecodeName(member) is not { } name)
+                reader.AddProblem("", "has a field whose name is not valid Unicode");
+            else if (!reader.members.TryAdd(name, member.Value))
+                reader.AddProblem(name, DuplicateMessage);
+        }
+
+        return reader;
+    }
+
     private string GetPath(string name)
     {
         if (name.Length == 0)
@@ -251,7 +309,7 @@ internal sealed class JobDocumentObject
     }
 
     // Pairs each array item with its name for problem reports, such as "jobs[0]".
-    private List<(JsonElement Element, string Name)>? ReadArrayItems(string name, int most, string example)
+    private List<(JsonElement Element, string Name)>? ReadArrayItems(string name, int maxCount, string example)
     {
         if (ReadRaw(name) is not { } element)
             return null;
@@ -259,8 +317,8 @@ internal sealed class JobDocumentObject
             AddProblem(name, $"must be an array, not {DescribeKind(element)}", example);
         else if (element.GetArrayLength() == 0)
             AddProblem(name, "must not be empty; omit the field instead", example);
-        else if (element.GetArrayLength() > most)
-            AddProblem(name, $"must not have more than {most} items", example);
+        else if (element.GetArrayLength() > maxCount)
+            AddProblem(name, $"must not have more than {maxCount} items", example);
         else
             return [.. element.EnumerateArray().Select((item, i) => (item, $"{name}[{i}]"))];
         return null;
@@ -282,55 +340,36 @@ internal sealed class JobDocumentObject
         return null;
     }
 
-    private int? ParseInteger(JsonElement element, string name, int least, int most, int example)
+    private int? ParseInteger(JsonElement element, string name, int min, int max, int example)
     {
         if (
             element.ValueKind == JsonValueKind.Number
             && element.TryGetInt32(out var number)
-            && number >= least
-            && number <= most
+            && number >= min
+            && number <= max
         )
             return number;
-        AddProblem(name, $"must be a whole number from {least} to {most}", example.ToString());
+        AddProblem(name, $"must be a whole number from {min} to {max}", example.ToString());
         return null;
     }
 
-    public static bool IsWord(JsonElement element, string word) =>
-        element.ValueKind == JsonValueKind.String && DecodeString(element) == word;
-
-    // A lone escaped surrogate or invalid UTF-8 is detected only when the string is decoded.
-    private static string? DecodeString(JsonElement element)
+    // The list is limited, so that a hostile request cannot cause an even larger response.
+    private sealed class ProblemList
     {
-        try
-        {
-            return element.GetString();
-        }
-        catch (InvalidOperationException)
-        {
-            return null;
-        }
-    }
+        private const int MaxListed = 100;
 
-    private static string? DecodeName(JsonProperty member)
-    {
-        try
-        {
-            return member.Name;
-        }
-        catch (InvalidOperationException)
-        {
-            return null;
-        }
-    }
+        private readonly List<Problem> listed = [];
+        private int omittedCount;
 
-    private static string DescribeKind(JsonElement element) =>
-        element.ValueKind switch
+        public void Add(Problem problem)
         {
-            JsonValueKind.Object => "an object",
-            JsonValueKind.Array => "an array",
-            JsonValueKind.String => "a string",
-            JsonValueKind.Number => "a number",
-            JsonValueKind.True or JsonValueKind.False => "a boolean",
-            _ => "null",
-        };
+            if (listed.Count < MaxListed)
+                listed.Add(problem);
+            else
+                omittedCount++;
+        }
+
+        public IReadOnlyList<Problem> ToList() =>
+            omittedCount == 0 ? listed : [.. listed, new Problem("", $"{omittedCount} more problems are not shown")];
+    }
 }

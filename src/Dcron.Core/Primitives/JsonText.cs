@@ -1,19 +1,48 @@
 using System.Text.Json;
 
-namespace Dcron.Application.Dkron;
+namespace Dcron.Core.Primitives;
 
-/// <summary>Helpers for readable error messages about JSON bodies.</summary>
+/// <summary>
+/// Decodes untrusted JSON text, and describes JSON in error messages. Invalid UTF-8 and unpaired surrogates are
+/// detected only when a string is decoded, not when the document is parsed.
+/// </summary>
 public static class JsonText
 {
-    public static string KindOf(JsonElement value) =>
+    /// <summary>Returns null if the value is not a string, or is not valid Unicode.</summary>
+    public static string? DecodeString(JsonElement value)
+    {
+        try
+        {
+            return value.ValueKind == JsonValueKind.String ? value.GetString() : null;
+        }
+        catch (InvalidOperationException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Returns null if the name is not valid Unicode.</summary>
+    public static string? DecodeName(JsonProperty member)
+    {
+        try
+        {
+            return member.Name;
+        }
+        catch (InvalidOperationException)
+        {
+            return null;
+        }
+    }
+
+    public static string DescribeKind(JsonElement value) =>
         value.ValueKind switch
         {
             JsonValueKind.Object => "an object",
             JsonValueKind.Array => "an array",
             JsonValueKind.String => "a string",
             JsonValueKind.Number => "a number",
-            JsonValueKind.Null => "null",
-            _ => "a boolean",
+            JsonValueKind.True or JsonValueKind.False => "a boolean",
+            _ => "null",
         };
 
     /// <summary>
@@ -33,7 +62,7 @@ public static class JsonText
     }
 
     /// <summary>Describes a parse error with its 1-based line and byte position.</summary>
-    public static string Explain(JsonException e)
+    public static string DescribeParseError(JsonException e)
     {
         // Remove the 0-based position that the reader appends to its message.
         var what = e.Message.Split(" LineNumber:", 2)[0].Split(" Path:", 2)[0].TrimEnd(' ', '|');
