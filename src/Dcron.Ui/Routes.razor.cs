@@ -17,15 +17,6 @@ public sealed partial class Routes : IDisposable
     private CancellationTokenRegistration sessionEndRegistration;
     private bool hasSessionEnded;
 
-    [Inject]
-    private CircuitCaller Circuit { get; set; } = null!;
-
-    [Inject]
-    private CallerContext CallerContext { get; set; } = null!;
-
-    [Inject]
-    private IJSRuntime Script { get; set; } = null!;
-
     [Parameter, EditorRequired]
     public Viewer Viewer { get; set; } = Viewer.Unknown;
 

@@ -42,33 +42,6 @@ public sealed partial class CalendarPage
     [SupplyParameterFromQuery(Name = "year")]
     private string? YearText { get; set; }
 
-    [Inject]
-    private CallerContext CallerContext { get; set; } = null!;
-
-    [Inject]
-    private IDcronClient Client { get; set; } = null!;
-
-    [Inject]
-    private IJobProjection Jobs { get; set; } = null!;
-
-    [Inject]
-    private ChangePrompt ChangePrompt { get; set; } = null!;
-
-    [Inject]
-    private TimeProvider Clock { get; set; } = null!;
-
-    [Inject]
-    private Ticker Ticker { get; set; } = null!;
-
-    [Inject]
-    private NavigationManager Navigation { get; set; } = null!;
-
-    [Inject]
-    private IDialogService Dialogs { get; set; } = null!;
-
-    [Inject]
-    private IJSRuntime Script { get; set; } = null!;
-
     private bool MayEdit => CallerContext.May(Right.EditAll);
 
     private int Year =>

@@ -14,9 +14,6 @@ public sealed partial class Bars
     [CascadingParameter]
     private Viewer Viewer { get; set; } = Viewer.Unknown;
 
-    [Inject]
-    private TimeProvider Clock { get; set; } = null!;
-
     /// <summary>Must not be empty.</summary>
     [Parameter, EditorRequired]
     public IReadOnlyList<TimelineStep> Steps { get; set; } = [];

@@ -46,15 +46,6 @@ public sealed partial class DraftForm
     [Parameter]
     public EventCallback Changed { get; set; }
 
-    [Inject]
-    private IJobProjection Jobs { get; set; } = null!;
-
-    [Inject]
-    private IDcronClient Client { get; set; } = null!;
-
-    [Inject]
-    private ClusterWatch Cluster { get; set; } = null!;
-
     private IEnumerable<string> Tags =>
         (Cluster.Current?.Members ?? [])
             .SelectMany(node => node.Tags)

@@ -18,15 +18,6 @@ public sealed partial class ScheduleAhead
     [Parameter, EditorRequired]
     public JobDefinition? Job { get; set; }
 
-    [Inject]
-    private IDcronClient Client { get; set; } = null!;
-
-    [Inject]
-    private TimeProvider Clock { get; set; } = null!;
-
-    [Inject]
-    private Ticker Ticker { get; set; } = null!;
-
     private string JobZone => Job?.Schedule.TimeZone ?? "UTC";
 
     private bool ShowsBothZones => JobZone != Viewer.Zone;

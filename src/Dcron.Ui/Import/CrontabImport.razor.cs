@@ -25,24 +25,6 @@ public sealed partial class CrontabImport
     [CascadingParameter]
     private Viewer Viewer { get; set; } = Viewer.Unknown;
 
-    [Inject]
-    private JobService Jobs { get; set; } = null!;
-
-    [Inject]
-    private IJobProjection Projection { get; set; } = null!;
-
-    [Inject]
-    private IDialogService Dialogs { get; set; } = null!;
-
-    [Inject]
-    private NavigationManager Navigation { get; set; } = null!;
-
-    [Inject]
-    private TimeProvider Clock { get; set; } = null!;
-
-    [Inject]
-    private IJSRuntime Script { get; set; } = null!;
-
     // Picks up multiline text that was pasted into the job editor.
     protected override void OnInitialized()
     {

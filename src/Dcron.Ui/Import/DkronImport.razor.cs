@@ -17,15 +17,6 @@ public sealed partial class DkronImport
     private bool pauseCopies = true;
     private IReadOnlyList<DkronImporter.JobPreview>? found;
 
-    [Inject]
-    private DkronImporter Dkron { get; set; } = null!;
-
-    [Inject]
-    private IDialogService Dialogs { get; set; } = null!;
-
-    [Inject]
-    private NavigationManager Navigation { get; set; } = null!;
-
     private IReadOnlyList<DkronJob> ImportableJobs =>
         [.. (found ?? []).Where(j => j.Refusal is null).Select(j => j.Job)];
 

@@ -23,9 +23,6 @@ public sealed partial class BulkDialog
     [CascadingParameter]
     private Viewer Viewer { get; set; } = Viewer.Unknown;
 
-    [Inject]
-    private TimeProvider Clock { get; set; } = null!;
-
     [Parameter, EditorRequired]
     public BulkKind Kind { get; set; }
 

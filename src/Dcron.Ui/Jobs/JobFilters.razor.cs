@@ -25,12 +25,6 @@ public sealed partial class JobFilters
     [Parameter]
     public RenderFragment? ChildContent { get; set; }
 
-    [Inject]
-    private IJobProjection Jobs { get; set; } = null!;
-
-    [Inject]
-    private ClusterWatch Cluster { get; set; } = null!;
-
     private IEnumerable<NodeView> Executors =>
         (Cluster.Current?.Members ?? []).Where(member => member.Roles.Contains(NodeRoles.Executor));
 

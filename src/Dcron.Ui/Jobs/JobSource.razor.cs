@@ -10,9 +10,6 @@ public sealed partial class JobSource
     private string? problem;
     private (JobId Job, long Revision)? loadedRevision;
 
-    [Inject]
-    private IDcronClient Client { get; set; } = null!;
-
     [Parameter, EditorRequired]
     public JobView Job { get; set; } = null!;
 

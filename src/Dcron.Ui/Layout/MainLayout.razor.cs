@@ -26,18 +26,6 @@ public sealed partial class MainLayout : IDisposable
     [CascadingParameter]
     private Viewer Viewer { get; set; } = Viewer.Unknown;
 
-    [Inject]
-    private CallerContext CallerContext { get; set; } = null!;
-
-    [Inject]
-    private NavigationManager Navigation { get; set; } = null!;
-
-    [Inject]
-    private IJSRuntime Script { get; set; } = null!;
-
-    [Inject]
-    private IDialogService Dialogs { get; set; } = null!;
-
     private string Path => Navigation.ToBaseRelativePath(Navigation.Uri).Split('?', '#')[0];
 
     private string ZoneLabel =>

@@ -19,27 +19,6 @@ public sealed partial class ClusterPanels
     private ClusterView? cluster;
     private DateTimeOffset lastRefreshAt;
 
-    [Inject]
-    private ClusterWatch Cluster { get; set; } = null!;
-
-    [Inject]
-    private IDcronClient Client { get; set; } = null!;
-
-    [Inject]
-    private NodeService Service { get; set; } = null!;
-
-    [Inject]
-    private TimeProvider Clock { get; set; } = null!;
-
-    [Inject]
-    private IDialogService Dialogs { get; set; } = null!;
-
-    [Inject]
-    private ISnackbar Snackbar { get; set; } = null!;
-
-    [Inject]
-    private Ticker Ticker { get; set; } = null!;
-
     private ClusterView? Shown => cluster ?? Cluster.Current;
 
     // Polls, because member views and journal statistics publish no updates.

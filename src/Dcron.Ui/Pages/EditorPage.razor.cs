@@ -40,30 +40,6 @@ public sealed partial class EditorPage
     [SupplyParameterFromQuery]
     private long? Revision { get; set; }
 
-    [Inject]
-    private CallerContext CallerContext { get; set; } = null!;
-
-    [Inject]
-    private IDcronClient Client { get; set; } = null!;
-
-    [Inject]
-    private IJobProjection Jobs { get; set; } = null!;
-
-    [Inject]
-    private IJSRuntime Script { get; set; } = null!;
-
-    [Inject]
-    private NavigationManager Navigation { get; set; } = null!;
-
-    [Inject]
-    private IDialogService Dialogs { get; set; } = null!;
-
-    [Inject]
-    private ISnackbar Snackbar { get; set; } = null!;
-
-    [Inject]
-    private ChangePrompt ChangePrompt { get; set; } = null!;
-
     private Proposal? EditProposal =>
         baseVersion is not null && draft?.Definition is { } job && IsDirty && !HasConflict
             ? Proposal.Edit(baseVersion, job)

@@ -27,27 +27,6 @@ public sealed partial class ExecutionPage
     private DateTimeOffset lastSeenUnfinishedAt;
     private AttemptId selectedAttemptId;
 
-    [Inject]
-    private IDcronClient Client { get; set; } = null!;
-
-    [Inject]
-    private CallerContext CallerContext { get; set; } = null!;
-
-    [Inject]
-    private TimeProvider Clock { get; set; } = null!;
-
-    [Inject]
-    private IJobProjection Jobs { get; set; } = null!;
-
-    [Inject]
-    private Ticker Ticker { get; set; } = null!;
-
-    [Inject]
-    private IDialogService Dialogs { get; set; } = null!;
-
-    [Inject]
-    private NavigationManager Navigation { get; set; } = null!;
-
     [Parameter]
     public string Name { get; set; } = "";
 

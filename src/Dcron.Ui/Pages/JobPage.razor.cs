@@ -29,30 +29,6 @@ public sealed partial class JobPage
     private ImmutableArray<JobId> pausedUpstream = [];
     private bool hasLoaded;
 
-    [Inject]
-    private AuditReader Audit { get; set; } = null!;
-
-    [Inject]
-    private IDcronClient Client { get; set; } = null!;
-
-    [Inject]
-    private ClusterWatch Cluster { get; set; } = null!;
-
-    [Inject]
-    private TimeProvider Clock { get; set; } = null!;
-
-    [Inject]
-    private IJobProjection Jobs { get; set; } = null!;
-
-    [Inject]
-    private Ticker Ticker { get; set; } = null!;
-
-    [Inject]
-    private IDialogService Dialogs { get; set; } = null!;
-
-    [Inject]
-    private NavigationManager Navigation { get; set; } = null!;
-
     [Parameter]
     public string Name { get; set; } = "";
 

@@ -22,30 +22,6 @@ public sealed partial class JobsPage
     private bool isPointerOverList;
     private JobBlockers blockers = JobBlockers.None;
 
-    [Inject]
-    private CallerContext CallerContext { get; set; } = null!;
-
-    [Inject]
-    private IJobProjection Jobs { get; set; } = null!;
-
-    [Inject]
-    private ClusterWatch Cluster { get; set; } = null!;
-
-    [Inject]
-    private TimeProvider Clock { get; set; } = null!;
-
-    [Inject]
-    private Ticker Ticker { get; set; } = null!;
-
-    [Inject]
-    private NavigationManager Navigation { get; set; } = null!;
-
-    [Inject]
-    private IDialogService Dialogs { get; set; } = null!;
-
-    [Inject]
-    private JobSummaries Summaries { get; set; } = null!;
-
     // Makes the page render on any change of the query string, which JobsAddress parses.
     [SupplyParameterFromQuery]
     private string? Label { get; set; }

@@ -19,24 +19,6 @@ public sealed partial class NodesPage
     private IReadOnlyList<NodeView>? polledNodes;
     private int ticks;
 
-    [Inject]
-    private NodeAdmission Admission { get; set; } = null!;
-
-    [Inject]
-    private ClusterWatch Cluster { get; set; } = null!;
-
-    [Inject]
-    private IDcronClient Client { get; set; } = null!;
-
-    [Inject]
-    private Ticker Ticker { get; set; } = null!;
-
-    [Inject]
-    private IDialogService Dialogs { get; set; } = null!;
-
-    [Inject]
-    private NavigationManager Navigation { get; set; } = null!;
-
     [SupplyParameterFromQuery(Name = "q")]
     private string? Text { get; set; }
 

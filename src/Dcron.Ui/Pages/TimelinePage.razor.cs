@@ -26,24 +26,6 @@ public sealed partial class TimelinePage
     private ImmutableArray<JobDue> due = [];
     private DateTimeOffset readAt;
 
-    [Inject]
-    private SharedTimeline Timelines { get; set; } = null!;
-
-    [Inject]
-    private Timeline Timeline { get; set; } = null!;
-
-    [Inject]
-    private IDcronClient Client { get; set; } = null!;
-
-    [Inject]
-    private IJobProjection Jobs { get; set; } = null!;
-
-    [Inject]
-    private Ticker Ticker { get; set; } = null!;
-
-    [Inject]
-    private TimeProvider Clock { get; set; } = null!;
-
     [SupplyParameterFromQuery(Name = "day")]
     private string? DayText { get; set; }
 

@@ -43,33 +43,6 @@ public sealed partial class RunReportPage
     [SupplyParameterFromQuery(Name = "owner")]
     private string? AskedOwner { get; set; }
 
-    [Inject]
-    private IDcronClient Client { get; set; } = null!;
-
-    [Inject]
-    private IJobProjection Projection { get; set; } = null!;
-
-    [Inject]
-    private IAlertClient Alerts { get; set; } = null!;
-
-    [Inject]
-    private AuditReader Audit { get; set; } = null!;
-
-    [Inject]
-    private CallerContext CallerContext { get; set; } = null!;
-
-    [Inject]
-    private RerunQueue Queue { get; set; } = null!;
-
-    [Inject]
-    private TimeProvider Clock { get; set; } = null!;
-
-    [Inject]
-    private Ticker Ticker { get; set; } = null!;
-
-    [Inject]
-    private NavigationManager Navigation { get; set; } = null!;
-
     private string LabelQuery => question?.Label is { } label ? "?label=" + Uri.EscapeDataString(label.ToString()) : "";
 
     protected override IDisposable? Subscribe() =>

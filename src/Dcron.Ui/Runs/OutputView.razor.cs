@@ -23,15 +23,6 @@ public sealed partial class OutputView
     private bool ended;
     private bool hasNewOutput;
 
-    [Inject]
-    private IDcronClient Client { get; set; } = null!;
-
-    [Inject]
-    private IJSRuntime Script { get; set; } = null!;
-
-    [Inject]
-    private TimeProvider Clock { get; set; } = null!;
-
     [Parameter, EditorRequired]
     public AttemptId Attempt { get; set; }
 

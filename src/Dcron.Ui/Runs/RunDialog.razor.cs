@@ -29,15 +29,6 @@ public sealed partial class RunDialog
     [CascadingParameter]
     private Viewer Viewer { get; set; } = Viewer.Unknown;
 
-    [Inject]
-    private CallerContext CallerContext { get; set; } = null!;
-
-    [Inject]
-    private IDcronClient Client { get; set; } = null!;
-
-    [Inject]
-    private NavigationManager Navigation { get; set; } = null!;
-
     [Parameter, EditorRequired]
     public JobView Job { get; set; } = null!;
 
