@@ -21,17 +21,19 @@ using Dcron.Core.Schedules;
 namespace Dcron.Fixtures;
 
 /// <summary>An in-memory cluster that stores jobs, records every command, and can inject failures.</summary>
-internal sealed partial class FakeClient : IDcronClient
+internal sealed class FakeClient : IDcronClient
 {
     public static readonly DateTimeOffset Now = new(2026, 11, 24, 7, 0, 0, TimeSpan.Zero);
+
+    private readonly ConcurrentDictionary<JobId, JobView> jobs = new();
+
+    public FakeClient() => Projection = new FakeProjection(() => jobs.Values.Select(WithDependents));
 
     public AccessSettings Access { get; init; } = AccessSettings.Open;
 
     public FakeTokens Tokens { get; } = new();
 
     public FakeChanges Changes => LazyInitializer.EnsureInitialized(ref field, () => new FakeChanges(Tokens.Clock));
-
-    private readonly ConcurrentDictionary<JobId, JobView> jobs = new();
 
     public ConcurrentQueue<JobCommand> Commands { get; } = new();
 
@@ -90,10 +92,12 @@ internal sealed partial class FakeClient : IDcronClient
     /// <summary>If set, calendar commands return this reply and are not executed.</summary>
     public CalendarReply? CalendarReply { get; set; }
 
-    public FakeClient() => Projection = new FakeProjection(() => jobs.Values.Select(WithDependents));
-
     /// <summary>The read model of the same jobs, as the API uses it.</summary>
     public FakeProjection Projection { get; }
+
+    public CallerContext AnonymousCaller() => new(AccessSettings.Open, Tokens.Copy, Tokens.Clock);
+
+    public GuardedClient CreateGuardedClient() => new(this, Projection, Projection, AnonymousCaller());
 
     public void SetJob(JobView job) => jobs[job.Definition.Name] = job;
 
@@ -110,6 +114,9 @@ internal sealed partial class FakeClient : IDcronClient
         Pauses.Clear();
         Deleted.Clear();
     }
+
+    /// <summary>Called before a command is executed, to simulate a concurrent change.</summary>
+    public Action<JobCommand> BeforeCommand { get; set; } = _ => { };
 
     /// <summary>Whether the next command is executed but its reply is lost.</summary>
     public bool LosesNextReply { get; set; }
@@ -151,6 +158,22 @@ internal sealed partial class FakeClient : IDcronClient
             return new Page<JobView>([.. rest.Take(limit)], rest.Count > limit ? "more" : null);
         });
 
+    public SortedDictionary<JobId, DeletedJob> Deleted { get; } = [];
+
+    public Task<Page<DeletedJob>> ListDeletedAsync(JobId? after, int limit, CancellationToken cancel) =>
+        RespondAsync(() =>
+        {
+            var rest = Deleted.Values.Where(d => after is null || d.Name > after).ToList();
+            return new Page<DeletedJob>([.. rest.Take(limit)], rest.Count > limit ? rest[limit - 1].Name.Value : null);
+        });
+
+    public Task<DeletedJob?> FindDeletedAsync(JobId job, CancellationToken cancel) =>
+        RespondAsync(() =>
+        {
+            lock (Deleted)
+                return Deleted.GetValueOrDefault(job);
+        });
+
     public Task<Page<ExecutionView>> ListExecutionsAsync(
         JobId job,
         string? cursor,
@@ -170,6 +193,16 @@ internal sealed partial class FakeClient : IDcronClient
                 rest.Count > limit ? (from + limit).ToString() : null
             );
         });
+
+    /// <summary>Whether execution lookups hang until they are cancelled.</summary>
+    public bool HangsOnExecutionLookup { get; set; }
+
+    public async Task<ExecutionView?> FindExecutionAsync(ExecutionId id, CancellationToken cancel)
+    {
+        if (HangsOnExecutionLookup)
+            await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, cancel);
+        return await RespondAsync(() => Executions.GetValueOrDefault(id));
+    }
 
     /// <summary>The last query passed to <see cref="FindExecutionsAsync"/>.</summary>
     public ExecutionQuery? LastQuery { get; private set; }
@@ -344,19 +377,6 @@ internal sealed partial class FakeClient : IDcronClient
     public Task<ClusterView> ShowClusterAsync(CancellationToken cancel) =>
         ShowCluster?.Invoke(cancel) ?? GetDefaultClusterViewAsync();
 
-    private Task<ClusterView> GetDefaultClusterViewAsync() =>
-        RespondAsync(() =>
-            new ClusterView("a", "127.0.0.1:4053", 7, Now, 8, Nodes)
-            {
-                PartitionsDown = PartitionsDown,
-                Pauses = [.. Pauses],
-                Stalls = Stalls,
-                Terms = [new(6, "b", Now.AddDays(-1)), new(7, "a", Now)],
-                Journals = [new("scheduler", 9, 8, TimeSpan.FromMilliseconds(3)), new("partition-0", 12, 0, null)],
-                List = MembershipTable,
-            }
-        );
-
     public ImmutableArray<Stall>? Stalls { get; set; }
 
     public MemberList? MembershipTable { get; set; }
@@ -402,6 +422,71 @@ internal sealed partial class FakeClient : IDcronClient
     public Task<NodeAttempts?> ShowAttemptsAsync(string node, CancellationToken cancel) =>
         Task.FromResult(Attempts.GetValueOrDefault(node));
 
+    public Task<DrainAnswer> DrainNodeAsync(DrainNode drain, CancellationToken cancel) =>
+        RespondAsync(() =>
+        {
+            var known = Nodes.First(n => n.Name == drain.Node);
+            var next = new Drain(drain.Node, drain.Reason, drain.By, Now);
+            Nodes = Nodes.Replace(known, known with { Drain = next });
+            return new DrainAnswer(
+                known.Drain is null ? JobChange.Created
+                    : known.Drain == next ? JobChange.None
+                    : JobChange.Updated,
+                next
+            );
+        });
+
+    public Task<DrainAnswer> UndrainNodeAsync(string node, CancellationToken cancel) =>
+        RespondAsync(() =>
+        {
+            if (Nodes.FirstOrDefault(n => n.Name == node) is not { Drain: { } drain } known)
+                return new DrainAnswer(JobChange.None, null);
+            Nodes = Nodes.Replace(known, known with { Drain = null });
+            return new DrainAnswer(JobChange.Deleted, drain);
+        });
+
+    public QueueShown Queue { get; set; } = new([], []);
+
+    public Task<QueueShown> ShowQueueAsync(int limit, CancellationToken cancel) =>
+        RespondAsync(() => Queue with { Waiting = [.. Queue.Waiting.Take(limit)] });
+
+    public List<PauseRule> Pauses { get; } = [];
+
+    public Task<PauseAnswer> PauseJobsAsync(SetPause pause, CancellationToken cancel) =>
+        RespondAsync(() =>
+        {
+            var rule = new PauseRule(pause.Label, pause.Reason, pause.By, Now, pause.Until);
+            var change = Pauses.RemoveAll(p => p.Id == rule.Id) > 0 ? JobChange.Updated : JobChange.Created;
+            Pauses.Add(rule);
+            return new PauseAnswer(change, rule, [.. Unreached]);
+        });
+
+    public Task<PauseAnswer> LiftPauseAsync(string id, CancellationToken cancel) =>
+        RespondAsync(() =>
+        {
+            var rule = Pauses.Find(p => p.Id == id);
+            if (rule is null)
+                return new PauseAnswer(JobChange.None, null, []);
+            Pauses.Remove(rule);
+            return new PauseAnswer(JobChange.Deleted, rule, []);
+        });
+
+    public Task<ImmutableArray<PauseRule>> ListPausesAsync(CancellationToken cancel) =>
+        RespondAsync(() => Pauses.ToImmutableArray());
+
+    private Task<ClusterView> GetDefaultClusterViewAsync() =>
+        RespondAsync(() =>
+            new ClusterView("a", "127.0.0.1:4053", 7, Now, 8, Nodes)
+            {
+                PartitionsDown = PartitionsDown,
+                Pauses = [.. Pauses],
+                Stalls = Stalls,
+                Terms = [new(6, "b", Now.AddDays(-1)), new(7, "a", Now)],
+                Journals = [new("scheduler", 9, 8, TimeSpan.FromMilliseconds(3)), new("partition-0", 12, 0, null)],
+                List = MembershipTable,
+            }
+        );
+
     private JobView WithDependents(JobView view) =>
         view with
         {
@@ -436,14 +521,14 @@ internal sealed partial class FakeClient : IDcronClient
     {
         var known = jobs.GetValueOrDefault(command.Job);
         if (command is JobCommand.Kill kill)
-            return Kill(kill);
+            return ExecuteKill(kill);
         var present = known is null ? JobVersion.Absent : JobVersion.FromView(known);
         if (command is JobCommand.Put { Expected: { } expected } && expected != present)
             return new JobReply.Changed(command.Job, present);
         if (command is JobCommand.Delete { Expected: { } seen } && known is not null && seen != present)
             return new JobReply.Changed(command.Job, present);
         if (command is JobCommand.Put put)
-            return Put(put, known);
+            return ExecutePut(put, known);
         if (known is null)
             return new JobReply.NotFound(command.Job);
         switch (command)
@@ -508,17 +593,17 @@ internal sealed partial class FakeClient : IDcronClient
         }
     }
 
-    private JobReply Kill(JobCommand.Kill kill) =>
+    private JobReply ExecuteKill(JobCommand.Kill kill) =>
         Executions.TryGetValue(kill.Execution, out var open) && open.Outcome is null
             ? new JobReply.KillAccepted(kill.Execution, [.. open.Attempts.Select(a => a.Id.Node)])
             : new JobReply.NotFound(kill.Job);
 
-    private JobReply.Accepted Put(JobCommand.Put put, JobView? known)
+    private JobReply.Accepted ExecutePut(JobCommand.Put put, JobView? known)
     {
         var definition = put.Definition;
         if (put.Restores is not null)
             Deleted.Remove(put.Job);
-        var pause = known?.Pause ?? (put.Paused is { } asked ? asked with { At = Now } : null);
+        var pause = known?.Pause ?? (put.Paused is { } requested ? requested with { At = Now } : null);
         if (known is not null && known.Definition == definition && known.Pause == pause)
             return new JobReply.Accepted(JobChange.None, known.Revision, []);
         var revision = (known?.Revision ?? 0) + 1;
