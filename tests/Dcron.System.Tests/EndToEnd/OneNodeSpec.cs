@@ -2,14 +2,18 @@ using System.Text.Json;
 
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>Tests basic commands with the real <c>dcron</c> against a real <c>dcrond</c>.</summary>
-public sealed partial class OneNodeSpec : IClassFixture<OneNode>
+/// <summary>Tests the commands of the real <c>dcron</c> against a real <c>dcrond</c>.</summary>
+public sealed class OneNodeSpec : IClassFixture<OneNode>
 {
+    private const string ManualSchedule = "@manually";
+
     private readonly OneNode node;
 
-    public OneNodeSpec(OneNode node) => (this.node = node).StartsCliProcess = true;
-
-    private const string ManualSchedule = "@manually";
+    public OneNodeSpec(OneNode node)
+    {
+        this.node = node;
+        node.StartsCliProcess = true;
+    }
 
     [Fact]
     public async Task Runs_jobs_applied_from_YAML_and_JSON_files()
@@ -52,7 +56,7 @@ public sealed partial class OneNodeSpec : IClassFixture<OneNode>
     [Fact]
     public async Task Lists_shows_pauses_and_resumes_a_job_and_prints_its_next_due_times()
     {
-        await ApplyAsync(
+        await PutJobAsync(
             "yearly",
             new
             {
@@ -90,8 +94,8 @@ public sealed partial class OneNodeSpec : IClassFixture<OneNode>
     [Fact]
     public async Task Explains_why_a_job_did_or_did_not_run()
     {
-        await ApplyAsync("ticks", new { schedule = "* * * * * *", work = new { kind = "noop" } });
-        await ApplyAsync(
+        await PutJobAsync("ticks", new { schedule = "* * * * * *", work = new { kind = "noop" } });
+        await PutJobAsync(
             "gpu",
             new
             {
@@ -132,7 +136,7 @@ public sealed partial class OneNodeSpec : IClassFixture<OneNode>
     [Fact]
     public async Task A_finished_run_shows_its_overridden_arguments_and_environment()
     {
-        await ApplyAsync(
+        await PutJobAsync(
             "level",
             new { schedule = ManualSchedule, work = new { kind = "shell", command = "echo $LEVEL $1" } }
         );
@@ -149,7 +153,7 @@ public sealed partial class OneNodeSpec : IClassFixture<OneNode>
     [Fact]
     public async Task A_manual_run_is_in_the_history_with_its_output()
     {
-        await ApplyAsync(
+        await PutJobAsync(
             "greet",
             new { schedule = ManualSchedule, work = new { kind = "shell", command = "echo hello; echo trouble >&2" } }
         );
@@ -209,7 +213,7 @@ public sealed partial class OneNodeSpec : IClassFixture<OneNode>
     [InlineData("crontab export")]
     public async Task Commands_support_JSON_output(string call)
     {
-        await ApplyAsync("shape", new { schedule = "@yearly", work = new { kind = "noop" } });
+        await PutJobAsync("shape", new { schedule = "@yearly", work = new { kind = "noop" } });
 
         var run = await node.DcronAsync([.. call.Split(' '), "--output", "json"]);
 
@@ -247,7 +251,187 @@ public sealed partial class OneNodeSpec : IClassFixture<OneNode>
         Assert.Contains("cannot be reached", Assert.Single(unreached.ErrorLines));
     }
 
-    private Task ApplyAsync(string name, object document) => node.Process.PutJobAsync(name, document);
+    [Fact]
+    public async Task Creates_and_runs_a_job_and_prints_its_logs()
+    {
+        await node.DcronAsync("job", "create", "welcome", "--schedule", ManualSchedule, "--", "echo", "hello");
+
+        Assert.Contains("hello", (await node.DcronAsync("run", "welcome", "--dry-run")).Out);
+        Assert.Empty((await node.DcronAsync("job", "history", "welcome", "-o", "name")).Out);
+        Assert.StartsWith("welcome.", (await node.DcronAsync("run", "welcome", "--wait", "--", "world")).Out);
+        Assert.Equal("hello world\n", (await node.DcronAsync("logs", "welcome")).Out);
+        Assert.Contains("1 of 1 up", (await node.DcronAsync("status")).Out);
+        await node.DcronAsync("job", "rm", "welcome");
+    }
+
+    [Fact]
+    public async Task A_run_that_succeeds_on_a_retry_exits_with_0()
+    {
+        await node.DcronAsync(
+            "job",
+            "create",
+            "flaky",
+            "--schedule",
+            ManualSchedule,
+            "--retries",
+            "1",
+            "--retry-delay",
+            "1s",
+            "--",
+            "test $DCRON_ATTEMPT = $1"
+        );
+
+        Assert.Equal(0, (await node.TryDcronAsync("run", "flaky", "--wait", "--", "2")).ExitCode);
+        Assert.Equal(1, (await node.TryDcronAsync("run", "flaky", "--wait", "--", "3")).ExitCode);
+        await node.DcronAsync("job", "rm", "flaky");
+    }
+
+    [Fact]
+    public async Task Run_with_wait_survives_a_node_restart()
+    {
+        await using var own = await OneNode.StartInProcessAsync();
+        await own.DcronAsync(
+            "job",
+            "create",
+            "late",
+            "--schedule",
+            ManualSchedule,
+            "--retries",
+            "1",
+            "--retry-delay",
+            "5s",
+            "--",
+            "test $DCRON_ATTEMPT = 2"
+        );
+        var waiting = own.TryDcronAsync("run", "late", "--wait");
+        await own.UntilAsync("the first attempt has failed", async () =>
+            (await own.DcronAsync("job", "history", "late")).Out.Contains("Failed", StringComparison.Ordinal)
+        );
+
+        await own.Process.TerminateAsync();
+        own.Process.Restart();
+
+        var run = await waiting;
+        Assert.True(run.ExitCode == 0, run.Error);
+        Assert.Contains("attempt 2: Succeeded", run.Error);
+    }
+
+    [Fact]
+    public async Task Killing_a_job_ends_run_with_wait_and_the_log_stream()
+    {
+        await node.DcronAsync("job", "create", "hung", "--schedule", ManualSchedule, "--", "echo started; sleep 600");
+        var waiting = node.TryDcronAsync("run", "hung", "--wait");
+        var following = node.DcronAsync("logs", "hung", "-f");
+        await node.UntilAsync("its output is readable", async () =>
+            (await node.DcronAsync("logs", "hung")).Out == "started\n"
+        );
+
+        Assert.Equal("killing 1 execution of hung\n", (await node.DcronAsync("job", "kill", "hung", "--yes")).Out);
+
+        Assert.Equal(1, (await waiting).ExitCode);
+        Assert.StartsWith("started\n", (await following).Out);
+        await node.DcronAsync("job", "rm", "hung");
+    }
+
+    [Fact]
+    public async Task Run_with_follow_streams_the_output_and_exits_by_the_outcome()
+    {
+        await PutJobAsync(
+            "count",
+            new { schedule = ManualSchedule, work = new { kind = "shell", command = "echo one; echo two; exit $1" } }
+        );
+
+        var good = await node.TryDcronAsync("job", "run", "count", "--follow", "--", "0");
+        var bad = await node.TryDcronAsync("job", "run", "count", "--follow", "--", "3");
+
+        Assert.Equal((0, "one\ntwo\n"), (good.ExitCode, good.Out));
+        Assert.Equal((1, "one\ntwo\n"), (bad.ExitCode, bad.Out));
+        Assert.Contains("Failed (exit code 3)", bad.Error);
+        await node.DcronAsync("job", "delete", "count");
+    }
+
+    [Fact]
+    public async Task Import_with_prune_restores_exported_jobs_and_deletes_others()
+    {
+        foreach (var name in new[] { "move-1", "move-2" })
+            await PutJobAsync(
+                name,
+                new
+                {
+                    schedule = "0 3 * * *",
+                    labels = new { owner = "movers" },
+                    work = new { kind = "noop" },
+                }
+            );
+        var file = Path.Combine(node.Directory, "exported.yaml");
+        await File.WriteAllTextAsync(file, (await node.DcronAsync("export", "--owner", "movers", "-o", "yaml")).Out);
+        await node.DcronAsync("job", "delete", "move-1");
+        await PutJobAsync(
+            "move-3",
+            new
+            {
+                schedule = "0 4 * * *",
+                labels = new { owner = "movers" },
+                work = new { kind = "noop" },
+            }
+        );
+
+        string[] import = ["import", file, "--owner", "movers", "--prune"];
+        Assert.Equal(2, (await node.TryDcronAsync(import)).ExitCode);
+        Assert.Equal(
+            ["created move-1", "deleted move-3", "would be: 1 created, 0 changed, 1 unchanged, 1 deleted, 0 refused"],
+            (await node.DcronAsync([.. import, "--dry-run"])).OutLines
+        );
+        Assert.Equal(
+            ["1 created, 0 changed, 1 unchanged, 1 deleted, 0 refused"],
+            (await node.DcronAsync([.. import, "--yes"])).OutLines
+        );
+
+        Assert.Equal(
+            ["move-1", "move-2"],
+            (await node.DcronAsync("job", "list", "-o", "name")).OutLines.Where(name =>
+                name.StartsWith("move-", StringComparison.Ordinal)
+            )
+        );
+        await node.DcronAsync("job", "delete", "move-1", "move-2");
+    }
+
+    [Fact]
+    public async Task Drains_and_undrains_a_node()
+    {
+        Assert.StartsWith(
+            $"drained {OneNode.Name}",
+            (await node.DcronAsync("node", "drain", OneNode.Name, "--wait", "60s", "--reason", "a new disk")).Out
+        );
+        Assert.Contains("a new disk", (await node.DcronAsync("node", "show", OneNode.Name)).Out);
+        Assert.Equal([$"undrained {OneNode.Name}"], (await node.DcronAsync("node", "undrain", OneNode.Name)).OutLines);
+        Assert.Equal(1, (await node.TryDcronAsync("cluster", "handover")).ExitCode);
+    }
+
+    [Fact]
+    public Task Doctor_flags_a_node_without_an_allowlist_of_inherited_variables() =>
+        node.UntilAsync("doctor names the node", async () =>
+            (await node.DcronAsync("doctor")).OutLines.Any(line =>
+                line.Contains($"jobs on {OneNode.Name} inherit", StringComparison.Ordinal)
+            )
+        );
+
+    [Fact]
+    public async Task Doctor_and_pbm_inspect_the_node()
+    {
+        Assert.DoesNotContain((await node.DcronAsync("doctor")).OutLines, line =>
+            line.Contains(" fail ", StringComparison.Ordinal)
+        );
+        Assert.Equal([OneNode.Name], (await node.DcronAsync("pbm", "dcron", "leader")).OutLines);
+        Assert.Contains((await node.DcronAsync("pbm", "actor", "hierarchy")).OutLines, line =>
+            line.EndsWith("actor [SchedulerActor]", StringComparison.Ordinal)
+        );
+        Assert.Contains((await node.DcronAsync("pbm", "log", "peek", "-n", "1000")).OutLines, line =>
+            line.Contains("INF dcron is ready", StringComparison.Ordinal)
+        );
+    }
+
+    private Task PutJobAsync(string name, object document) => node.Process.PutJobAsync(name, document);
 
     private static string GetString(JsonElement element, string property) => element.GetProperty(property).GetString()!;
 }

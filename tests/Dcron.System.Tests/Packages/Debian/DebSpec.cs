@@ -1,28 +1,13 @@
 using Dcron.SystemTests.Packages.Upgrades;
+using static Dcron.SystemTests.Packages.Debian.DebSteps;
 
 namespace Dcron.SystemTests.Packages.Debian;
 
 /// <summary>
 /// Each test covers the whole lifecycle of one machine, because an installation is too slow to repeat per assertion.
 /// </summary>
-public sealed partial class DebSpec
+public sealed class DebSpec
 {
-    private const string ImportCommand = "dcron crontab import /etc/crontab";
-    private const string NodePidCommand = "systemctl show --value -p MainPID dcrond";
-
-    private const string WriteCrontabCommand = """
-        cat >>/etc/crontab <<'END'
-        # dcron: name=tick
-        @every_second dcron echo $DCRON_EXECUTION_ID $(id -un) >>/tmp/ticks
-        # dcron: name=long
-        @manually root echo before; touch /root/began; until [ -e /root/go ]; do sleep 0.2; done; echo after; exit 3
-        # dcron: name=daemon
-        @manually root (while sleep 0.2; do echo alive; touch /root/alive; done) &
-        # dcron: name=apt
-        @manually root /usr/sbin/dpkg-reconfigure -f noninteractive dcron
-        END
-        """;
-
     [Fact]
     public async Task Runs_a_crontab_and_keeps_it_through_upgrade_removal_and_purge()
     {
@@ -40,20 +25,20 @@ public sealed partial class DebSpec
             """
         );
 
-        var said = await machine.RunScriptAsync("apt install -y /media/before.deb");
-        Assert.True(said.EndsWith(ImportCommand, StringComparison.Ordinal), said);
-        Assert.DoesNotContain("dcron_api", said, StringComparison.Ordinal);
+        var output = await machine.RunScriptAsync("apt install -y /media/before.deb");
+        Assert.True(output.EndsWith(ImportCommand, StringComparison.Ordinal), output);
+        Assert.DoesNotContain("dcron_api", output, StringComparison.Ordinal);
         await machine.RunScriptAsync(ImportCommand);
         await UntilNextTickAsync(machine);
-        Assert.Matches("dcron_api", await machine.RunScriptAsync(said.Split("signing in, run: ")[1].Split('\n')[0]));
+        Assert.Matches("dcron_api", await machine.RunScriptAsync(output.Split("signing in, run: ")[1].Split('\n')[0]));
         Assert.Equal("enabled", await machine.RunScriptAsync("systemctl is-enabled dcrond"));
 
         await AssertOtherAccountsAreDeniedAsync(machine);
         await AssertSurvivesFailedUpgradesAsync(machine);
-        await UpgradesUnderARunningJobAsync(machine);
+        await AssertUpgradeKeepsRunningJobAsync(machine);
         await AssertBashCompletionAsync(machine);
         await AssertReloadAppliesTagsAsync(machine, NodePidCommand);
-        await UpgradesFromItsOwnJobAsync(machine);
+        await AssertUpgradeFromOwnJobAsync(machine);
         await AssertDataSurvivesPurgeAsync(machine);
         Assert.Equal("", await machine.RunScriptAsync("sort /tmp/ticks | uniq -d"));
     }
@@ -178,115 +163,37 @@ public sealed partial class DebSpec
         await UntilNextTickAsync(machine);
         var old = await machine.RunScriptAsync($"sed -i /first-start/d /etc/dcron/node.conf; {NodePidCommand}");
 
-        var said = await machine.RunScriptAsync("apt install -y -o Dpkg::Options::=--force-confold /media/dcron.deb");
+        var output = await machine.RunScriptAsync("apt install -y -o Dpkg::Options::=--force-confold /media/dcron.deb");
         Assert.Equal(old, await machine.RunScriptAsync(NodePidCommand));
-        await AssertUnitDoesNotKillOlderReleaseAsync(machine, restart: said.Split('\n')[^1]);
+        await AssertUnitDoesNotKillOlderReleaseAsync(machine, restartCommand: output.Split('\n')[^1]);
 
         Assert.Matches("^/usr/lib/dcron/", await machine.RunScriptAsync($"readlink /proc/$({NodePidCommand})/exe"));
         await UntilNextTickAsync(machine);
         Assert.Equal("enabled", await machine.RunScriptAsync("sort /tmp/ticks | uniq -d; systemctl is-enabled dcrond"));
-        await DrainsAtAnUpgradeWithoutAdoptAsync(machine);
+        await AssertUpgradeDrainsWithoutAdoptionAsync(machine);
     }
 
-    private static async Task AssertOtherAccountsAreDeniedAsync(Sandbox machine)
+    // tests/cron/package.sh tests replacing the real cron under systemd.
+    [Fact]
+    public async Task The_dcron_cron_package_runs_user_crontabs_and_releases_crons_lock_on_removal()
     {
-        Assert.Matches(
-            "Permission denied",
-            await machine.RunFailingScriptAsync("runuser -u dcron -- ls /var/lib/dcron")
-        );
-        Assert.Matches(
-            @"\(401\)",
-            await machine.RunFailingScriptAsync(
-                """
-                install -m 644 /var/lib/dcron/trust/authorities.pem /tmp/ca.pem
-                DCRON_CA_FILE=/tmp/ca.pem runuser -u dcron -- dcron job list --endpoint https://127.0.0.1:8080
-                """
-            )
-        );
-        var listening = await machine.RunScriptAsync("""cat /proc/net/tcp* | awk '$4 == "0A" { print $2 }'""");
-        Assert.All(listening.Split('\n'), address => Assert.Matches("0100007F:", address));
-    }
+        await using var machine = await DebianMachine.WithoutSystemdAsync();
 
-    private static async Task AssertSurvivesFailedUpgradesAsync(Sandbox machine)
-    {
-        var node = await machine.RunScriptAsync(NodePidCommand);
-        Assert.Matches(
-            @"architecture \(s390x\) does not match",
-            await machine.RunFailingScriptAsync("dpkg -i /media/foreign.deb")
+        var output = await machine.RunScriptAsync(
+            "dpkg-statoverride --add root crontab 2755 /usr/bin/crontab; apt install -y /media/dcron.deb /media/dcron-cron.deb"
         );
-        Assert.Matches(
-            "Dcron was not upgraded",
-            await machine.RunFailingScriptAsync("head -c 20M /media/dcron.deb >/media/cut.deb; dpkg -i /media/cut.deb")
-        );
-
-        // Limit inodes rather than bytes, so that the node's own writes do not fail depending on timing.
-        Assert.Matches(
-            "(?s)No space left.*Dcron was not upgraded",
-            await machine.RunFailingScriptAsync(
-                """
-                mount -o remount,nr_inodes=$(($(df --output=iused / | tail -n 1) + 100)) /
-                trap 'mount -o remount,nr_inodes=1m /' EXIT
-                dpkg -i /media/dcron.deb
-                """
-            )
-        );
-        Assert.Matches(
-            "^installed .*~before$",
-            await machine.RunScriptAsync("dpkg-query -W -f '${db:Status-Status} ${Version}' dcron")
-        );
-
-        await machine.RunScriptAsync("dpkg --unpack /media/dcron.deb");
-        await machine.RunFailingScriptAsync($"grep '/usr/lib/dcron/.*deleted' /proc/{node}/maps");
+        Assert.Matches("Dcron now runs this machine's crontabs", output);
+        Assert.DoesNotContain(ImportCommand, output, StringComparison.Ordinal);
+        await machine.RunScriptAsync("echo '@every_second echo by $(id -un) >>/tmp/ticks' | runuser -u dcron crontab");
         await UntilNextTickAsync(machine);
-        Assert.Equal(node, await machine.RunScriptAsync(NodePidCommand));
-    }
-
-    private static async Task AssertBashCompletionAsync(Sandbox machine) =>
         Assert.Equal(
-            "tick",
-            await machine.RunScriptAsync(
-                """
-                . /usr/share/bash-completion/completions/dcron
-                COMP_LINE='dcron job resu' COMP_POINT=14 COMP_WORDS=(dcron job resu) COMP_CWORD=2
-                _dcron
-                test "${COMPREPLY[*]}" = resume
-                dcron job list -o name | grep tick
-                """
-            )
+            "root:root 755\ndcron:crontab 600",
+            await machine.RunScriptAsync("stat -Lc '%U:%G %a' /usr/bin/crontab /var/spool/cron/crontabs/dcron")
         );
-
-    private static async Task AssertDataSurvivesPurgeAsync(Sandbox machine)
-    {
-        await machine.RunScriptAsync("apt remove -y dcron; test ! -e /usr/lib/dcron; test -e /etc/dcron/node.conf");
-        await machine.RunFailingScriptAsync("systemctl is-active dcrond");
-        await machine.RunFailingScriptAsync("readlink /proc/[0-9]*/exe | grep dcrond");
-        Assert.Matches("remain in /var/lib/dcron", await machine.RunScriptAsync("apt purge -y dcron"));
-        Assert.Equal("", await machine.RunScriptAsync("find /etc /usr -name '*dcron*'"));
+        await machine.RunFailingScriptAsync("flock -n /run/crond.pid true");
 
         await machine.RunScriptAsync(
-            "apt install -y /media/dcron.deb /media/connectors.deb; test -e /usr/lib/dcron/current/connectors/Dcron.Connectors.dll"
+            "dpkg --purge dcron-cron; flock -n /run/crond.pid true; service dcrond status; grep ticks /var/spool/cron/crontabs/dcron"
         );
-        await UntilNextTickAsync(machine);
-        Assert.Matches(
-            "remains stopped",
-            await machine.RunScriptAsync(
-                "systemctl stop dcrond; apt remove -y dcron-connectors; test ! -e /usr/lib/dcron/current/connectors"
-            )
-        );
-
-        await machine.RunScriptAsync(
-            "systemd-run --unit other --socket-property ListenStream=127.0.0.1:8080 sleep infinity"
-        );
-        Assert.Matches(
-            "(?s)8080 is in use.*its node is not ready",
-            await machine.RunScriptAsync("dpkg-reconfigure dcron; systemctl stop dcrond")
-        );
-    }
-
-    /// <summary>Waits for one more run of the per-second job, which runs as the user dcron.</summary>
-    private static async Task UntilNextTickAsync(Sandbox machine)
-    {
-        const string count = "cat /tmp/ticks 2>/dev/null | grep '. dcron$' | wc -l";
-        await machine.UntilAsync($"test $({count}) -gt {await machine.RunScriptAsync(count)}");
     }
 }
