@@ -1,12 +1,12 @@
-using System.Collections.Immutable;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Access;
 using Dcron.Core.Identity;
 using Dcron.Core.Jobs;
+using static Dcron.Actors.Tests.Wire.SampleValues;
 
 namespace Dcron.Actors.Tests.Wire;
 
-internal static partial class Samples
+internal static class AccessSamples
 {
     private static Caller Deployer =>
         new(CallerKind.Token, "deploy", Role.Editor, [new("team", "web")])
@@ -16,20 +16,28 @@ internal static partial class Samples
             ExpiresAt = Noon,
         };
 
-    private static AccessToken FirstToken =>
-        new("t0", TokenUse.Api, "ab12", new Caller(CallerKind.Token, "admin", Role.Administrator, []), "", At, null);
+    public static AccessToken FirstToken =>
+        new(
+            "t0",
+            TokenUse.Api,
+            "ab12",
+            new Caller(CallerKind.Token, "admin", Role.Administrator, []),
+            "",
+            BeforeNoon,
+            null
+        );
 
     private static AccessToken EndedSession =>
-        new("t2", TokenUse.Web, "cd34", Deployer, "deploy", At, Noon)
+        new("t2", TokenUse.Web, "cd34", Deployer, "deploy", BeforeNoon, Noon)
         {
             Parent = "t1",
-            LastUsedAt = At,
+            LastUsedAt = BeforeNoon,
             RevokedAt = Noon,
         };
 
-    private static ImmutableArray<(string Name, object Value)> AccessSamples =>
+    public static (string, object)[] CreateAll() =>
         [
-            ("aob", new OnBehalf(Deployer, new JobCommand.Pause(Backup, "the disk is full"))),
+            ("aob", new OnBehalf(Deployer, new JobCommand.Pause(BackupId, "the disk is full"))),
             ("ate", new TokenEntry([FirstToken, EndedSession], ["t9"])),
             (
                 "atc",

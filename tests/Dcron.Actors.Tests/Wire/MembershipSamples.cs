@@ -1,15 +1,15 @@
-using System.Collections.Immutable;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Executor;
 using Dcron.Core.Health;
 using Dcron.Core.Membership;
 using Dcron.Core.Nodes;
+using static Dcron.Actors.Tests.Wire.SampleValues;
 
 namespace Dcron.Actors.Tests.Wire;
 
-internal static partial class Samples
+internal static class MembershipSamples
 {
-    private static ListedNode LiveMember => new(Process, "node-1", "127.0.0.1:4053");
+    private static ListedNode LiveMember => new(NodeProcess, "node-1", "127.0.0.1:4053");
     private static ListedNode CrashedMember => new(new Incarnation(7), "node-2", "127.0.0.1:4054");
 
     private static MemberList MembershipTable =>
@@ -19,7 +19,7 @@ internal static partial class Samples
             12,
             [LiveMember],
             [
-                new ListChange("a", ListChangeKind.Founded, "node-1", "the store is new", At, [LiveMember])
+                new ListChange("a", ListChangeKind.Founded, "node-1", "the store is new", BeforeNoon, [LiveMember])
                 {
                     Number = 1,
                     Free = true,
@@ -31,26 +31,26 @@ internal static partial class Samples
             ]
         );
 
-    private static ImmutableArray<(string Name, object Value)> MembershipSamples =>
+    public static (string, object)[] CreateAll() =>
         [
             ("nz", new DownNodes(["node-2", "node-3"], "its power is gone")),
-            ("mq", new AskMembership(Process)),
+            ("mq", new AskMembership(NodeProcess)),
             ("ms", new MembershipSaid(IsMember: true)),
             (
                 "pu.read",
-                new Pulse(3, Process, 1234)
+                new Pulse(3, NodeProcess, 1234)
                 {
                     Verdict = new MembershipVerdict(HasList: true, KeepsExecutor: true, TimeSpan.FromMilliseconds(350)),
                 }
             ),
             (
                 "pu.spared",
-                new Pulse(3, Process, 1234)
+                new Pulse(3, NodeProcess, 1234)
                 {
                     Verdict = new MembershipVerdict(HasList: true, KeepsExecutor: true, ObservationAge: null),
                 }
             ),
-            ("sn.list", new SchedulerShown("node-1", "127.0.0.1:4053", 3, At, 8) { Members = MembershipTable }),
-            ("vc.list", new ClusterView("node-1", "127.0.0.1:4053", 3, At, 8, []) { List = MembershipTable }),
+            ("sn.list", new SchedulerShown("node-1", "127.0.0.1:4053", 3, BeforeNoon, 8) { Members = MembershipTable }),
+            ("vc.list", new ClusterView("node-1", "127.0.0.1:4053", 3, BeforeNoon, 8, []) { List = MembershipTable }),
         ];
 }

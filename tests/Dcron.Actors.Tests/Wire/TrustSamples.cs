@@ -1,12 +1,13 @@
 using System.Collections.Immutable;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Trust;
+using static Dcron.Actors.Tests.Wire.SampleValues;
 
 namespace Dcron.Actors.Tests.Wire;
 
-internal static partial class Samples
+internal static class TrustSamples
 {
-    private static (string, object)[] TrustSamples()
+    public static (string, object)[] CreateAll()
     {
         var node = new TrustedNode("node-1", "key", ["scheduler", "api"], "host1:4053", "host1:8080");
         var next = new NextAuthority(
@@ -14,15 +15,15 @@ internal static partial class Samples
             ImmutableSortedDictionary<string, string>.Empty.Add("key", "sealed"),
             Signs: true
         );
-        var cluster = new ClusterTrust("c1", 7, "authority", [node, node with { Key = "old", RevokedAt = At }])
+        var cluster = new ClusterTrust("c1", 7, "authority", [node, node with { Key = "old", RevokedAt = BeforeNoon }])
         {
             Next = next,
             WantsAuthority = true,
         };
         var book = new TrustState(
             cluster,
-            [new("one", "hash", ["api"], At), new("two", "hash", ["api"], At, "key")],
-            [new("key", "4A", "first", At, "next")]
+            [new("one", "hash", ["api"], BeforeNoon), new("two", "hash", ["api"], BeforeNoon, "key")],
+            [new("key", "4A", "first", BeforeNoon, "next")]
         );
         return
         [

@@ -3,16 +3,17 @@ using Dcron.Core.Audit;
 using Dcron.Core.Definitions;
 using Dcron.Core.Executor;
 using Dcron.Core.Primitives;
+using static Dcron.Actors.Tests.Wire.SampleValues;
 
 namespace Dcron.Actors.Tests.Wire;
 
-internal static partial class Samples
+internal static class AuditSamples
 {
     private static AuditEntry JobEditAuditEntry =>
         new(new AuditCaller("token", "deploy", "a1B2c3D4e5F6", "192.0.2.7", "api"), "job.put", "job/backup")
         {
             Id = "20261124T120000000-0a1b2c3d00000001",
-            At = At,
+            At = BeforeNoon,
             Node = "node-1",
             Outcome = AuditOutcome.Done,
             Detail = "changed: schedule",
@@ -24,7 +25,7 @@ internal static partial class Samples
             Labels = FullJob.Labels,
         };
 
-    private static (string, object)[] AuditSamples() =>
+    public static (string, object)[] CreateAll() =>
         [
             ("auw", new WriteAudit([JobEditAuditEntry, new AuditEntry(JobEditAuditEntry.Who, "request", "")])),
             ("aur", new ReadAudit(new AuditQuery(), null, 50)),
@@ -38,7 +39,7 @@ internal static partial class Samples
                         Thing = "job/a",
                         Outcome = AuditOutcome.Denied,
                         From = Noon,
-                        To = At,
+                        To = BeforeNoon,
                     },
                     "x",
                     1
@@ -50,7 +51,7 @@ internal static partial class Samples
                 "ob.labels",
                 new OrderBatch(
                     3,
-                    Process,
+                    NodeProcess,
                     17,
                     [
                         new Order.Arm(

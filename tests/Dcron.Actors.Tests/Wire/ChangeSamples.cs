@@ -1,18 +1,19 @@
 using Dcron.Core.Changes;
 using Dcron.Core.Definitions;
 using Dcron.Core.Identity;
+using static Dcron.Actors.Tests.Wire.SampleValues;
 
 namespace Dcron.Actors.Tests.Wire;
 
-internal static partial class Samples
+internal static class ChangeSamples
 {
-    private static (string, object)[] ChangeSamples()
+    public static (string, object)[] CreateAll()
     {
         var caller = new Caller(CallerKind.Token, "deploy", Role.Editor, [new JobLabel("team", "web")])
         {
             Subject = "Person:ada",
         };
-        var header = new ChangeHeader("4f1d09ab37", caller, "ada", At, "Edit timeout of 2 jobs");
+        var header = new ChangeHeader("4f1d09ab37", caller, "ada", BeforeNoon, "Edit timeout of 2 jobs");
         var step = new RecordedStep(StepTarget.Job, "backup", StepAction.Edited, """[[["timeout"],null,"10m"]]""")
         {
             Id = 1L << 60,
@@ -60,7 +61,7 @@ internal static partial class Samples
             ("udf", new FindChange(caller, FindChange.Latest, WithSteps: true, From: 7)),
             ("uda", new ChangeAnswer([summary, new ChangeSummary(header)]) { Steps = [step], Next = 8 }),
             ("ude", new ChangeEntry(3, Noon, [update], HasGap: true)),
-            ("uds", new ChangeSnapshot(3, [new SavedChange(summary, [step, reverted], At, Noon)])),
+            ("uds", new ChangeSnapshot(3, [new SavedChange(summary, [step, reverted], BeforeNoon, Noon)])),
         ];
     }
 }

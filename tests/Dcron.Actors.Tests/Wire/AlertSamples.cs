@@ -1,13 +1,14 @@
 using Dcron.Core.Alerts;
 using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
+using static Dcron.Actors.Tests.Wire.SampleValues;
 
 namespace Dcron.Actors.Tests.Wire;
 
-internal static partial class Samples
+internal static class AlertSamples
 {
-    private static Alert RecoveredAlert =>
-        new(AlertKind.Recovered, "backup", At, "after 5m")
+    public static Alert RecoveredAlert =>
+        new(AlertKind.Recovered, "backup", BeforeNoon, "after 5m")
         {
             Id = "0660f1a2b3c4d5ab12",
             Was = [AlertKind.Failed, AlertKind.Lost],
@@ -26,7 +27,7 @@ internal static partial class Samples
             Omitted = 2,
             Title = "backup works again",
             State = DeliveryState.Sending,
-            ChangedAt = At,
+            ChangedAt = BeforeNoon,
             FirstTriedAt = Noon,
             Tries = 3,
             Detail = "answered 503",
@@ -39,12 +40,12 @@ internal static partial class Samples
             Description = "Copies the database",
             Runbook = "https://wiki.example.org/backup",
             IsClosed = true,
-            Acknowledged = new Acknowledgement(At, "ada", "looking"),
+            Acknowledged = new Acknowledgement(BeforeNoon, "ada", "looking"),
             ClearedAt = Noon,
         };
 
     private static Silence MigrationSilence =>
-        new("3f9a1c7e52d0", At, Noon, "ada", "migration")
+        new("3f9a1c7e52d0", BeforeNoon, Noon, "ada", "migration")
         {
             Jobs = ["backup-*"],
             Labels = [new JobLabel("team", "web")],
@@ -52,13 +53,13 @@ internal static partial class Samples
             Kinds = [AlertKind.Failed, AlertKind.Stalled],
         };
 
-    private static (string, object)[] AlertSamples() =>
+    public static (string, object)[] CreateAll() =>
         [
             (
                 "ale",
                 new AlertEntry
                 {
-                    Watches = [new("backup", At, [RecoveredAlert])],
+                    Watches = [new("backup", BeforeNoon, [RecoveredAlert])],
                     Forgotten = ["node/a"],
                     Alerts = [RecoveredAlert],
                     Deliveries = [MailDelivery],
@@ -87,12 +88,12 @@ internal static partial class Samples
                 {
                     Watches =
                     [
-                        new("backup", At, [AcknowledgedAlert])
+                        new("backup", BeforeNoon, [AcknowledgedAlert])
                         {
-                            Notices = [new Notice("mail", AlertKind.Stalled, At)],
+                            Notices = [new Notice("mail", AlertKind.Stalled, BeforeNoon)],
                         },
                     ],
-                    Deliveries = [MailDelivery with { IsReminder = true, RetryAt = At }],
+                    Deliveries = [MailDelivery with { IsReminder = true, RetryAt = BeforeNoon }],
                     Silences = [MigrationSilence],
                 }
             ),
@@ -112,7 +113,7 @@ internal static partial class Samples
                     [new JobLabel("team", "web")],
                     "node-1",
                     true,
-                    new Acknowledgement(At, "ada", "looking")
+                    new Acknowledgement(BeforeNoon, "ada", "looking")
                 )
             ),
             ("alk.removed", new AcknowledgeAlerts([], "backup", false, null)),
@@ -132,9 +133,9 @@ internal static partial class Samples
             ("sir", new RemoveSilence([new JobLabel("team", "web")], MigrationSilence.Id)),
             (
                 "vj.alerts",
-                View with
+                ActiveView with
                 {
-                    Alerts = [new JobAlert("too-long", At, "slow")],
+                    Alerts = [new JobAlert("too-long", BeforeNoon, "slow")],
                     Counters = new Counters(9, 0, Noon, null)
                     {
                         Durations = new Durations(TimeSpan.Zero, TimeSpan.FromMilliseconds(1234), 7),
@@ -143,7 +144,7 @@ internal static partial class Samples
             ),
             (
                 "jd.expect",
-                Plain with
+                PlainJob with
                 {
                     Expect = new Expectations
                     {

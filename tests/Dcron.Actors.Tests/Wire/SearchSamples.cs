@@ -2,23 +2,24 @@ using System.Collections.Immutable;
 using Dcron.Actors.Protocol;
 using Dcron.Core.History;
 using Dcron.Core.Primitives;
+using static Dcron.Actors.Tests.Wire.SampleValues;
 
 namespace Dcron.Actors.Tests.Wire;
 
-internal static partial class Samples
+internal static class SearchSamples
 {
-    private static ImmutableArray<(string Name, object Value)> SearchSamples =>
+    public static (string, object)[] CreateAll() =>
         [
             (
                 "xs",
                 new SearchExecutions(
                     new ExecutionQuery
                     {
-                        Job = Backup,
+                        Job = BackupId,
                         Node = "node-1",
                         Outcomes = [Outcome.Failed, Outcome.Lost],
                         Trigger = Trigger.Manual,
-                        From = At,
+                        From = BeforeNoon,
                         To = Noon,
                     },
                     "backup.20261124T120000Z",
@@ -30,23 +31,26 @@ internal static partial class Samples
             ("hhh.eviction", new HistoryHealth(null, null, 0, 0) { Eviction = "x" }),
             ("hhh.cleanup", new HistoryHealth(null, null, 0, 0) { CleanupFailure = "x" }),
             ("hhh.summarizes", new HistoryHealth(null, null, 0, 0) { Summarizes = true }),
-            ("hsq", new ReadSummary(At, Noon, Backup)),
-            ("hsq.first", new ReadSummary(At, Noon, null)),
+            ("hsq", new ReadSummary(BeforeNoon, Noon, BackupId)),
+            ("hsq.first", new ReadSummary(BeforeNoon, Noon, null)),
             (
                 "hsa",
                 new SummaryRead(
                     [
-                        new JobSummary(Backup, [new DueSeries(1_795_521_600, 60, 3)], new([], [], Noon)),
-                        JobSummary.Omitted(Backup),
+                        new JobSummary(BackupId, [new DueSeries(1_795_521_600, 60, 3)], new([], [], Noon)),
+                        JobSummary.Omitted(BackupId),
                     ],
-                    Backup
+                    BackupId
                 )
             ),
             ("hsa.last", new SummaryRead([], null)),
             ("xs.all", new SearchExecutions(ExecutionQuery.All, null, 50)),
-            ("xc", new ReadChart(At, Noon, TimeSpan.FromMinutes(1), Backup)),
-            ("xc.all", new ReadChart(At, Noon, TimeSpan.FromSeconds(1), null)),
-            ("xc.except", new ReadChart(At, Noon, TimeSpan.FromSeconds(1), null) { Except = [Scheduled, Manual] }),
+            ("xc", new ReadChart(BeforeNoon, Noon, TimeSpan.FromMinutes(1), BackupId)),
+            ("xc.all", new ReadChart(BeforeNoon, Noon, TimeSpan.FromSeconds(1), null)),
+            (
+                "xc.except",
+                new ReadChart(BeforeNoon, Noon, TimeSpan.FromSeconds(1), null) { Except = [ScheduledRun, ManualRun] }
+            ),
             (
                 "xd",
                 new ChartRead(

@@ -6,16 +6,17 @@ using Dcron.Core.Executor;
 using Dcron.Core.Jobs;
 using Dcron.Core.Primitives;
 using Dcron.Core.Work;
+using static Dcron.Actors.Tests.Wire.SampleValues;
 
 namespace Dcron.Actors.Tests.Wire;
 
-internal static partial class Samples
+internal static class OutputSamples
 {
     private static ImmutableArray<OutputCopy> OutputCopies =>
         [new(OutputPlace.File, "/var/log/jobs", InHistory: false), new(OutputPlace.Log), new(OutputPlace.Syslog)];
 
     /// <summary>Samples of output destinations and output deletion.</summary>
-    private static ImmutableArray<(string Name, object Value)> OutputSamples =>
+    public static (string, object)[] CreateAll() =>
         [
             (
                 "jd.copies",
@@ -27,7 +28,7 @@ internal static partial class Samples
             ),
             (
                 "jd.body",
-                Plain with
+                PlainJob with
                 {
                     CopyOutput = [new OutputCopy(OutputPlace.Log) { BodyOnly = true }],
                     Work = new HttpWork { Url = "https://example.org", Remark = "no headers" },
@@ -37,7 +38,7 @@ internal static partial class Samples
                 "ob.copies",
                 new OrderBatch(
                     3,
-                    Process,
+                    NodeProcess,
                     15,
                     [
                         new Order.Arm(
@@ -58,14 +59,14 @@ internal static partial class Samples
                     ]
                 )
             ),
-            ("pe.tally", new PartitionEvents([new JobEvent.CountersReset(Backup, At)])),
-            ("crt", new JobCommand.ResetCounters(Backup)),
-            ("crc", new JobCommand.ResetClock(Backup)),
-            ("hde", new DeleteHistory(Backup)),
-            ("hdo", new DeleteOutput(Backup, ExecutionId.Scheduled(Backup, Noon), "cursor")),
-            ("hdo.all", new DeleteOutput(Backup, null, null)),
+            ("pe.tally", new PartitionEvents([new JobEvent.CountersReset(BackupId, BeforeNoon)])),
+            ("crt", new JobCommand.ResetCounters(BackupId)),
+            ("crc", new JobCommand.ResetClock(BackupId)),
+            ("hde", new DeleteHistory(BackupId)),
+            ("hdo", new DeleteOutput(BackupId, ExecutionId.Scheduled(BackupId, Noon), "cursor")),
+            ("hdo.all", new DeleteOutput(BackupId, null, null)),
             ("hod", new OutputDeleted(3, "cursor")),
             ("hod.last", new OutputDeleted(0, null)),
-            ("hdd", new HistoryDeleted(Backup)),
+            ("hdd", new HistoryDeleted(BackupId)),
         ];
 }

@@ -7,11 +7,12 @@ using Dcron.Core.Health;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
 using Dcron.Core.Primitives;
+using static Dcron.Actors.Tests.Wire.SampleValues;
 
 namespace Dcron.Actors.Tests.Wire;
 
-// Optional fields that release 0.3.0 added to existing messages.
-internal static partial class Samples
+/// <summary>Optional fields that release 0.3.0 added to existing messages.</summary>
+internal static class ThirdReleaseSamples
 {
     private static RunOverrides InheritedInputs =>
         new(RunOverrides.None.Environment.Add("DCRON_INPUT_DAY", "monday"), []);
@@ -21,7 +22,7 @@ internal static partial class Samples
             FirstAttempt.Execution,
             Trigger.Schedule,
             4,
-            [new AttemptView(FirstAttempt, AttemptState.Running, Noon, Noon, null) { AwaitedUntil = At }]
+            [new AttemptView(FirstAttempt, AttemptState.Running, Noon, Noon, null) { AwaitedUntil = BeforeNoon }]
         );
 
     private static NodeProfile ReloadedProfile =>
@@ -49,20 +50,20 @@ internal static partial class Samples
     private static LocalResults UnreportedResults =>
         new(
             [
-                new LocalRun(MirroredExecution, At, null),
+                new LocalRun(MirroredExecution, BeforeNoon, null),
                 new LocalRun(
                     MirroredExecution,
                     null,
-                    new LastOutcome(FirstAttempt.Execution, Outcome.Failed, "exit code 1", At)
+                    new LastOutcome(FirstAttempt.Execution, Outcome.Failed, "exit code 1", BeforeNoon)
                 ),
             ],
-            [new SkipRecord(Backup, Noon, Noon.AddHours(1), "misfire", "@hourly", null, At)],
+            [new SkipRecord(BackupId, Noon, Noon.AddHours(1), "misfire", "@hourly", null, BeforeNoon)],
             [
                 new AttemptRecord(
                     FirstAttempt,
                     Trigger.Schedule,
                     1,
-                    new AttemptResult(Outcome.Failed, 1, "exit code 1", Noon, At),
+                    new AttemptResult(Outcome.Failed, 1, "exit code 1", Noon, BeforeNoon),
                     "oops",
                     0,
                     HistoryPolicy.Default
@@ -70,58 +71,73 @@ internal static partial class Samples
             ]
         );
 
-    private static (string, object)[] ThirdReleaseSamples() =>
+    public static (string, object)[] CreateAll() =>
         [
             (
                 "pe.inherited",
                 new PartitionEvents([
-                    new JobEvent.ParentEnded(Backup, At, Manual, Outcome.Failed, 1, 2) { Inputs = InheritedInputs },
+                    new JobEvent.ParentEnded(BackupId, BeforeNoon, ManualRun, Outcome.Failed, 1, 2)
+                    {
+                        Inputs = InheritedInputs,
+                    },
                 ])
             ),
             (
                 "js.inherited",
                 NewJobState with
                 {
-                    Open = [new OpenExecution(Manual, Trigger.After, 1, []) { ChainInputs = InheritedInputs }],
+                    Open = [new OpenExecution(ManualRun, Trigger.After, 1, []) { ChainInputs = InheritedInputs }],
                     DependentInbox = DependencyInbox.None with
                     {
-                        Joins = [new Join(Noon, "m1", At, false, []) { Inputs = InheritedInputs }],
+                        Joins = [new Join(Noon, "m1", BeforeNoon, false, []) { Inputs = InheritedInputs }],
                     },
                     ParentOutbox = new ParentOutbox(
                         1,
                         2,
-                        [new UndeliveredEnd(2, Noon, "m1", Outcome.Failed, At, [Backup]) { Inputs = InheritedInputs }]
+                        [
+                            new UndeliveredEnd(2, Noon, "m1", Outcome.Failed, BeforeNoon, [BackupId])
+                            {
+                                Inputs = InheritedInputs,
+                            },
+                        ]
                     ),
                 }
             ),
-            ("jd.secret", Plain with { Inputs = [new JobInput("day", InputKind.Secret)] }),
-            ("js.cooldown", NewJobState with { LastRunEnd = At }),
+            ("jd.secret", PlainJob with { Inputs = [new JobInput("day", InputKind.Secret)] }),
+            ("js.cooldown", NewJobState with { LastRunEnd = BeforeNoon }),
             ("vj.cooldown", PausedView with { CooldownUntil = Noon }),
             (
                 "cx.secret",
-                new JobCommand.Run(Backup, "m1")
+                new JobCommand.Run(BackupId, "m1")
                 {
                     Overrides = InheritedInputs with { SecretInputs = ["DCRON_INPUT_DAY"] },
                 }
             ),
-            ("ch.extends", new JobCommand.Pause(Backup, "") { OnlyExtends = true }),
-            ("cms", new JobCommand.MarkSucceeded(Scheduled, "s1", "loaded manually")),
+            ("ch.extends", new JobCommand.Pause(BackupId, "") { OnlyExtends = true }),
+            ("cms", new JobCommand.MarkSucceeded(ScheduledRun, "s1", "loaded manually")),
             (
                 "cms.checked",
-                new JobCommand.MarkSucceeded(Manual, "s1", "loaded manually")
+                new JobCommand.MarkSucceeded(ManualRun, "s1", "loaded manually")
                 {
                     By = "ada",
                     BackfillId = "b1",
-                    CheckedThrough = At,
+                    CheckedThrough = BeforeNoon,
                 }
             ),
             (
                 "pe.marked",
                 new PartitionEvents([
-                    new JobEvent.MarkedSucceeded(Backup, At, Manual, "m1", "ada", "marked as succeeded by ada: x")
+                    new JobEvent.MarkedSucceeded(
+                        BackupId,
+                        BeforeNoon,
+                        ManualRun,
+                        "m1",
+                        "ada",
+                        "marked as succeeded by ada: x"
+                    )
                     {
                         BackfillId = "b1",
-                        Dependents = [Café],
+                        Dependents = [CaféId],
                     },
                 ])
             ),
@@ -133,27 +149,33 @@ internal static partial class Samples
                     ConsecutiveFailures = 0,
                 }
             ),
-            ("pls.restored", new SetPause(null, "", "", null) { At = At, ByAdministrator = true }),
-            ("nd.restored", new DrainNode("node-1", "", "") { At = At }),
+            ("pls.restored", new SetPause(null, "", "", null) { At = BeforeNoon, ByAdministrator = true }),
+            ("nd.restored", new DrainNode("node-1", "", "") { At = BeforeNoon }),
             (
                 "plr.administrator",
-                PauseRules.None.With(new PauseRule(null, "", "", At, null) { ByAdministrator = true })
+                PauseRules.None.With(new PauseRule(null, "", "", BeforeNoon, null) { ByAdministrator = true })
             ),
-            ("pe.administrator", new PartitionEvents([new JobEvent.Paused(Backup, At, "") { ByAdministrator = true }])),
-            ("js.administrator", NewJobState with { Pause = new Pause(At, "") { ByAdministrator = true } }),
+            (
+                "pe.administrator",
+                new PartitionEvents([new JobEvent.Paused(BackupId, BeforeNoon, "") { ByAdministrator = true }])
+            ),
+            ("js.administrator", NewJobState with { Pause = new Pause(BeforeNoon, "") { ByAdministrator = true } }),
             (
                 "pe.orphan",
                 new PartitionEvents([
-                    new JobEvent.ExecutionEnded(Backup, At, Manual, Outcome.Failed, "") { IsOrphan = true },
+                    new JobEvent.ExecutionEnded(BackupId, BeforeNoon, ManualRun, Outcome.Failed, "")
+                    {
+                        IsOrphan = true,
+                    },
                 ])
             ),
             ("jf.predecessors", new JobFound(null) { Deleted = TrashedJob with { Predecessors = [TrashedJob] } }),
-            ("he.awaits", new Hello(3, Process, 7) { AwaitsReturn = true }),
+            ("he.awaits", new Hello(3, NodeProcess, 7) { AwaitsReturn = true }),
             (
                 "lr.adopted",
                 new LedgerReport(
                     3,
-                    Process,
+                    NodeProcess,
                     2,
                     [new LedgerEntry(FirstAttempt, LedgerPhase.Running, Noon) { Adopted = true }]
                 )
@@ -165,7 +187,7 @@ internal static partial class Samples
                 "ob.adoption",
                 new OrderBatch(
                     3,
-                    Process,
+                    NodeProcess,
                     18,
                     [
                         new Order.Arm(
@@ -191,67 +213,73 @@ internal static partial class Samples
                 "pe.adopting",
                 new PartitionEvents([])
                 {
-                    Adopting = [new AdoptingProcess(new Incarnation(7), "node-1", TimeSpan.FromMinutes(1), Process)],
+                    Adopting =
+                    [
+                        new AdoptingProcess(new Incarnation(7), "node-1", TimeSpan.FromMinutes(1), NodeProcess),
+                    ],
                 }
             ),
             (
                 "ps.adopting",
                 new PartitionSnapshot([], [], [])
                 {
-                    Adopting = [new AdoptingProcess(Process, "node-1", TimeSpan.FromMinutes(1), Process)],
+                    Adopting = [new AdoptingProcess(NodeProcess, "node-1", TimeSpan.FromMinutes(1), NodeProcess)],
                 }
             ),
             ("of.awaited", new OpenFound(AwaitedExecution)),
             ("vx.awaited", AwaitedExecution),
-            ("nrl", new MemberReloaded(Process, ReloadedProfile)),
-            ("lr.reloaded", new LedgerReport(3, Process, 2, []) { Profile = ReloadedProfile }),
-            ("ot.reloaded", new OrdersTaken(3, Process, 18) { WantsHello = true }),
+            ("nrl", new MemberReloaded(NodeProcess, ReloadedProfile)),
+            ("lr.reloaded", new LedgerReport(3, NodeProcess, 2, []) { Profile = ReloadedProfile }),
+            ("ot.reloaded", new OrdersTaken(3, NodeProcess, 18) { WantsHello = true }),
             (
                 "pr.reloaded",
-                new PulseRequest("node-1", Process, 123_456_789, At, 1, 2, 3)
+                new PulseRequest("node-1", NodeProcess, 123_456_789, BeforeNoon, 1, 2, 3)
                 {
                     CouldAdopt = true,
                     Profile = ReloadedProfile,
                 }
             ),
             ("vn.adoption", JoiningNode with { CouldAdopt = true }),
-            ("nrl.rejected", new MemberReloaded(Process, ReloadedProfile with { ReloadProblem = "bad" })),
+            ("nrl.rejected", new MemberReloaded(NodeProcess, ReloadedProfile with { ReloadProblem = "bad" })),
             ("vn.problems", JoiningNode with { Problems = NodeProblems.None.Add("reload", "bad") }),
             (
                 "ctr",
-                new CrontabReport(3, Process, 7, 8, At, UnreportedResults)
+                new CrontabReport(3, NodeProcess, 7, 8, BeforeNoon, UnreportedResults)
                 {
                     Declaration = new CrontabDeclaration(
                         "web1",
-                        [new DeclaredLine(Plain with { Crontab = CrontabLineSource }, Noon)]
+                        [new DeclaredLine(PlainJob with { Crontab = CrontabLineSource }, Noon)]
                     ),
                     IsComplete = true,
-                    Paused = [Backup],
+                    Paused = [BackupId],
                 }
             ),
-            ("ctr.unchanged", new CrontabReport(3, Process, 7, 9, At, LocalResults.None)),
+            ("ctr.unchanged", new CrontabReport(3, NodeProcess, 7, 9, BeforeNoon, LocalResults.None)),
             (
                 "cto",
-                new CrontabOrders(3, Process, 8)
+                new CrontabOrders(3, NodeProcess, 8)
                 {
                     IsRecorded = true,
-                    Pauses = [new LinePause(Backup, new Pause(At, "audit"))],
+                    Pauses = [new LinePause(BackupId, new Pause(BeforeNoon, "audit"))],
                     Executions = [MirroredExecution with { KillReason = "killed" }],
-                    Duplicates = [new DuplicateLine(Backup, JobId.Of("imported"))],
+                    Duplicates = [new DuplicateLine(BackupId, JobId.Of("imported"))],
                     IsProvisional = true,
                 }
             ),
-            ("cto.rejected", new CrontabOrders(3, Process, 8) { IsRejected = true, Problems = ["held back"] }),
-            ("lr.crontabs", new LedgerReport(3, Process, 2, []) { WatchesCrontabs = true }),
+            ("cto.rejected", new CrontabOrders(3, NodeProcess, 8) { IsRejected = true, Problems = ["held back"] }),
+            ("lr.crontabs", new LedgerReport(3, NodeProcess, 2, []) { WatchesCrontabs = true }),
             (
                 "pr.crontabs",
-                new PulseRequest("node-1", Process, 123_456_789, At, 1, 2, 3) { CrontabProblem = "bad minute" }
+                new PulseRequest("node-1", NodeProcess, 123_456_789, BeforeNoon, 1, 2, 3)
+                {
+                    CrontabProblem = "bad minute",
+                }
             ),
             (
                 "ob.crontabs",
                 new OrderBatch(
                     3,
-                    Process,
+                    NodeProcess,
                     18,
                     [
                         new Order.Arm(
@@ -273,23 +301,23 @@ internal static partial class Samples
                     ]
                 )
             ),
-            ("dn.stopped", new DrainNotice(3, Process) { StoppedBy = At }),
-            ("tb.rollback", new TermBegan(3, "node-1", At) { Rollback = new StoreRollback(At, Noon) }),
+            ("dn.stopped", new DrainNotice(3, NodeProcess) { StoppedBy = BeforeNoon }),
+            ("tb.rollback", new TermBegan(3, "node-1", BeforeNoon) { Rollback = new StoreRollback(BeforeNoon, Noon) }),
             (
                 "sn.stalls",
-                new SchedulerShown("node-1", "127.0.0.1:4053", 3, At, 8)
+                new SchedulerShown("node-1", "127.0.0.1:4053", 3, BeforeNoon, 8)
                 {
-                    Stalls = [new Stall("node-2", "slots", At, "200 of 200", [Backup])],
+                    Stalls = [new Stall("node-2", "slots", BeforeNoon, "200 of 200", [BackupId])],
                 }
             ),
-            ("sn.healthy", new SchedulerShown("node-1", "127.0.0.1:4053", 3, At, 8) { Stalls = [] }),
+            ("sn.healthy", new SchedulerShown("node-1", "127.0.0.1:4053", 3, BeforeNoon, 8) { Stalls = [] }),
             (
                 "ale.stalled",
                 new AlertEntry
                 {
                     Alerts =
                     [
-                        new Alert(AlertKind.Stalled, "node-2", At, "full"),
+                        new Alert(AlertKind.Stalled, "node-2", BeforeNoon, "full"),
                         new Alert(AlertKind.Recovered, "node-2", Noon, "") { Was = [AlertKind.Stalled] },
                     ],
                 }

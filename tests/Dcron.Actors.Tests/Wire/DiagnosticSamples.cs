@@ -8,15 +8,21 @@ using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
 using Dcron.Core.Primitives;
 using Dcron.Core.Updates;
+using static Dcron.Actors.Tests.Wire.SampleValues;
 
 namespace Dcron.Actors.Tests.Wire;
 
-internal static partial class Samples
+internal static class DiagnosticSamples
 {
     private static RosterChange DrainingRosterChange =>
-        new(At, "node-1", NodeStanding.Draining, ImmutableSortedDictionary<string, string>.Empty.Add("dc", "eu"));
+        new(
+            BeforeNoon,
+            "node-1",
+            NodeStanding.Draining,
+            ImmutableSortedDictionary<string, string>.Empty.Add("dc", "eu")
+        );
 
-    private static Roster Roster => new([RosterChange.ForFailover(At), DrainingRosterChange], At);
+    private static Roster Roster => new([RosterChange.ForFailover(BeforeNoon), DrainingRosterChange], BeforeNoon);
 
     private static RunRequest ForcedRunRequest =>
         new(true, new RunOverrides(ImmutableSortedDictionary<string, string>.Empty.Add("LEVEL", "debug"), ["--full"]));
@@ -25,33 +31,48 @@ internal static partial class Samples
 
     private static EarlierDefinition NamedEarlierDefinition => new(8, Noon, [.. """{"name":"backup"}"""u8]);
 
-    private static ImmutableArray<(string Name, object Value)> DiagnosticSamples =>
+    public static (string, object)[] CreateAll() =>
         [
-            ("pe.roster", new PartitionEvents([new JobEvent.Deleted(Backup, At)]) { Roster = [DrainingRosterChange] }),
+            (
+                "pe.roster",
+                new PartitionEvents([new JobEvent.Deleted(BackupId, BeforeNoon)]) { Roster = [DrainingRosterChange] }
+            ),
             ("ps.roster", new PartitionSnapshot([], [], []) { Roster = Roster }),
             (
                 "ps.roster.whole",
                 new PartitionSnapshot([], [], []) { Roster = Roster with { KnownSince = DateTimeOffset.MinValue } }
             ),
             ("ps.term", new PartitionSnapshot([], [], []) { Term = 14 }),
-            ("pe.ends", new PartitionEvents([]) { NeedsNotification = true, SettledNotifications = [Manual] }),
+            ("pe.ends", new PartitionEvents([]) { NeedsNotification = true, SettledNotifications = [ManualRun] }),
             (
                 "ps.ends",
-                new PartitionSnapshot([], [], []) { PendingNotifications = [new OwedEnd(Manual, Outcome.Failed, At)] }
+                new PartitionSnapshot([], [], [])
+                {
+                    PendingNotifications = [new OwedEnd(ManualRun, Outcome.Failed, BeforeNoon)],
+                }
             ),
-            ("ks", new ClusterStateSnapshot(14, new CalendarEntry(4, [Holidays], []))),
-            ("ks.pauses", new ClusterStateSnapshot(14, new PauseRules(2, [PoolPause]))),
-            ("cx.by", new JobCommand.Run(Backup, "k00ff") { By = "ada" }),
+            ("ks", new ClusterStateSnapshot(14, new CalendarEntry(4, [CalendarSamples.Holidays], []))),
+            ("ks.pauses", new ClusterStateSnapshot(14, new PauseRules(2, [LimitSamples.PoolPause]))),
+            ("cx.by", new JobCommand.Run(BackupId, "k00ff") { By = "ada" }),
             (
                 "pe.by",
                 new PartitionEvents([
-                    new JobEvent.ExecutionPlanned(Backup, At, Manual, Trigger.Manual, [FirstPlan]) { By = "ada" },
+                    new JobEvent.ExecutionPlanned(BackupId, BeforeNoon, ManualRun, Trigger.Manual, [FirstPlan])
+                    {
+                        By = "ada",
+                    },
                 ])
             ),
-            ("js.by", BusyJobState with { Open = [new OpenExecution(Manual, Trigger.Manual, 1, []) { By = "ada" }] }),
-            ("of.by", new OpenFound(View.Open[0] with { Request = RunRequestWithUser })),
+            (
+                "js.by",
+                BusyJobState with
+                {
+                    Open = [new OpenExecution(ManualRun, Trigger.Manual, 1, []) { By = "ada" }],
+                }
+            ),
+            ("of.by", new OpenFound(ActiveView.Open[0] with { Request = RunRequestWithUser })),
             ("vx.by", TimedOutExecution with { Request = RunRequestWithUser }),
-            ("rat.by", Record with { Request = RunRequestWithUser }),
+            ("rat.by", FailedRecord with { Request = RunRequestWithUser }),
             (
                 "js.planned",
                 BusyJobState with
@@ -62,9 +83,9 @@ internal static partial class Samples
                         {
                             Attempts =
                             [
-                                new OpenAttempt(FirstAttempt, Process, Noon, AttemptPhase.Armed, null)
+                                new OpenAttempt(FirstAttempt, NodeProcess, Noon, AttemptPhase.Armed, null)
                                 {
-                                    PlannedAt = At,
+                                    PlannedAt = BeforeNoon,
                                 },
                             ],
                         },
@@ -75,7 +96,7 @@ internal static partial class Samples
                 "ob.planned",
                 new OrderBatch(
                     3,
-                    Process,
+                    NodeProcess,
                     15,
                     [
                         new Order.Arm(
@@ -90,7 +111,7 @@ internal static partial class Samples
                                 HistoryPolicy.Default
                             )
                             {
-                                PlannedAt = At,
+                                PlannedAt = BeforeNoon,
                                 Request = ForcedRunRequest,
                             }
                         ),
@@ -101,7 +122,7 @@ internal static partial class Samples
                 "ob.late",
                 new OrderBatch(
                     3,
-                    Process,
+                    NodeProcess,
                     15,
                     [
                         new Order.Arm(
@@ -126,7 +147,7 @@ internal static partial class Samples
                 "ob.turn",
                 new OrderBatch(
                     3,
-                    Process,
+                    NodeProcess,
                     16,
                     [
                         new Order.Arm(
@@ -147,30 +168,36 @@ internal static partial class Samples
                     ]
                 )
             ),
-            ("rat.toStart", Record with { ToStartAt = At }),
-            ("va.toStart", new AccountingEntry(Noon, "Succeeded", "", "node-1", Scheduled) { ToStartAt = At }),
-            ("rat.planned", Record with { PlannedAt = At, Request = ForcedRunRequest }),
-            ("rat.forced", Record with { Request = new RunRequest(true, RunOverrides.None) }),
-            ("fj.roster", new FindJob(Backup) { WithRoster = true }),
-            ("jf.roster", new JobFound(View) { Roster = Roster }),
+            ("rat.toStart", FailedRecord with { ToStartAt = BeforeNoon }),
+            (
+                "va.toStart",
+                new AccountingEntry(Noon, "Succeeded", "", "node-1", ScheduledRun) { ToStartAt = BeforeNoon }
+            ),
+            ("rat.planned", FailedRecord with { PlannedAt = BeforeNoon, Request = ForcedRunRequest }),
+            ("rat.forced", FailedRecord with { Request = new RunRequest(true, RunOverrides.None) }),
+            ("fj.roster", new FindJob(BackupId) { WithRoster = true }),
+            ("jf.roster", new JobFound(ActiveView) { Roster = Roster }),
             (
                 "of.planned",
                 new OpenFound(
-                    View.Open[0] with
+                    ActiveView.Open[0] with
                     {
                         Attempts =
                         [
-                            new AttemptView(FirstAttempt, AttemptState.Armed, Noon, null, null) { PlannedAt = At },
+                            new AttemptView(FirstAttempt, AttemptState.Armed, Noon, null, null)
+                            {
+                                PlannedAt = BeforeNoon,
+                            },
                         ],
                     }
                 )
             ),
             (
                 "va.candidates",
-                new AccountingEntry(Noon, "Succeeded", "", "node-1", Scheduled)
+                new AccountingEntry(Noon, "Succeeded", "", "node-1", ScheduledRun)
                 {
                     StartedAt = Noon.AddMilliseconds(2),
-                    DecidedAt = At,
+                    DecidedAt = BeforeNoon,
                     Candidates = new Candidates(
                         ["node-1"],
                         12,
@@ -179,7 +206,7 @@ internal static partial class Samples
                     ),
                 }
             ),
-            ("vn.disagreement", Node with { Disagreement = "its dcron.limits.cluster is 10, but 20 on node-2" }),
+            ("vn.disagreement", UpNode with { Disagreement = "its dcron.limits.cluster is 10, but 20 on node-2" }),
             (
                 "js.earlier",
                 BusyJobState with
@@ -195,20 +222,20 @@ internal static partial class Samples
                     ],
                 }
             ),
-            ("ae", new AskEarlier(Backup)),
+            ("ae", new AskEarlier(BackupId)),
             ("aef", new EarlierFound(true, [NamedEarlierDefinition])),
             ("aef.none", new EarlierFound(false, [])),
-            ("vn.version", Node with { Version = "0.1.0" }),
+            ("vn.version", UpNode with { Version = "0.1.0" }),
             (
                 "ub",
                 new UpdateBatch([
-                    new Update.JobChanged(At, Backup, 4, JobChange.Created),
-                    new Update.AttemptStarted(At, FirstAttempt),
-                    new Update.AttemptFinished(At, SecondAttempt, Outcome.Succeeded),
-                    new Update.DueTimesSkipped(At, Backup, Noon, "paused"),
-                    new Update.NodeUp(At, "node-1", "127.0.0.1:4053"),
-                    new Update.NodeGone(At, "node-2", "127.0.0.1:4054"),
-                    new Update.TermBegan(At, 3, "node-1"),
+                    new Update.JobChanged(BeforeNoon, BackupId, 4, JobChange.Created),
+                    new Update.AttemptStarted(BeforeNoon, FirstAttempt),
+                    new Update.AttemptFinished(BeforeNoon, SecondAttempt, Outcome.Succeeded),
+                    new Update.DueTimesSkipped(BeforeNoon, BackupId, Noon, "paused"),
+                    new Update.NodeUp(BeforeNoon, "node-1", "127.0.0.1:4053"),
+                    new Update.NodeGone(BeforeNoon, "node-2", "127.0.0.1:4054"),
+                    new Update.TermBegan(BeforeNoon, 3, "node-1"),
                 ])
             ),
         ];

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
@@ -7,21 +6,22 @@ using Dcron.Core.Health;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
 using Dcron.Core.Rules;
+using static Dcron.Actors.Tests.Wire.SampleValues;
 
 namespace Dcron.Actors.Tests.Wire;
 
-internal static partial class Samples
+internal static class LimitSamples
 {
-    private static PauseRule PoolPause => new(new JobLabel("pool", "db"), "the database moves", "ada", At, Noon);
+    public static PauseRule PoolPause => new(new JobLabel("pool", "db"), "the database moves", "ada", BeforeNoon, Noon);
 
-    private static PauseRule ClusterPause => new(null, "", "", At, null);
+    private static PauseRule ClusterPause => new(null, "", "", BeforeNoon, null);
 
-    private static ImmutableArray<(string Name, object Value)> LimitSamples =>
+    public static (string, object)[] CreateAll() =>
         [
             (
                 "pe.paused",
                 new PartitionEvents([
-                    new JobEvent.Paused(Backup, At, "disk")
+                    new JobEvent.Paused(BackupId, BeforeNoon, "disk")
                     {
                         By = "ada",
                         Until = Noon,
@@ -33,7 +33,7 @@ internal static partial class Samples
                 "js.paused",
                 BusyJobState with
                 {
-                    Pause = new Pause(At, "disk")
+                    Pause = new Pause(BeforeNoon, "disk")
                     {
                         By = "ada",
                         Until = Noon,
@@ -42,20 +42,20 @@ internal static partial class Samples
                 }
             ),
             ("ps.paused", new PartitionSnapshot([], [], []) { PauseRules = new PauseRules(2, [PoolPause]) }),
-            ("jd.priority", Plain with { Priority = -7 }),
+            ("jd.priority", PlainJob with { Priority = -7 }),
             ("qla", new AskQueue(100)),
             (
                 "qls",
                 new QueueShown(
                     [new LimitView("pool=db", 4, 4, 1)],
-                    [new QueuedView(1, Scheduled, -7, Noon, "it waits")]
+                    [new QueuedView(1, ScheduledRun, -7, Noon, "it waits")]
                 )
             ),
-            ("js.rate", NewJobState with { Rate = new JobRate(At, 17) }),
+            ("js.rate", NewJobState with { Rate = new JobRate(BeforeNoon, 17) }),
             ("js.node", NewJobState with { LastNode = "node-1" }),
             (
                 "jd.placed",
-                Plain with
+                PlainJob with
                 {
                     Target = Target.AnyOneNode with
                     {
@@ -64,10 +64,13 @@ internal static partial class Samples
                     },
                 }
             ),
-            ("pr.capacity", new PulseRequest("node-1", Process, 123_456_789, At, 1, 2, 3) { Capacity = 200 }),
+            (
+                "pr.capacity",
+                new PulseRequest("node-1", NodeProcess, 123_456_789, BeforeNoon, 1, 2, 3) { Capacity = 200 }
+            ),
             (
                 "pr.inherits",
-                new PulseRequest("node-1", Process, 123_456_789, At, 1, 2, 3)
+                new PulseRequest("node-1", NodeProcess, 123_456_789, BeforeNoon, 1, 2, 3)
                 {
                     Capacity = 200,
                     InheritsAllVariables = true,
@@ -75,31 +78,31 @@ internal static partial class Samples
             ),
             (
                 "pr.requests",
-                new PulseRequest("node-1", Process, 123_456_789, At, 1, 2, 3)
+                new PulseRequest("node-1", NodeProcess, 123_456_789, BeforeNoon, 1, 2, 3)
                 {
                     Capacity = 200,
                     MaxRequests = 2000,
                     RunningRequests = 1,
                 }
             ),
-            ("vn.requests", Node with { MaxRunning = 200, MaxRequests = 2000, RunningRequests = 1 }),
+            ("vn.requests", UpNode with { MaxRunning = 200, MaxRequests = 2000, RunningRequests = 1 }),
             ("vn.inherits", JoiningNode with { InheritsAllVariables = true }),
             (
                 "pr.way",
-                new PulseRequest("node-1", Process, 123_456_789, At, 1, 2, 3)
+                new PulseRequest("node-1", NodeProcess, 123_456_789, BeforeNoon, 1, 2, 3)
                 {
                     RoundTrip = TimeSpan.FromMilliseconds(2),
                 }
             ),
-            ("jx", new JobReply.Changed(Backup, new JobVersion(4, At))),
-            ("jx.absent", new JobReply.Changed(Backup, JobVersion.Absent)),
-            ("cp.expected", new JobCommand.Put(Plain) { Expected = new JobVersion(4, At) }),
-            ("cd.absent", new JobCommand.Delete(Backup) { Expected = JobVersion.Absent }),
-            ("vn.capacity", Node with { MaxRunning = 200 }),
+            ("jx", new JobReply.Changed(BackupId, new JobVersion(4, BeforeNoon))),
+            ("jx.absent", new JobReply.Changed(BackupId, JobVersion.Absent)),
+            ("cp.expected", new JobCommand.Put(PlainJob) { Expected = new JobVersion(4, BeforeNoon) }),
+            ("cd.absent", new JobCommand.Delete(BackupId) { Expected = JobVersion.Absent }),
+            ("vn.capacity", UpNode with { MaxRunning = 200 }),
             (
                 "of.waits",
                 new OpenFound(
-                    View.Open[0] with
+                    ActiveView.Open[0] with
                     {
                         Attempts =
                         [
@@ -111,17 +114,17 @@ internal static partial class Samples
                     }
                 )
             ),
-            ("ch.until", new JobCommand.Pause(Backup, "disk") { By = "ada", Until = Noon }),
+            ("ch.until", new JobCommand.Pause(BackupId, "disk") { By = "ada", Until = Noon }),
             ("plr", new PauseRules(3, [PoolPause, ClusterPause])),
             ("pls", new SetPause(new JobLabel("pool", ""), "the database moves", "ada", Noon)),
             ("pls.all", new SetPause(null, "", "", null)),
             ("pll", new LiftPause("all")),
             ("pla", new PauseAnswer(JobChange.Created, PoolPause, ["node-1"])),
             ("pla.none", new PauseAnswer(JobChange.None, null, [])),
-            ("sn.paused", new SchedulerShown("node-1", "127.0.0.1:4053", 3, At, 8) { Pauses = [ClusterPause] }),
+            ("sn.paused", new SchedulerShown("node-1", "127.0.0.1:4053", 3, BeforeNoon, 8) { Pauses = [ClusterPause] }),
             (
                 "vc.paused",
-                new ClusterView("node-1", "127.0.0.1:4053", 3, At, 8, []) { Pauses = [ClusterPause, PoolPause] }
+                new ClusterView("node-1", "127.0.0.1:4053", 3, BeforeNoon, 8, []) { Pauses = [ClusterPause, PoolPause] }
             ),
         ];
 }

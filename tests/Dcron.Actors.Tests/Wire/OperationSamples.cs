@@ -1,21 +1,21 @@
-using System.Collections.Immutable;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Executions;
 using Dcron.Core.Health;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
 using Dcron.Core.Primitives;
+using static Dcron.Actors.Tests.Wire.SampleValues;
 using Drain = Dcron.Core.Nodes.Drain;
 
 namespace Dcron.Actors.Tests.Wire;
 
-internal static partial class Samples
+internal static class OperationSamples
 {
-    private static Drain NodeDrain => new("node-1", "new disk", "ada", At);
+    public static Drain NodeDrain => new("node-1", "new disk", "ada", BeforeNoon);
 
     private static JournalView PartitionJournalView => new("partition-0", 812, 700, TimeSpan.FromMilliseconds(3));
 
-    private static ImmutableArray<(string Name, object Value)> OperationSamples =>
+    public static (string, object)[] CreateAll() =>
         [
             ("nl", new Drains(3, [NodeDrain])),
             ("nd", new DrainNode("node-1", "new disk", "ada")),
@@ -29,7 +29,7 @@ internal static partial class Samples
                 "nw",
                 new NodeAttempts(
                     [
-                        new AttemptView(FirstAttempt, AttemptState.Running, Noon, At, null),
+                        new AttemptView(FirstAttempt, AttemptState.Running, Noon, BeforeNoon, null),
                         new AttemptView(SecondAttempt, AttemptState.Armed, Noon, null, null),
                     ],
                     1,
@@ -39,28 +39,28 @@ internal static partial class Samples
             ),
             (
                 "ss.terms",
-                new SchedulerSnapshot(8, 3, "node-1", At)
+                new SchedulerSnapshot(8, 3, "node-1", BeforeNoon)
                 {
-                    Terms = [new TermBegan(2, "node-2", At), new TermBegan(3, "node-1", Noon)],
+                    Terms = [new TermBegan(2, "node-2", BeforeNoon), new TermBegan(3, "node-1", Noon)],
                     Drains = new Drains(3, [NodeDrain]),
                 }
             ),
-            ("vn.drained", Node with { Drain = NodeDrain }),
+            ("vn.drained", UpNode with { Drain = NodeDrain }),
             ("nx", new LeaveCluster(Rejoin: true, "asked by ada")),
             ("ny", new Departing()),
             (
                 "sn.terms",
-                new SchedulerShown("node-1", "127.0.0.1:4053", 3, At, 8)
+                new SchedulerShown("node-1", "127.0.0.1:4053", 3, BeforeNoon, 8)
                 {
-                    Terms = [new TermBegan(3, "node-1", At)],
+                    Terms = [new TermBegan(3, "node-1", BeforeNoon)],
                     Journals = [PartitionJournalView],
                 }
             ),
             (
                 "vc.terms",
-                new ClusterView("node-1", "127.0.0.1:4053", 3, At, 8, [])
+                new ClusterView("node-1", "127.0.0.1:4053", 3, BeforeNoon, 8, [])
                 {
-                    Terms = [new TermView(3, "node-1", At)],
+                    Terms = [new TermView(3, "node-1", BeforeNoon)],
                     Journals = [PartitionJournalView, PartitionJournalView with { LastWrite = null }],
                 }
             ),

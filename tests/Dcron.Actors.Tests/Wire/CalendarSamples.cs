@@ -6,12 +6,13 @@ using Dcron.Core.Jobs;
 using Dcron.Core.Primitives;
 using Dcron.Core.Rules;
 using Dcron.Core.Schedules;
+using static Dcron.Actors.Tests.Wire.SampleValues;
 
 namespace Dcron.Actors.Tests.Wire;
 
-internal static partial class Samples
+internal static class CalendarSamples
 {
-    private static CalendarDefinition Holidays =>
+    public static CalendarDefinition Holidays =>
         new()
         {
             Name = CalendarId.Of("holidays"),
@@ -43,11 +44,11 @@ internal static partial class Samples
             Blackout = new Blackout(ImmutableSortedDictionary<string, string>.Empty.Add("team", "ops")),
         };
 
-    private static ImmutableArray<(string Name, object Value)> CalendarSamples =>
+    public static (string, object)[] CreateAll() =>
         [
             (
                 "jd.calendars",
-                Plain with
+                PlainJob with
                 {
                     Calendars = [Holidays.Name, Freeze.Name],
                     OnExcluded = OnExcluded.Next,
@@ -55,9 +56,9 @@ internal static partial class Samples
                     Jitter = TimeSpan.FromMinutes(5),
                 }
             ),
-            ("pe.calendars", new PartitionEvents([new JobEvent.CalendarsChanged(Backup, At)])),
+            ("pe.calendars", new PartitionEvents([new JobEvent.CalendarsChanged(BackupId, BeforeNoon)])),
             ("ps.calendars", new PartitionSnapshot([], [], []) { Calendars = new CalendarEntry(4, [Holidays], []) }),
-            ("jf.calendars", new JobFound(View) { Calendars = [Holidays, Freeze] }),
+            ("jf.calendars", new JobFound(ActiveView) { Calendars = [Holidays, Freeze] }),
             (
                 "vj.excluded",
                 PausedView with

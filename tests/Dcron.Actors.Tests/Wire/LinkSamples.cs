@@ -1,33 +1,39 @@
-using System.Collections.Immutable;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Links;
 using Dcron.Core.Nodes;
+using static Dcron.Actors.Tests.Wire.SampleValues;
 
 namespace Dcron.Actors.Tests.Wire;
 
-internal static partial class Samples
+internal static class LinkSamples
 {
     private static LinkedNode LinkedExecutor =>
-        new(new Incarnation(1L << 40), "web-1", "10.0.0.7:4053", Node.Tags, "0.1.0", TimeSpan.FromSeconds(3))
+        new(new Incarnation(1L << 40), "web-1", "10.0.0.7:4053", UpNode.Tags, "0.1.0", TimeSpan.FromSeconds(3))
         {
             Ticket = 5,
             ListNumber = 12,
         };
 
     private static RegistryChange RegistryDelta =>
-        new(4, 5, [LinkedExecutor], [new BarredExecutor(Process, "no scheduler node heard it")], [new Incarnation(7)]);
+        new(
+            4,
+            5,
+            [LinkedExecutor],
+            [new BarredExecutor(NodeProcess, "no scheduler node heard it")],
+            [new Incarnation(7)]
+        );
 
-    private static ImmutableArray<(string Name, object Value)> LinkSamples =>
+    public static (string, object)[] CreateAll() =>
         [
             ("lkc", RegistryDelta),
-            ("lkr", new RegistryUpdate(Process, 3, RegistryDelta)),
+            ("lkr", new RegistryUpdate(NodeProcess, 3, RegistryDelta)),
             (
                 "lkl",
                 new ConnectionsReport(
-                    Process,
+                    NodeProcess,
                     5,
                     [new LinkCall(LinkedExecutor, 3, 4053)],
-                    [new Absence(Process), new Absence(LinkedExecutor.Process, At, true)],
+                    [new Absence(NodeProcess), new Absence(LinkedExecutor.Process, BeforeNoon, true)],
                     RegistryDelta.Barred
                 )
             ),
@@ -45,7 +51,7 @@ internal static partial class Samples
             ("lkh", new LinkCall(LinkedExecutor, 3, 4053)),
             ("lka", new LinkAdmitted(5)),
             ("lkn", new LinkRefused("it was taken out of the cluster", IsFinal: true)),
-            ("lkf", new LinkShutdown(At)),
+            ("lkf", new LinkShutdown(BeforeNoon)),
             ("lkq", new AskLinked("web-1", new AskAttempts(1000), IsPassedOn: true)),
             ("vn.linked", JoiningNode with { IsLinked = true }),
         ];

@@ -1,9 +1,10 @@
 using Dcron.Core.Backups;
 using Dcron.Core.Channels;
+using static Dcron.Actors.Tests.Wire.SampleValues;
 
 namespace Dcron.Actors.Tests.Wire;
 
-internal static partial class Samples
+internal static class ChannelSamples
 {
     private static ManagedChannel SlackChannel =>
         new("ops", ChannelField.NoValues.Add("type", "slack").Add("jobs", "a\nb"))
@@ -12,11 +13,11 @@ internal static partial class Samples
             KeyId = "0123456789abcdef",
             Ciphertext = "c2VhbGVk",
             Revision = 4,
-            UpdatedAt = At,
+            UpdatedAt = BeforeNoon,
             UpdatedBy = "ada",
         };
 
-    private static (string, object)[] ChannelSamples() =>
+    public static (string, object)[] CreateAll() =>
         [
             ("che", new ChannelEntry([SlackChannel], ["former"])),
             ("chp", new ChannelCommand.Put(SlackChannel, [new("key")])),
