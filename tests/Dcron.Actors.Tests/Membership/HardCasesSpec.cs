@@ -40,7 +40,7 @@ public abstract class HardCasesSpec : IDisposable
     {
         Partition(withStore: false, b, c, executor);
 
-        world.AdvanceUntil(() => world.IsWorkReassigned(executor));
+        world.AdvanceUntil(() => world.Singleton.IsWorkReassigned(executor));
 
         Assert.Same(a, world.Scheduler);
         Assert.True(b.IsAlive && c.IsAlive && executor.IsAlive);
@@ -99,7 +99,7 @@ public abstract class HardCasesSpec : IDisposable
         Partition(withStore: false, b, c, executor);
 
         AdvanceUntilDowned(b);
-        world.AdvanceUntil(() => world.IsWorkReassigned(executor));
+        world.AdvanceUntil(() => world.Singleton.IsWorkReassigned(executor));
 
         Assert.Equal([a.Self], world.Store.List!.Members);
         Assert.True(b.IsAlive && c.IsAlive);
@@ -154,7 +154,7 @@ public abstract class HardCasesSpec : IDisposable
         AdvanceUntilDowned(executor);
 
         world.Kill(a.Host, isMachine: false, SimulatedWorld.Second);
-        world.AdvanceUntil(() => world.IsWorkReassigned(executor));
+        world.AdvanceUntil(() => world.Singleton.IsWorkReassigned(executor));
 
         Assert.InRange(world.Now - b.Term!.Since, SimulatedWorld.Lease, LongFault);
     }
@@ -200,7 +200,7 @@ public abstract class HardCasesSpec : IDisposable
         Assert.Equal([one], new[] { a, b, c, executor }.Where(node => !node.IsAlive));
     }
 
-    private SimulatedNode LastWriter => world.FindNodeOn(world.HostOf(world.Store.Written[^1].By))!;
+    private SimulatedNode LastWriter => world.FindNodeOn(world.GetHost(world.Store.Written[^1].By))!;
 
     private void Advance(double seconds) => world.Advance(TimeSpan.FromSeconds(seconds));
 

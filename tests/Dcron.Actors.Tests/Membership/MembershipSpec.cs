@@ -70,7 +70,7 @@ public sealed class MembershipSpec
         {
             InjectFault(world, fault);
             if (faultsResetGap)
-                world.ResetSchedulingGap();
+                world.Singleton.ResetSchedulingGap();
             world.Advance(TimeSpan.FromMilliseconds(100 * fault.Wait));
         }
 
@@ -90,7 +90,7 @@ public sealed class MembershipSpec
                 world.Kill(host, isMachine: false, time / 10);
                 break;
             case 2 when fault.Time % 2 == 0:
-                world.RevokeOffline(host, time);
+                world.Revocations.RevokeOffline(host, time);
                 break;
             case 2:
                 world.Kill(host, isMachine: true, time);

@@ -22,7 +22,7 @@ public sealed class RevokedNodeSpec
     [InlineData(false)]
     public void A_revoked_node_stops_permanently_with_or_without_another_node(bool otherRuns)
     {
-        world.RevokeOffline(revokedHost, backAfter: TimeSpan.FromSeconds(5));
+        world.Revocations.RevokeOffline(revokedHost, backAfter: TimeSpan.FromSeconds(5));
         if (!otherRuns)
             world.Kill(trustedHost, isMachine: false, backAfter: TimeSpan.FromSeconds(40));
 
@@ -36,8 +36,8 @@ public sealed class RevokedNodeSpec
     [Fact]
     public void A_trusted_node_takes_over_from_a_revoked_node_of_an_old_release()
     {
-        world.OldReleaseHosts.Add(revokedHost);
-        world.RevokeOffline(revokedHost, backAfter: TimeSpan.FromSeconds(5));
+        world.Revocations.OldReleaseHosts.Add(revokedHost);
+        world.Revocations.RevokeOffline(revokedHost, backAfter: TimeSpan.FromSeconds(5));
         world.Kill(trustedHost, isMachine: false, backAfter: TimeSpan.FromSeconds(40));
         world.AdvanceUntil(() => world.Scheduler?.Host == revokedHost);
 

@@ -69,7 +69,7 @@ internal sealed class SimulatedNode(SimulatedWorld world, string name, int host,
         if (schedules)
             Coordinator = new MembershipCoordinator(Self, "sim", world.Seeds, () => $"{process}-{++lastChangeId}")
             {
-                ChecksRevocations = world.ChecksRevocations(host),
+                ChecksRevocations = world.Revocations.ChecksRevocations(host),
             };
     }
 
@@ -103,11 +103,11 @@ internal sealed class SimulatedNode(SimulatedWorld world, string name, int host,
             Coordinator!.RecordGossip(BuildGossipView(), world.Now);
             if (world.Now >= nextStorePoll && !isPolling)
                 PollStore();
-            world.ExecuteSteps(this, Coordinator.Decide(world.Now, world.Clock));
+            world.ExecuteSteps(this, Coordinator.Decide(world.Now, world.UtcNow));
         }
         else if (!IsMember)
         {
-            world.JoinViaAnyScheduler(this);
+            world.Gossip.JoinViaAnyScheduler(this);
         }
 
         if (IsMember && world.Now >= nextLeaseRequest)
@@ -176,7 +176,7 @@ internal sealed class SimulatedNode(SimulatedWorld world, string name, int host,
 
         // Detect eviction: the processes that replaced this executor's schedulers do not know it.
         if (!schedules)
-            isStranger = world.IsEvicted(this);
+            isStranger = world.Gossip.IsEvicted(this);
         evictedSince = isStranger ? evictedSince ?? world.Now : null;
         if (
             evictedSince is { } since
@@ -186,7 +186,7 @@ internal sealed class SimulatedNode(SimulatedWorld world, string name, int host,
     }
 
     private void UpdateReachability() =>
-        reachability.Update([.. world.GetUnreachabilityReports(this).Select(ToUnreachabilityReport)], world.Now);
+        reachability.Update([.. world.Gossip.GetUnreachabilityReports(this).Select(ToUnreachabilityReport)], world.Now);
 
     private GossipView BuildGossipView()
     {
@@ -196,7 +196,7 @@ internal sealed class SimulatedNode(SimulatedWorld world, string name, int host,
         ImmutableArray<SeenNode> nodes =
         [
             .. view.Select(m => new SeenNode(
-                world.NodeOf(m.Key),
+                world.GetListedNode(m.Key),
                 world.IsSchedulerNode(m.Key),
                 true,
                 m.Value switch
@@ -242,7 +242,7 @@ internal sealed class SimulatedNode(SimulatedWorld world, string name, int host,
 
     private UniqueAddress GetUniqueAddress(Incarnation other) => new(GetAddress(other), (int)other.Value);
 
-    private Address GetAddress(Incarnation other) => new("akka.tcp", "dcron", $"host{world.HostOf(other)}", 4053);
+    private Address GetAddress(Incarnation other) => new("akka.tcp", "dcron", $"host{world.GetHost(other)}", 4053);
 }
 
 internal enum SimulatedStatus

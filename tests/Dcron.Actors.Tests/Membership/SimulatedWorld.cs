@@ -10,48 +10,55 @@ namespace Dcron.Actors.Tests.Membership;
 /// Simulates scheduler and executor nodes, their network and store, and a service manager that restarts them. Gossip,
 /// the singleton and the failure detector are minimal models. The membership and execution lease logic is real.
 /// </summary>
-internal sealed partial class SimulatedWorld : IBootClock
+internal sealed class SimulatedWorld : IBootClock
 {
     public static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
     public static readonly TimeSpan Lease = TimeSpan.FromSeconds(3);
     public static readonly TimeSpan StableAfter = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan MaxTimeWithoutScheduler = TimeSpan.FromSeconds(15);
 
-    private readonly Random random;
     private readonly List<SimulatedNode> processes = [];
-    private readonly Dictionary<Incarnation, SimulatedNode> byProcess = [];
+    private readonly Dictionary<Incarnation, SimulatedNode> nodesByProcess = [];
     private readonly PriorityQueue<Action, (TimeSpan At, int Order)> scheduledActions = new();
     private readonly HashSet<(int From, int To)> brokenLinks = [];
     private readonly Dictionary<int, TimeSpan> storeDelays = [];
     private readonly HashSet<int> hostsWithoutStore = [];
-    private readonly HashSet<(string Name, Incarnation Process)> reassigned = [];
     private readonly List<string> eventLog = [];
-    private int order;
-    private long lastProcess;
-    private long term;
-    private TimeSpan unscheduledSince;
+    private int lastActionNumber;
 
     public SimulatedWorld(int schedulers, int executors, int seed, bool hasCertificates = false)
     {
-        this.hasCertificates = hasCertificates;
-        random = new Random(seed);
+        Gossip = new SimulatedGossip(this);
+        Singleton = new SimulatedSingleton(this);
+        Revocations = new SimulatedRevocations(this, hasCertificates);
+        Random = new Random(seed);
         SchedulerCount = schedulers;
         for (var host = 0; host < schedulers + executors; host++)
             StartNode(host);
     }
+
+    public SimulatedGossip Gossip { get; }
+    public SimulatedSingleton Singleton { get; }
+    public SimulatedRevocations Revocations { get; }
+
+    /// <summary>The only source of randomness, so that a seed reproduces a scenario.</summary>
+    public Random Random { get; }
+
+    /// <summary>Every node process that was ever started, including dead ones.</summary>
+    public IReadOnlyList<SimulatedNode> Nodes => processes;
+
+    public long LastProcessId { get; private set; }
 
     public int SchedulerCount { get; }
     public int HostCount => processes.Select(p => p.Host).Distinct().Count();
     public SimulatedStore Store { get; } = new();
     public ImmutableArray<string> Seeds => [];
     public TimeSpan Now { get; private set; } = TimeSpan.FromHours(1);
-    public DateTimeOffset Clock => DateTimeOffset.UnixEpoch + Now;
-    public IEnumerable<SimulatedNode> Alive => processes.Where(p => p.IsAlive);
+    public DateTimeOffset UtcNow => DateTimeOffset.UnixEpoch + Now;
+    public IEnumerable<SimulatedNode> LiveNodes => processes.Where(p => p.IsAlive);
     public string EventLog => string.Join('\n', eventLog);
 
-    /// <summary>The scheduler of the latest term. Null if it has stopped.</summary>
-    public SimulatedNode? Scheduler => processes.Find(p => p.Term?.Number == term);
+    public SimulatedNode? Scheduler => Singleton.ActiveNode;
 
     /// <summary>If true, membership table writes succeed but their responses are lost.</summary>
     public bool LosesWriteResponses { get; set; }
@@ -65,12 +72,12 @@ internal sealed partial class SimulatedWorld : IBootClock
             Now += Tick;
             while (scheduledActions.TryPeek(out _, out var next) && next.At <= Now)
                 scheduledActions.Dequeue()();
-            ExchangeGossip();
+            Gossip.ExchangeGossip();
             foreach (var node in processes.Where(p => p.IsRunning).ToList())
                 if (node.IsRunning)
                     node.Tick();
-            RunSchedulers();
-            CheckInvariants();
+            Singleton.RunSchedulers();
+            Singleton.CheckInvariants();
         }
     }
 
@@ -79,11 +86,6 @@ internal sealed partial class SimulatedWorld : IBootClock
         for (var end = Now + TimeSpan.FromMinutes(1); !condition(); Advance(Tick))
             Require(Now < end, "what the story waits for has not happened");
     }
-
-    public void ResetSchedulingGap() => unscheduledSince = Now;
-
-    /// <summary>Whether the node's armed attempts have been moved to other nodes.</summary>
-    public bool IsWorkReassigned(SimulatedNode node) => reassigned.Contains((node.Self.Name, node.Self.Process));
 
     // ---- Faults
 
@@ -94,9 +96,9 @@ internal sealed partial class SimulatedWorld : IBootClock
         if (FindNodeOn(host) is not { } node)
             return;
         Log($"{node.Self.Name} {(isMachine ? "and its machine are" : "is")} gone for {backAfter.TotalSeconds:0.0} s");
-        Remove(node, backAfter);
+        StopNode(node, backAfter);
         if (!isMachine)
-            DetectClosedPort(node);
+            Gossip.DetectClosedPort(node);
     }
 
     public void Freeze(int host, TimeSpan time)
@@ -148,7 +150,7 @@ internal sealed partial class SimulatedWorld : IBootClock
         if (FindNodeOn(host) is not { } node)
             return;
         Log($"others are refused by {node.Self.Name}, which lives");
-        DetectClosedPort(node);
+        Gossip.DetectClosedPort(node);
     }
 
     public void Heal()
@@ -166,11 +168,11 @@ internal sealed partial class SimulatedWorld : IBootClock
     /// </summary>
     public void CheckHealed()
     {
-        var alive = Alive
+        var alive = LiveNodes
             .Select(p => p.Self.Process)
             .Order(Comparer<Incarnation>.Create((a, b) => a.Value.CompareTo(b.Value)))
             .ToList();
-        foreach (var node in Alive)
+        foreach (var node in LiveNodes)
             Require(
                 node.View.Keys.ToHashSet().SetEquals(alive),
                 $"{node.Self.Name} sees {FormatNames(node.View.Keys)}, and {FormatNames(alive)} live"
@@ -179,25 +181,35 @@ internal sealed partial class SimulatedWorld : IBootClock
             Store
                 .List!.Members.Select(m => m.Process)
                 .ToHashSet()
-                .SetEquals(Alive.Where(p => p.HasSchedulerRole).Select(p => p.Self.Process)),
+                .SetEquals(LiveNodes.Where(p => p.HasSchedulerRole).Select(p => p.Self.Process)),
             $"the list says {string.Join(", ", Store.List.Members.Select(m => m.Name + m.Process))}"
         );
-        Require(Alive.Count(p => p.Term is not null) == 1, $"{Alive.Count(p => p.Term is not null)} schedule");
+        Require(LiveNodes.Count(p => p.Term is not null) == 1, $"{LiveNodes.Count(p => p.Term is not null)} schedule");
     }
 
-    // ---- Used by the nodes
+    // ---- Used by the nodes and the models
 
     /// <summary>The failure detection delay, which differs for each pair of nodes.</summary>
     public TimeSpan GetDetectionDelay(Incarnation by, Incarnation of) =>
         TimeSpan.FromSeconds(4) + TimeSpan.FromMilliseconds(100 * ((by.Value * 7 + of.Value * 3) % 12));
 
-    public int HostOf(Incarnation process) => byProcess[process].Host;
+    public bool CanReceiveFrom(int host, int other) =>
+        host == other
+        || (!brokenLinks.Contains((other, host)) && !Revocations.IsRevoked(host) && !Revocations.IsRevoked(other));
 
-    public string NameOf(Incarnation process) => byProcess[process].Self.Name + process;
+    public bool IsCutOffFromStore(int host) => hostsWithoutStore.Contains(host);
 
-    public ListedNode NodeOf(Incarnation process) => byProcess[process].Self;
+    public bool HasSlowStore(int host) => storeDelays.ContainsKey(host);
 
-    public bool IsSchedulerNode(Incarnation process) => byProcess[process].HasSchedulerRole;
+    public SimulatedNode GetNode(Incarnation process) => nodesByProcess[process];
+
+    public int GetHost(Incarnation process) => nodesByProcess[process].Host;
+
+    public string FormatName(Incarnation process) => nodesByProcess[process].Self.Name + process;
+
+    public ListedNode GetListedNode(Incarnation process) => nodesByProcess[process].Self;
+
+    public bool IsSchedulerNode(Incarnation process) => nodesByProcess[process].HasSchedulerRole;
 
     /// <param name="mayApplyUnanswered">True if a request that gets no response may still have been applied.</param>
     public void AskStore<T>(
@@ -208,14 +220,14 @@ internal sealed partial class SimulatedWorld : IBootClock
         bool mayApplyUnanswered = false
     )
     {
-        var delay = storeDelays.GetValueOrDefault(node.Host, TimeSpan.FromMilliseconds(random.Next(5, 150)));
+        var delay = storeDelays.GetValueOrDefault(node.Host, TimeSpan.FromMilliseconds(Random.Next(5, 150)));
         var asked = Now;
         ScheduleAfter(delay / 2, () =>
         {
             var isLost = hostsWithoutStore.Contains(node.Host);
-            var isDone = !isLost || (mayApplyUnanswered && random.Next(4) == 0);
+            var isDone = !isLost || (mayApplyUnanswered && Random.Next(4) == 0);
             var answer = isDone ? ask(Store) : default;
-            ScheduleAfter(delay / 2 + (isLost ? Second : TimeSpan.Zero), () => WhenRunning(node, () =>
+            ScheduleAfter(delay / 2 + (isLost ? Second : TimeSpan.Zero), () => RunWhenResumed(node, () =>
                 {
                     if (isLost || (mayApplyUnanswered && LosesWriteResponses))
                         failed?.Invoke();
@@ -227,22 +239,15 @@ internal sealed partial class SimulatedWorld : IBootClock
 
     public void AskNode(SimulatedNode from, Incarnation to, Func<SimulatedNode, Action> answer)
     {
-        if (!byProcess.TryGetValue(to, out var other) || !CanReceiveFrom(other.Host, from.Host))
+        if (!nodesByProcess.TryGetValue(to, out var other) || !CanReceiveFrom(other.Host, from.Host))
             return;
-        ScheduleAfter(TimeSpan.FromMilliseconds(random.Next(1, 50)), () => WhenRunning(other, () =>
+        ScheduleAfter(TimeSpan.FromMilliseconds(Random.Next(1, 50)), () => RunWhenResumed(other, () =>
             {
                 var then = answer(other);
                 if (CanReceiveFrom(from.Host, other.Host))
-                    ScheduleAfter(TimeSpan.FromMilliseconds(random.Next(1, 50)), () => WhenRunning(from, then));
+                    ScheduleAfter(TimeSpan.FromMilliseconds(Random.Next(1, 50)), () => RunWhenResumed(from, then));
             }));
     }
-
-    public IEnumerable<(Incarnation By, Incarnation Of)> GetUnreachabilityReports(SimulatedNode node) =>
-        from member in node.View.Keys
-        let other = byProcess[member]
-        where other == node || (other.IsRunning && CanReceiveFrom(node.Host, other.Host) && other.IsMember)
-        from unheard in other.GetUnreachableMembers()
-        select (member, unheard);
 
     public void ExecuteSteps(SimulatedNode node, IEnumerable<MembershipStep> steps)
     {
@@ -251,7 +256,10 @@ internal sealed partial class SimulatedWorld : IBootClock
             switch (step)
             {
                 case MembershipStep.Write x:
-                    CheckFounder(node, x.Next);
+                    Require(
+                        !Revocations.WasRevokedBeforeStart(node),
+                        $"{node.Self.Name} writes list {x.Next.Number} though it is revoked"
+                    );
                     AskStore(
                         node,
                         store => store.TryReplace(x.Next, node.Self.Process, Now),
@@ -270,15 +278,18 @@ internal sealed partial class SimulatedWorld : IBootClock
                         node.SetStatus(removed.Process.Value, SimulatedStatus.Down);
                     break;
                 case MembershipStep.Join x:
-                    Require(!IsRevokedSinceStart(node), $"{node.Self.Name} tries to join though it is revoked");
-                    Join(node, x.Addresses);
+                    Require(
+                        !Revocations.WasRevokedBeforeStart(node),
+                        $"{node.Self.Name} tries to join though it is revoked"
+                    );
+                    Gossip.Join(node, x.Addresses);
                     break;
                 case MembershipStep.FoundCluster:
                     Log($"{node.Self.Name}{node.Self.Process} begins a cluster");
                     node.SetStatus(node.Self.Process.Value, SimulatedStatus.Up);
                     break;
                 case MembershipStep.ReadRevocations:
-                    ReadRevocations(node);
+                    Revocations.ReadRevocations(node);
                     break;
                 case MembershipStep.StopProcess x:
                     Require(
@@ -298,35 +309,8 @@ internal sealed partial class SimulatedWorld : IBootClock
     public void Terminate(SimulatedNode node, string why)
     {
         Log($"{node.Self.Name}{node.Self.Process} ends: {why}");
-        Remove(node, Second);
-        DetectClosedPort(node);
-    }
-
-    public void JoinViaAnyScheduler(SimulatedNode node) =>
-        Join(
-            node,
-            [
-                .. processes
-                    .Where(p => p is { IsAlive: true, HasSchedulerRole: true, IsMember: true })
-                    .Select(p => p.Self.Address),
-            ]
-        );
-
-    /// <summary>True if schedulers respond at the node's known addresses, and none of them knows the node.</summary>
-    public bool IsEvicted(SimulatedNode node)
-    {
-        var answering = node
-            .View.Keys.Where(IsSchedulerNode)
-            .Select(HostOf)
-            .Distinct()
-            .Select(FindNodeOn)
-            .Where(p =>
-                p is { IsRunning: true, IsMember: true }
-                && CanReceiveFrom(node.Host, p.Host)
-                && CanReceiveFrom(p.Host, node.Host)
-            )
-            .ToList();
-        return answering.Count > 0 && answering.TrueForAll(p => !p!.View.ContainsKey(node.Self.Process));
+        StopNode(node, Second);
+        Gossip.DetectClosedPort(node);
     }
 
     private void OnTableWritten(SimulatedNode node, bool? isStored)
@@ -335,95 +319,52 @@ internal sealed partial class SimulatedWorld : IBootClock
         node.PollStoreNow();
     }
 
-    private void Join(SimulatedNode node, ImmutableArray<string> addresses)
-    {
-        var host = processes.FirstOrDefault(p =>
-            p.IsRunning
-            && p != node
-            && addresses.Contains(p.Self.Address)
-            && p.View.GetValueOrDefault(p.Self.Process) == SimulatedStatus.Up
-            && CanReceiveFrom(p.Host, node.Host)
-            && CanReceiveFrom(node.Host, p.Host)
-        );
-        if (host is null)
-            return;
-        // The host's previous process must be removed first. A new process at its address proves that it is dead.
-        var before = host.View.Keys.Where(m => HostOf(m) == node.Host && m != node.Self.Process).ToList();
-        foreach (var old in before)
-            host.SetStatus(old.Value, SimulatedStatus.Down);
-        if (before.Count > 0)
-            return;
-        if (!node.HasSchedulerRole && host.Members.GetValueOrDefault(node.Self.Process.Value) >= SimulatedStatus.Down)
-        {
-            Terminate(node, "it was taken out before its welcome arrived");
-            return;
-        }
-
-        if (!host.Members.ContainsKey(node.Self.Process.Value))
-            host.SetStatus(node.Self.Process.Value, SimulatedStatus.Joining);
-        host.StartMonitoring(node.Self.Process);
-        // Other nodes may learn of the new member long before it receives its welcome.
-        ScheduleAfter(TimeSpan.FromMilliseconds(random.Next(10, 1500)), () =>
-        {
-            if (!host.IsRunning || !host.View.ContainsKey(node.Self.Process) || !CanReceiveFrom(node.Host, host.Host))
-                return;
-            WhenRunning(node, () =>
-            {
-                if (node.IsMember)
-                    return;
-                foreach (var (member, standing) in host.Members)
-                    node.SetStatus(member, standing);
-                foreach (var member in host.View.Keys)
-                    node.StartMonitoring(member);
-            });
-        });
-    }
-
     // ---- Processes
 
     private void StartNode(int host)
     {
-        var process = new Incarnation(++lastProcess);
+        var process = new Incarnation(++LastProcessId);
         var schedules = host < SchedulerCount;
         var node = new SimulatedNode(this, (schedules ? "s" : "e") + host, host, schedules, process)
         {
             HealthySince = Now,
         };
         processes.Add(node);
-        byProcess[process] = node;
+        nodesByProcess[process] = node;
         node.Start();
     }
 
-    private void Remove(SimulatedNode node, TimeSpan backAfter)
+    private void StopNode(SimulatedNode node, TimeSpan backAfter)
     {
         node.IsAlive = false;
         node.Term = null;
         // Exit code 78: the service manager does not restart it.
-        if (!hostsAwareOfRevocation.Contains(node.Host))
+        if (!Revocations.IsAwareOfRevocation(node.Host))
             ScheduleAfter(backAfter, () => StartNode(node.Host));
     }
 
     public SimulatedNode? FindNodeOn(int host) => processes.Find(p => p.IsAlive && p.Host == host);
 
-    private void ScheduleAfter(TimeSpan time, Action what) => scheduledActions.Enqueue(what, (Now + time, ++order));
+    public void ScheduleAfter(TimeSpan time, Action action) =>
+        scheduledActions.Enqueue(action, (Now + time, ++lastActionNumber));
 
     // A frozen node handles its messages when it resumes.
-    private void WhenRunning(SimulatedNode node, Action what)
+    public void RunWhenResumed(SimulatedNode node, Action action)
     {
         if (!node.IsAlive)
             return;
         if (node.IsRunning)
-            what();
+            action();
         else
-            ScheduleAfter(Tick, () => WhenRunning(node, what));
+            ScheduleAfter(Tick, () => RunWhenResumed(node, action));
     }
 
-    private void Log(string what) => eventLog.Add($"{(Now - TimeSpan.FromHours(1)).TotalSeconds, 6:0.0} {what}");
+    public void Log(string message) => eventLog.Add($"{(Now - TimeSpan.FromHours(1)).TotalSeconds, 6:0.0} {message}");
 
     private string FormatNames(IEnumerable<Incarnation> of) =>
-        string.Join(", ", of.Select(p => byProcess[p].Self.Name + p));
+        string.Join(", ", of.Select(p => nodesByProcess[p].Self.Name + p));
 
-    private void Require(bool condition, string violation)
+    public void Require(bool condition, string violation)
     {
         if (condition)
             return;
@@ -434,7 +375,7 @@ internal sealed partial class SimulatedWorld : IBootClock
             {
                 var change = w.List.Changes[^1];
                 var nodes = string.Join(", ", change.Nodes.Select(n => n.Name + n.Process));
-                return $"{(w.At - origin).TotalSeconds:0.0} {NameOf(w.By)} {w.List.Number} {change.Kind} {nodes}";
+                return $"{(w.At - origin).TotalSeconds:0.0} {FormatName(w.By)} {w.List.Number} {change.Kind} {nodes}";
             });
         throw new GuaranteeViolationException(
             $"at {(Now - origin).TotalSeconds:0.0} s {violation}\n{EventLog}\n{string.Join('\n', lastWrites)}"

@@ -6,14 +6,12 @@ public sealed class ComplaintSpec
     public void Formats_the_message_only_if_the_guarantee_is_violated()
     {
         var told = 0;
-        GuaranteeChecker.Require(kept: true, $"story {++told}");
+        Guarantee.Require(holds: true, $"story {++told}");
         Assert.Equal(0, told);
 
         Assert.Equal(
             "story 1",
-            Assert
-                .Throws<GuaranteeViolationException>(() => GuaranteeChecker.Require(kept: false, $"story {++told}"))
-                .Message
+            Assert.Throws<GuaranteeViolationException>(() => Guarantee.Require(holds: false, $"story {++told}")).Message
         );
     }
 }

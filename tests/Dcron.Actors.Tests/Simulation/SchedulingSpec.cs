@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using CsCheck;
+using Dcron.Actors.Tests.Simulation.Checkers;
 using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
@@ -117,8 +118,10 @@ public sealed class SchedulingSpec
         var reached = new ConcurrentBag<(int Runs, int Skips)>();
 
         RunMany(Scenarios, 150, scenario =>
-            reached.Add(Run(scenario, dependents: scenario.Length % 10 == 0, JobWithCooldown).CheckCooldowns())
-        );
+        {
+            var journal = Run(scenario, dependents: scenario.Length % 10 == 0, JobWithCooldown).Journal;
+            reached.Add(new CooldownChecker(journal).CheckCooldowns());
+        });
 
         var runs = reached.Sum(r => r.Runs);
         var skips = reached.Sum(r => r.Skips);
@@ -140,8 +143,10 @@ public sealed class SchedulingSpec
     {
         var pauses = new ConcurrentBag<int>();
         RunMany(Scenarios, 200, scenario =>
-            pauses.Add(Run(scenario, dependents: scenario.Length % 10 == 0, JobWithFailureGuard).CheckFailureGuard())
-        );
+        {
+            var journal = Run(scenario, dependents: scenario.Length % 10 == 0, JobWithFailureGuard).Journal;
+            pauses.Add(new FailureGuardChecker(journal).CheckFailureGuard());
+        });
 
         Assert.True(pauses.Sum() >= TestDepth.Scale(100), $"Too few cases: {pauses.Sum()} pauses.");
 
@@ -195,7 +200,7 @@ public sealed class SchedulingSpec
     }
 
     private static AdoptionCoverage RunWithAdoption(Step[] scenario) =>
-        Run(scenario, dependents: scenario.Length % 20 == 0, ReturnGraces).Coverage;
+        Run(scenario, dependents: scenario.Length % 20 == 0, ReturnGraces).Adoption.Coverage;
 
     private static string Describe(Step[] scenario) => string.Join('\n', scenario.Select(step => step.ToString()));
 
@@ -226,7 +231,9 @@ public sealed class SchedulingSpec
 
         world.Settle();
         world.CheckSettled();
-        world.Guarantees.FoundDroppedStart = world.CheckHealth(scenario[^1].Selector % 5);
+        world.Guarantees.FoundDroppedStart = new DroppedStartChecker(world).DropOrderAndCheckDetection(
+            scenario[^1].Selector % 5
+        );
         return world.Guarantees;
     }
 
@@ -256,7 +263,7 @@ public sealed class SchedulingSpec
                 world.Heal();
                 break;
             case 4:
-                world.Restart($"n{step.Selector % 3}", hasStartLedger: step.Selector % 4 != 0);
+                world.RestartIfRemoved($"n{step.Selector % 3}", hasStartLedger: step.Selector % 4 != 0);
                 break;
             case 5:
                 world.BreakLink(step.Selector);
@@ -286,16 +293,16 @@ public sealed class SchedulingSpec
                 world.SendCommand(new JobCommand.Delete(job));
                 break;
             case 17 when step.Selector % 5 == 4:
-                world.RunAgain(job, step.Selector);
+                world.RerunExecution(job, step.Selector);
                 break;
             case 17:
                 world.RunManually(job, force: step.Selector % 6 == 0);
                 break;
             case 18 or 19 or 20:
-                world.Decide();
+                world.DecideRound();
                 break;
             case 21:
-                world.Kill(job, step.Selector);
+                world.KillExecution(job, step.Selector);
                 break;
             case 22 or 23:
                 world.ChangeCalendars(step.Selector);
@@ -310,7 +317,7 @@ public sealed class SchedulingSpec
                 world.CrashExecutor(step.Selector);
                 break;
             case >= 35 and <= 41:
-                world.RestartDead($"n{step.Selector % 3}", hasStartLedger: step.Selector % 8 != 0);
+                world.RestartIfDead($"n{step.Selector % 3}", hasStartLedger: step.Selector % 8 != 0);
                 break;
             case 42 or 43:
                 world.StopForRestart(step.Selector);
@@ -328,7 +335,7 @@ public sealed class SchedulingSpec
                 world.CrashScheduler(written: step.Selector % 2 == 0);
                 break;
             case 49 or 50 or 51 or 52:
-                world.Run(TimeSpan.FromSeconds(step.Selector % 6 == 0 ? 16 : 2));
+                world.RunFor(TimeSpan.FromSeconds(step.Selector % 6 == 0 ? 16 : 2));
                 break;
             case >= 53 and <= 58:
                 world.CrashBusyNode(
@@ -337,7 +344,7 @@ public sealed class SchedulingSpec
                 );
                 break;
             default:
-                world.Persist();
+                world.PersistRound();
                 break;
         }
     }

@@ -9,47 +9,51 @@ namespace Dcron.Actors.Tests.Simulation;
 /// <summary>
 /// An executor process: the real ledger, plus the actor's order numbering, term fencing and execution lease.
 /// </summary>
-internal sealed partial class SimulatedExecutor
+internal sealed class SimulatedExecutor
 {
-    private readonly NodeInfo node;
     private readonly World world;
-    private readonly GuaranteeChecker promises;
     private readonly ExecutorLedger ledger = new();
-    private readonly Dictionary<AttemptId, ArmedAttempt> starts = [];
-    private readonly Dictionary<AttemptId, DateTimeOffset> endTimes = [];
-    private readonly Dictionary<AttemptId, (Outcome Outcome, string Reason)> forcedOutcomes = [];
-    private readonly List<Report> reports = [];
+    private readonly Dictionary<AttemptId, ArmedAttempt> startedAttempts = [];
+    private readonly List<Report> pendingReports = [];
     private readonly ImmutableArray<Incarnation> predecessors;
-    private SimulatedLink? scheduler;
+    private SimulatedLink? schedulerLink;
     private long lastBatchNumber;
 
-    /// <param name="before">The node's previous process on the same machine.</param>
+    /// <param name="predecessor">The node's previous process on the same machine.</param>
     /// <param name="hasStartLedger">Whether the start ledger of that process survived.</param>
     public SimulatedExecutor(
         NodeInfo node,
         TimeSpan clockError,
         TimeSpan returnGrace,
         World world,
-        SimulatedExecutor? before,
+        SimulatedExecutor? predecessor,
         bool hasStartLedger
     )
     {
-        (this.node, ClockError, ReturnGrace, this.world, promises) = (
-            node,
-            clockError,
-            returnGrace,
-            world,
-            world.Guarantees
-        );
-        predecessors = before is null || !hasStartLedger ? [] : [.. before.predecessors, before.node.Incarnation];
-        if (before is not null)
-            AdoptFromPredecessor(before, hasStartLedger, world.Now);
+        Node = node;
+        ClockError = clockError;
+        ReturnGrace = returnGrace;
+        this.world = world;
+        Commands = new SimulatedCommands(ledger, returnGrace, world.Guarantees);
+        predecessors =
+            predecessor is null || !hasStartLedger ? [] : [.. predecessor.predecessors, predecessor.Node.Incarnation];
+        if (predecessor is not null)
+            AdoptFromPredecessor(predecessor, hasStartLedger, world.Now);
     }
 
-    public NodeInfo Node => node;
+    public NodeInfo Node { get; }
+
+    public SimulatedCommands Commands { get; }
 
     /// <summary>How far the node's clock is ahead of true time.</summary>
     public TimeSpan ClockError { get; }
+
+    /// <summary>Zero if the node does not support adoption, so that its commands die with its process.</summary>
+    public TimeSpan ReturnGrace { get; }
+
+    public bool HasMachine { get; private set; } = true;
+
+    public bool RunsSupervisedCommands => Alive && ReturnGrace > TimeSpan.Zero && Commands.RunningAttempts.Count > 0;
 
     public bool Alive { get; private set; } = true;
 
@@ -61,11 +65,39 @@ internal sealed partial class SimulatedExecutor
 
     public void Stop() => Stopping = true;
 
+    public void Crash(DateTimeOffset now)
+    {
+        if (!Alive)
+            return;
+        Alive = false;
+        if (ReturnGrace == TimeSpan.Zero)
+            Commands.KillAll();
+        else
+            Commands.SetFenceDeadlines(now);
+    }
+
+    /// <summary>Simulates the loss of the machine, with its commands, their results and the start ledger.</summary>
+    public void LoseMachine()
+    {
+        Alive = false;
+        HasMachine = false;
+        Commands.KillAll();
+    }
+
+    /// <summary>Fences and finishes commands even if the process is dead. Its ledger keeps their results.</summary>
+    public void RunShims(DateTimeOffset now)
+    {
+        if (ReturnGrace == TimeSpan.Zero)
+            return;
+        Commands.FenceOverdueCommands(now);
+        FinishEndedCommands(now);
+    }
+
     /// <summary>Ends the running attempts as lost, because the shutdown cannot wait for them any longer.</summary>
     public void CutOffRunningAttempts(DateTimeOffset now)
     {
-        foreach (var id in endTimes.Keys.ToList())
-            StopRunningAttempt(id, Outcome.Lost, Core.Executions.CutOff.FormatReason(node.Name), now);
+        foreach (var id in Commands.RunningAttempts.ToList())
+            Commands.StopCommand(id, Outcome.Lost, Core.Executions.CutOff.FormatReason(Node.Name), now);
     }
 
     public void Receive(ExecutorMessage message, SimulatedLink from, DateTimeOffset now)
@@ -75,10 +107,10 @@ internal sealed partial class SimulatedExecutor
         switch (message)
         {
             case Hello hello:
-                OnHello(hello, from);
+                HandleHello(hello, from);
                 break;
             case OrderBatch batch:
-                OnOrders(batch, from, now);
+                HandleOrderBatch(batch, from, now);
                 break;
             default:
                 throw new InvalidOperationException($"An executor does not take {message}.");
@@ -90,8 +122,7 @@ internal sealed partial class SimulatedExecutor
     {
         if (!Alive)
             return;
-        foreach (var (id, end) in endTimes.Where(e => e.Value <= now).ToList())
-            EndRun(id, end);
+        FinishEndedCommands(now);
         if (Stopping || (LeaseEnds is { } until && now >= until))
             return;
         // Loop, because ending one attempt can trigger another overlap decision.
@@ -100,30 +131,27 @@ internal sealed partial class SimulatedExecutor
                 TerminateAttempt(overlapped.Attempt.Id, overlapped.Outcome, overlapped.Reason, now);
         while (ledger.StartNextDue(now + ClockError)?.Attempt is { } attempt)
         {
-            promises.CheckStart(attempt, node, now);
-            starts[attempt.Id] = attempt;
-            TrackCommand(attempt);
-            endTimes[attempt.Id] = now + Duration(attempt.Id);
-            reports.Add(new Report.Started(attempt.Id, ledger.GetStartTime(attempt.Id)));
+            world.Guarantees.CheckStart(attempt, Node, now);
+            startedAttempts[attempt.Id] = attempt;
+            Commands.StartCommand(attempt, now + GetDuration(attempt.Id));
+            pendingReports.Add(new Report.Started(attempt.Id, ledger.GetStartTime(attempt.Id)));
         }
     }
 
-    private void EndRun(AttemptId id, DateTimeOffset end)
+    private void FinishEndedCommands(DateTimeOffset now)
     {
-        endTimes.Remove(id);
-        promises.RecordStopped(id);
-        var (outcome, reason) = forcedOutcomes.TryGetValue(id, out var why)
-            ? why
-            : (Fails(id) ? Outcome.Failed : Outcome.Succeeded, "");
-        promises.RecordOutcome(id, outcome);
-        FinishAndReport(id, new AttemptResult(outcome, null, reason, ledger.GetStartTime(id), end + ClockError));
+        foreach (var (id, outcome, reason, endedAt) in Commands.RemoveEnded(now))
+            FinishAndReport(
+                id,
+                new AttemptResult(outcome, null, reason, ledger.GetStartTime(id), endedAt + ClockError)
+            );
     }
 
     private void TerminateAttempt(AttemptId id, Outcome outcome, string reason, DateTimeOffset now)
     {
         if (ledger.IsRunning(id))
         {
-            StopRunningAttempt(id, outcome, reason, now);
+            Commands.StopCommand(id, outcome, reason, now);
         }
         else if (ledger.FindArmed(id) is not null)
         {
@@ -131,41 +159,50 @@ internal sealed partial class SimulatedExecutor
         }
     }
 
-    // A running command takes up to 300 ms to stop.
-    private void StopRunningAttempt(AttemptId id, Outcome outcome, string reason, DateTimeOffset now)
-    {
-        if (forcedOutcomes.TryAdd(id, (outcome, reason)))
-            endTimes[id] = Instants.Earlier(endTimes[id], now + TimeSpan.FromMilliseconds(300));
-    }
-
     private void FinishAndReport(AttemptId id, AttemptResult result)
     {
         ledger.Finish(id, result);
         ledger.RecordHistoryAck(id);
-        reports.Add(ledger.GetUnacknowledged(DateTimeOffset.MaxValue).First(r => r.Attempt == id));
+        pendingReports.Add(ledger.GetUnacknowledged(DateTimeOffset.MaxValue).First(r => r.Attempt == id));
     }
 
     public void SendReports()
     {
-        if (!Alive || reports.Count == 0 || scheduler is null)
+        if (!Alive || pendingReports.Count == 0 || schedulerLink is null)
             return;
-        scheduler.ToScheduler.Enqueue(new ReportBatch(ledger.Term, node.Incarnation, [.. reports]));
-        reports.Clear();
+        schedulerLink.ToScheduler.Enqueue(new ReportBatch(ledger.Term, Node.Incarnation, [.. pendingReports]));
+        pendingReports.Clear();
     }
 
     public void RepeatReports()
     {
-        reports.AddRange(ledger.GetUnacknowledged(DateTimeOffset.MaxValue).Where(r => !reports.Contains(r)).ToList());
+        pendingReports.AddRange(
+            ledger.GetUnacknowledged(DateTimeOffset.MaxValue).Where(r => !pendingReports.Contains(r)).ToList()
+        );
         SendReports();
     }
 
-    private void Adopt(SimulatedExecutor before, LedgerEntry entry, bool supervised, DateTimeOffset now)
+    private void AdoptFromPredecessor(SimulatedExecutor predecessor, bool hasStartLedger, DateTimeOffset now)
     {
-        starts[entry.Id] = before.starts[entry.Id];
-        ledger.Adopt(before.starts[entry.Id], entry.StartedAt!.Value, supervised);
-        if (endTimes.ContainsKey(entry.Id))
+        if (ReturnGrace == TimeSpan.Zero)
+            predecessor.Commands.KillAll();
+        foreach (var entry in predecessor.ledger.Entries().Where(e => e.StartedAt is not null))
+        {
+            var supervised = predecessor.Commands.IsSupervised(entry.Id);
+            if (supervised)
+                Commands.AdoptCommand(entry.Id, predecessor.Commands, hasStartLedger);
+            if (supervised || hasStartLedger)
+                AdoptLedgerEntry(predecessor, entry, supervised, now);
+        }
+    }
+
+    private void AdoptLedgerEntry(SimulatedExecutor predecessor, LedgerEntry entry, bool supervised, DateTimeOffset now)
+    {
+        startedAttempts[entry.Id] = predecessor.startedAttempts[entry.Id];
+        ledger.Adopt(predecessor.startedAttempts[entry.Id], entry.StartedAt!.Value, supervised);
+        if (Commands.IsRunning(entry.Id))
             return;
-        var ended = before
+        var ended = predecessor
             .ledger.GetUnacknowledged(DateTimeOffset.MaxValue)
             .FirstOrDefault(r => r.Attempt == entry.Id)
             ?.Result;
@@ -173,33 +210,33 @@ internal sealed partial class SimulatedExecutor
         ledger.RecordHistoryAck(entry.Id);
     }
 
-    private void OnHello(Hello hello, SimulatedLink from)
+    private void HandleHello(Hello hello, SimulatedLink from)
     {
-        var before = ledger.Term;
+        var previousTerm = ledger.Term;
         if (!ledger.TryAcceptTerm(hello.Term))
             return;
-        scheduler = from;
+        schedulerLink = from;
         lastBatchNumber = 0;
-        var report = new LedgerReport(hello.Term, node.Incarnation, before, [.. ledger.Entries()], hello.Session);
+        var report = new LedgerReport(hello.Term, Node.Incarnation, previousTerm, [.. ledger.Entries()], hello.Session);
         from.ToScheduler.Enqueue(report with { Predecessors = predecessors, ReturnGrace = ReturnGrace });
-        reports.Clear();
+        pendingReports.Clear();
         RepeatReports();
     }
 
-    private void OnOrders(OrderBatch batch, SimulatedLink from, DateTimeOffset now)
+    private void HandleOrderBatch(OrderBatch batch, SimulatedLink from, DateTimeOffset now)
     {
         if (batch.Term < ledger.Term)
             return;
         if (batch.Number == lastBatchNumber + 1)
         {
             lastBatchNumber = batch.Number;
-            fences.Clear();
+            Commands.ClearFenceDeadlines();
             foreach (var order in batch.Orders)
                 HandleOrder(order, now);
             Tick(now);
         }
 
-        from.ToScheduler.Enqueue(new OrdersTaken(batch.Term, node.Incarnation, lastBatchNumber));
+        from.ToScheduler.Enqueue(new OrdersTaken(batch.Term, Node.Incarnation, lastBatchNumber));
     }
 
     private void HandleOrder(Order order, DateTimeOffset now)
@@ -212,15 +249,15 @@ internal sealed partial class SimulatedExecutor
                 ledger.Arm(x.Attempt);
                 break;
             case Order.Disarm x:
-                reports.Add(ledger.Disarm(x.Attempt, x.Revocation));
+                pendingReports.Add(ledger.Disarm(x.Attempt, x.Revocation));
                 break;
             case Order.Kill x:
                 TerminateAttempt(x.Attempt, Outcome.Cancelled, x.Reason, now);
                 break;
             case Order.CutOff x:
                 if (ledger.IsRunning(x.Attempt))
-                    StopRunningAttempt(x.Attempt, Outcome.Lost, "cut off", now);
-                promises.Coverage.CutOff++;
+                    Commands.StopCommand(x.Attempt, Outcome.Lost, "cut off", now);
+                world.Guarantees.Adoption.Coverage.CutOff++;
                 break;
             case Order.Acknowledge x:
                 ledger.RecordSchedulerAck(x.Attempt);
@@ -230,13 +267,11 @@ internal sealed partial class SimulatedExecutor
         }
     }
 
-    private TimeSpan Duration(AttemptId id)
+    private TimeSpan GetDuration(AttemptId id)
     {
         var hash = StableHash.Compute(id.ToString());
         return TimeSpan.FromMilliseconds(
             world.HasLongCommands && hash % 3 == 0 ? 3000 + hash % 25_000 : 20 + hash % 2500
         );
     }
-
-    private static bool Fails(AttemptId id) => StableHash.Compute(id.ToString()) % 5 == 0;
 }

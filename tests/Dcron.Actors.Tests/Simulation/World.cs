@@ -2,8 +2,11 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Scheduler;
+using Dcron.Actors.Scheduler.Partitions;
+using Dcron.Actors.Tests.Simulation.Checkers;
 using Dcron.Core.Calendars;
 using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
 using Dcron.Core.Primitives;
@@ -16,11 +19,16 @@ namespace Dcron.Actors.Tests.Simulation;
 /// A single-threaded cluster simulation: successive schedulers, executors that join and leave, their links, and the
 /// true time.
 /// </summary>
-internal sealed partial class World
+internal sealed class World
 {
     public static readonly TimeSpan Lease = TimeSpan.FromSeconds(3);
     public static readonly JobLabel Team = new("team", "a");
     private static readonly TimeSpan RemovalDelay = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan RestartShutdownTime = TimeSpan.FromMilliseconds(700);
+
+    // Longer than the time that a job waits for an eligible node.
+    private static readonly TimeSpan ShutdownTime = TimeSpan.FromSeconds(13);
+    private static readonly TimeSpan CutOffAfter = TimeSpan.FromSeconds(1);
 
     private readonly List<PartitionEvents> journal = [];
     private readonly List<CalendarEntry> calendarJournal = [];
@@ -28,17 +36,20 @@ internal sealed partial class World
     private CalendarCatalogue calendars = CalendarCatalogue.Empty;
     private PauseRules pauses = PauseRules.None;
     private readonly List<SimulatedLink> links = [];
-    private readonly Dictionary<SimulatedExecutor, DateTimeOffset> removals = [];
+    private readonly Dictionary<SimulatedExecutor, DateTimeOffset> removalTimes = [];
     private readonly Dictionary<SimulatedExecutor, DateTimeOffset> leaseExpiries = [];
-    private readonly Dictionary<SimulatedExecutor, DateTimeOffset> certainlyDead = [];
+    private readonly Dictionary<SimulatedExecutor, DateTimeOffset> confirmedDeathTimes = [];
     private readonly Dictionary<string, SimulatedExecutor> latestExecutors = [];
+    private readonly Dictionary<string, TimeSpan> returnGraces = [];
+    private readonly HashSet<SimulatedExecutor> restartingExecutors = [];
+    private readonly Dictionary<SimulatedExecutor, DateTimeOffset> shutdownDeadlines = [];
     private readonly TimeSpan[] clockErrors;
     private readonly DependencyGraph dependencies;
     private SimulatedScheduler scheduler;
     private Drains drains = Drains.None;
     private DateTimeOffset? membersKnownAt;
-    private long incarnations;
-    private int runs;
+    private long lastIncarnation;
+    private int manualRunCount;
 
     /// <param name="clockErrors">Clock offsets, which are assigned to the executors in turn.</param>
     /// <param name="dependencies">The dependency graph, which never changes.</param>
@@ -60,16 +71,27 @@ internal sealed partial class World
 
     public DateTimeOffset Now { get; private set; } = new(2026, 3, 2, 10, 0, 0, 300, TimeSpan.Zero);
 
+    public Partition Partition => scheduler.Partition;
+
+    /// <summary>Some commands outlast a restart, and some the return grace.</summary>
+    public bool HasLongCommands { get; private set; }
+
+    /// <summary>Injected fault: an executor silently ignores the arm orders that match.</summary>
+    public Predicate<ArmedAttempt> ShouldDropOrder { get; set; } = _ => false;
+
+    /// <summary>Sets the return grace of the node's next process. Zero disables adoption.</summary>
+    public void SetReturnGrace(string name, TimeSpan grace) => returnGraces[name] = grace;
+
     /// <summary>Advances time and delivers up to the given number of messages per link and direction.</summary>
     public void Advance(TimeSpan time, int deliveries)
     {
         Now += time;
         foreach (var executor in latestExecutors.Values)
-            executor.Supervise(Now);
+            executor.RunShims(Now);
         foreach (var (executor, at) in shutdownDeadlines)
             ContinueShutdown(executor, at);
-        foreach (var (executor, at) in removals.Where(r => r.Value <= Now).ToList())
-            Remove(executor, at);
+        foreach (var (executor, at) in removalTimes.Where(r => r.Value <= Now).ToList())
+            RemoveExecutor(executor, at);
         foreach (var (executor, _) in leaseExpiries.Where(g => g.Value <= Now).ToList())
         {
             leaseExpiries.Remove(executor);
@@ -94,47 +116,59 @@ internal sealed partial class World
         ExchangeMessages(deliveries);
     }
 
+    /// <summary>Runs the cluster normally for the given time, without restarting dead nodes.</summary>
+    public void RunFor(TimeSpan time)
+    {
+        for (var until = Now + time; Now < until; )
+        {
+            Advance(TimeSpan.FromMilliseconds(500), 100);
+            PersistRound();
+        }
+    }
+
     /// <summary>
     /// Decides a round without persisting it, so that the following steps happen while its write is in flight.
     /// </summary>
-    public void Decide()
+    public void DecideRound()
     {
         if (scheduler.Decide(Now))
-            Guarantees.RecordShutdownsSeen(Now);
+            Guarantees.Shutdowns.RecordShutdownsSeen(Now);
     }
 
-    public void Persist()
+    public void PersistRound()
     {
-        Decide();
+        DecideRound();
         scheduler.Persist(Now);
     }
 
     public void SendCommand(JobCommand command)
     {
-        Guarantees.RecordCommand(command);
+        Guarantees.Pauses.RecordCommand(command);
         scheduler.Tell(
             new RoutedCommand(
                 command,
-                new CallbackActorRef("client", reply => Guarantees.RecordReply(command, (JobReply)reply, Now))
+                new CallbackActorRef("client", reply => Guarantees.RecordReply(command, (JobReply)reply))
             )
         );
     }
 
     public void RunManually(JobId job, bool force) =>
-        SendCommand(new JobCommand.Run(job, $"m{++runs}") { Force = force });
+        SendCommand(new JobCommand.Run(job, $"m{++manualRunCount}") { Force = force });
 
     /// <summary>Reruns one of the job's recently ended executions.</summary>
-    public void RunAgain(JobId job, int which)
+    public void RerunExecution(JobId job, int selector)
     {
-        if (scheduler.Partition.Jobs.Find(job)?.Last is { IsEmpty: false } last)
-            SendCommand(new JobCommand.Run(job, $"m{++runs}") { InPlaceOf = last[which % last.Length].Execution });
+        if (Partition.Jobs.Find(job)?.Last is { IsEmpty: false } last)
+            SendCommand(
+                new JobCommand.Run(job, $"m{++manualRunCount}") { InPlaceOf = last[selector % last.Length].Execution }
+            );
     }
 
     /// <summary>Kills one of the job's open executions.</summary>
-    public void Kill(JobId job, int which)
+    public void KillExecution(JobId job, int selector)
     {
-        if (scheduler.Partition.Jobs.Find(job)?.Open is { IsEmpty: false } open)
-            SendCommand(new JobCommand.Kill(open[which % open.Length].Id, "killed"));
+        if (Partition.Jobs.Find(job)?.Open is { IsEmpty: false } open)
+            SendCommand(new JobCommand.Kill(open[selector % open.Length].Id, "killed"));
     }
 
     /// <param name="written">Whether the pending round is persisted, without its side effects.</param>
@@ -142,7 +176,7 @@ internal sealed partial class World
     {
         if (written)
             scheduler.Persist(Now, conclude: false);
-        Guarantees.RecordSchedulerCrash(Now);
+        Guarantees.Shutdowns.RecordSchedulerCrash(Now);
         scheduler = new SimulatedScheduler(
             scheduler.Term + 1,
             journal,
@@ -162,16 +196,16 @@ internal sealed partial class World
     }
 
     /// <summary>Pauses all jobs or those of one team. Half of the selector values lift the pauses instead.</summary>
-    public void ChangePauses(int which)
+    public void ChangePauses(int selector)
     {
-        ImmutableArray<PauseRule> rules = (which % 4) switch
+        ImmutableArray<PauseRule> rules = (selector % 4) switch
         {
             0 => [new PauseRule(null, "", "", Now, null)],
             1 => [new PauseRule(Team, "", "", Now, null)],
             _ => [],
         };
         pauses = new PauseRules(pauses.Version + 1, rules);
-        Guarantees.RecordPauseUpdate(pauses);
+        Guarantees.Pauses.RecordRulesUpdate(pauses);
         SendPauses();
     }
 
@@ -179,14 +213,14 @@ internal sealed partial class World
         scheduler.Tell(
             new ApplyPauses(
                 pauses,
-                new CallbackActorRef("keeper", reply => Guarantees.RecordPauseReply((PausesApplied)reply))
+                new CallbackActorRef("keeper", reply => Guarantees.Pauses.RecordRulesReply((PausesApplied)reply))
             )
         );
 
     /// <summary>Replaces the blackout calendar. Every third variant excludes nothing.</summary>
-    public void ChangeCalendars(int which)
+    public void ChangeCalendars(int selector)
     {
-        var (start, duration) = (which % 3) switch
+        var (start, duration) = (selector % 3) switch
         {
             0 => ("*/10 * * * * *", 4),
             1 => ("*/7 * * * * *", 2),
@@ -207,7 +241,7 @@ internal sealed partial class World
                 },
             ]
         );
-        Guarantees.RecordCalendarUpdate(calendars);
+        Guarantees.Calendars.RecordUpdate(calendars);
         SendCalendars();
     }
 
@@ -215,65 +249,135 @@ internal sealed partial class World
         scheduler.Tell(
             new CalendarsUpdate(
                 calendars,
-                new CallbackActorRef("keeper", reply => Guarantees.RecordCalendarReply((CalendarsRecorded)reply, Now))
+                new CallbackActorRef("keeper", reply => Guarantees.Calendars.RecordReply((CalendarsRecorded)reply, Now))
             )
         );
 
-    public void CrashExecutor(int which)
+    public void CrashExecutor(int selector)
     {
-        if (PickLink(which) is not { Executor.Alive: true } link)
+        if (PickLink(selector) is not { Executor.Alive: true } link)
             return;
         link.Executor.Crash(Now);
         // Some crashes are detected with a certain time of death. In the others, the node only stops responding.
-        if (which % 2 == 0)
-            certainlyDead[link.Executor] = Now + link.Executor.ClockError + TimeSpan.FromMilliseconds(which);
-        removals.TryAdd(link.Executor, Now + RemovalDelay);
+        if (selector % 2 == 0)
+            confirmedDeathTimes[link.Executor] = Now + link.Executor.ClockError + TimeSpan.FromMilliseconds(selector);
+        removalTimes.TryAdd(link.Executor, Now + RemovalDelay);
+    }
+
+    /// <summary>
+    /// Crashes a node while it runs a command, then restarts it. Random steps rarely produce this main case of
+    /// adoption.
+    /// </summary>
+    public void CrashBusyNode(TimeSpan downtime, bool failsOver)
+    {
+        RunFor(TimeSpan.FromSeconds(1));
+        if (links.FindIndex(link => link.Executor.RunsSupervisedCommands) is not (>= 0 and var busy))
+            return;
+        var name = links[busy].Executor.Node.Name;
+        CrashExecutor(busy);
+        RunFor(downtime);
+        if (failsOver)
+            CrashScheduler(written: true);
+        RestartIfDead(name, hasStartLedger: true);
+    }
+
+    public void LoseMachine(int selector)
+    {
+        var executor = latestExecutors[$"n{selector % 3}"];
+        executor.LoseMachine();
+        if (links.Exists(link => link.Executor == executor))
+            removalTimes.TryAdd(executor, Now + RemovalDelay);
+    }
+
+    /// <summary>An operator marks a dead node as down, whether or not its commands still run.</summary>
+    public void DownNode(string name)
+    {
+        if (latestExecutors[name].Alive)
+            return;
+        latestExecutors[name].Commands.MarkNodeRemoved();
+        scheduler.Tell(new DownNodes([name], ""));
+    }
+
+    /// <summary>
+    /// Begins a graceful shutdown, as in an upgrade. The node may finish its running attempts before it leaves.
+    /// </summary>
+    public void StopExecutor(int selector)
+    {
+        if (PickLink(selector) is not { Executor: { Alive: true, Stopping: false } executor, Reachable: true } link)
+            return;
+        executor.Stop();
+        shutdownDeadlines[executor] = Now + ShutdownTime;
+        // The scheduler can wait only for a node whose ledger it has received.
+        if (link.IsUp && drains.Find(executor.Node.Name) is null)
+            Guarantees.Shutdowns.RecordShutdown(executor.Node.Incarnation, Now + ShutdownTime);
+        scheduler.Tell(new NodeLeaving(executor.Node.Incarnation));
+    }
+
+    /// <summary>Shuts a node down gracefully and leaves its commands running.</summary>
+    public void StopForRestart(int selector)
+    {
+        if (
+            PickLink(selector) is not { Executor: { Alive: true, Stopping: false } executor, Reachable: true }
+            || executor.ReturnGrace == TimeSpan.Zero
+        )
+            return;
+        executor.Stop();
+        restartingExecutors.Add(executor);
+        shutdownDeadlines[executor] = Now + RestartShutdownTime;
+        scheduler.Tell(new NodeLeaving(executor.Node.Incarnation));
     }
 
     /// <summary>
     /// Disconnects an executor. It keeps working while its execution lease lasts, and is downed unless
     /// <see cref="Heal"/> is called first.
     /// </summary>
-    public void IsolateExecutor(int which)
+    public void IsolateExecutor(int selector)
     {
-        if (PickLink(which) is not { Executor.Alive: true, Reachable: true } link)
+        if (PickLink(selector) is not { Executor.Alive: true, Reachable: true } link)
             return;
         link.SetReachable(false);
-        removals.TryAdd(link.Executor, Now + RemovalDelay + RemovalDelay);
+        removalTimes.TryAdd(link.Executor, Now + RemovalDelay + RemovalDelay);
     }
 
     public void Heal()
     {
         foreach (var link in links.Where(l => l.Executor.Alive))
         {
-            removals.Remove(link.Executor);
+            removalTimes.Remove(link.Executor);
             link.SetReachable(true);
         }
     }
 
-    public void AnnounceLeaving(int which)
+    public void AnnounceLeaving(int selector)
     {
-        if (PickLink(which) is { } link)
+        if (PickLink(selector) is { } link)
             scheduler.Tell(new NodeLeaving(link.Executor.Node.Incarnation));
     }
 
-    public void DrainOrUndrain(int which)
+    public void DrainOrUndrain(int selector)
     {
-        var name = $"n{which % 3}";
+        var name = $"n{selector % 3}";
         drains = drains.Find(name) is null ? drains.With(new Drain(name, "", "", Now)) : drains.Without(name);
         scheduler.Tell(drains);
     }
 
     /// <param name="hasStartLedger">Whether the node's start ledger survived.</param>
-    public void Restart(string name, bool hasStartLedger)
+    public void RestartIfRemoved(string name, bool hasStartLedger)
     {
         if (links.All(l => l.Executor.Node.Name != name))
             StartExecutor(name, hasStartLedger);
     }
 
-    public void BreakLink(int which) => PickLink(which)?.Break();
+    /// <summary>A service manager restarts a dead process, perhaps before the cluster has removed it.</summary>
+    public void RestartIfDead(string name, bool hasStartLedger)
+    {
+        if (!latestExecutors[name].Alive)
+            StartExecutor(name, hasStartLedger);
+    }
 
-    public void LoseReports(int which) => PickLink(which)?.LoseReports();
+    public void BreakLink(int selector) => PickLink(selector)?.Break();
+
+    public void LoseReports(int selector) => PickLink(selector)?.LoseReports();
 
     public void ResendUnacknowledged()
     {
@@ -293,44 +397,44 @@ internal sealed partial class World
         drains = Drains.None;
         scheduler.Tell(drains);
         foreach (var name in (string[])["n0", "n1", "n2"])
-            Restart(name, hasStartLedger: true);
+            RestartIfRemoved(name, hasStartLedger: true);
         for (var i = 0; i < 160; i++)
         {
             if (i == 20)
-                ChangePauses(which: 2);
+                ChangePauses(selector: 2);
             if (i == 20)
-                foreach (var job in scheduler.Partition.Jobs.All.ToList())
+                foreach (var job in Partition.Jobs.All.ToList())
                     SendCommand(new JobCommand.Resume(job.Name));
             if (i % 4 == 0)
                 ResendUnacknowledged();
             foreach (var name in (string[])["n0", "n1", "n2"])
-                Restart(name, hasStartLedger: true);
+                RestartIfRemoved(name, hasStartLedger: true);
             Advance(TimeSpan.FromMilliseconds(500), 100);
-            Persist();
+            PersistRound();
             ExchangeMessages(100);
         }
     }
 
     public void CheckSettled()
     {
-        Guarantees.CheckAccounting(scheduler.Partition.Jobs);
-        foreach (var attempt in scheduler.Partition.Jobs.All.SelectMany(j => j.Open).SelectMany(o => o.Attempts))
+        Guarantees.CheckJournal(Partition.Jobs);
+        foreach (var attempt in Partition.Jobs.All.SelectMany(j => j.Open).SelectMany(o => o.Attempts))
         {
             if (attempt.IsFinished || attempt.StartAt > Now - TimeSpan.FromSeconds(6))
                 continue;
-            var isQueueMoving = Guarantees.IsQueueMoving(attempt, Now - TimeSpan.FromSeconds(20));
+            var isQueueMoving = Guarantees.Concurrency.IsQueueMoving(attempt, Now - TimeSpan.FromSeconds(20));
             var nodes = links.Select(l => $"{l.Executor.Node.Name}/{l.Executor.Node.Incarnation}");
-            GuaranteeChecker.Require(
+            Guarantee.Require(
                 isQueueMoving,
-                $"{attempt} is open for ever:\n{Guarantees.DescribeEvents(attempt.Id.Execution)}\n{string.Join(", ", nodes)}"
+                $"{attempt} is open for ever:\n{Guarantees.Journal.DescribeEvents(attempt.Id.Execution)}\n{string.Join(", ", nodes)}"
             );
         }
-        Guarantees.CheckDependents(scheduler.Partition.Jobs);
+
         CheckRecovery();
     }
 
     /// <summary>Checks that recovery from the journal reproduces the partition's live state.</summary>
-    public void CheckRecovery()
+    private void CheckRecovery()
     {
         var recovered = new SimulatedScheduler(
             scheduler.Term,
@@ -340,12 +444,12 @@ internal sealed partial class World
             dependencies,
             Now
         );
-        var live = SimulatedScheduler.Describe(scheduler.Partition);
+        var live = SimulatedScheduler.Describe(Partition);
         var again = SimulatedScheduler.Describe(recovered.Partition);
-        GuaranteeChecker.Require(live == again, $"The live state\n{live}\nis not that of the journal\n{again}");
+        Guarantee.Require(live == again, $"The live state\n{live}\nis not that of the journal\n{again}");
     }
 
-    private void ExchangeMessages(int deliveries)
+    public void ExchangeMessages(int deliveries)
     {
         foreach (var link in links)
         {
@@ -357,15 +461,19 @@ internal sealed partial class World
         }
     }
 
-    private SimulatedLink? PickLink(int which) => links.Count == 0 ? null : links[which % links.Count];
+    private SimulatedLink? PickLink(int selector) => links.Count == 0 ? null : links[selector % links.Count];
 
     private void StartExecutor(string name, bool hasStartLedger)
     {
         // A node cannot have two processes, so crash the previous one if it is still alive.
         latestExecutors.TryGetValue(name, out var before);
         before?.Crash(Now);
-        var node = new NodeInfo(name, new Incarnation(++incarnations), ImmutableSortedDictionary<string, string>.Empty);
-        var clockError = clockErrors[incarnations % clockErrors.Length];
+        var node = new NodeInfo(
+            name,
+            new Incarnation(++lastIncarnation),
+            ImmutableSortedDictionary<string, string>.Empty
+        );
+        var clockError = clockErrors[lastIncarnation % clockErrors.Length];
         var grace = returnGraces.GetValueOrDefault(name);
         var executor = new SimulatedExecutor(
             node,
@@ -379,17 +487,31 @@ internal sealed partial class World
         links.Add(new SimulatedLink(scheduler.Term, executor, scheduler.Tell));
     }
 
-    // A removed node's execution lease is not renewed, so it counts as gone one lease period later.
-    private void Remove(SimulatedExecutor executor, DateTimeOffset at)
+    private void ContinueShutdown(SimulatedExecutor executor, DateTimeOffset at)
     {
-        removals.Remove(executor);
+        if (Now >= at - ShutdownTime + CutOffAfter && !restartingExecutors.Contains(executor))
+            executor.CutOffRunningAttempts(Now);
+        if (Now < at)
+            return;
+        shutdownDeadlines.Remove(executor);
+        if (!executor.Alive || links.All(l => l.Executor != executor))
+            return;
+        executor.Crash(Now);
+        confirmedDeathTimes[executor] = Now + executor.ClockError;
+        removalTimes[executor] = Now;
+    }
+
+    // A removed node's execution lease is not renewed, so it counts as gone one lease period later.
+    private void RemoveExecutor(SimulatedExecutor executor, DateTimeOffset at)
+    {
+        removalTimes.Remove(executor);
         if (executor.Alive)
-            executor.MarkRemoved();
-        Guarantees.RecordNodeLeft(executor.Node.Incarnation, Now);
+            executor.Commands.MarkNodeRemoved();
+        Guarantees.Shutdowns.RecordNodeLeft(executor.Node.Incarnation, Now);
         links.RemoveAll(l => l.Executor == executor);
         scheduler.Tell(new NodeUnavailable(executor.Node.Incarnation));
         executor.LeaseEnds = at + Lease;
-        if (certainlyDead.TryGetValue(executor, out var stoppedBy))
+        if (confirmedDeathTimes.TryGetValue(executor, out var stoppedBy))
             scheduler.Tell(new NodeGone(executor.Node.Incarnation, stoppedBy));
         else
             leaseExpiries[executor] = at + Lease;

@@ -1,29 +1,30 @@
 using Dcron.Actors.Scheduler.Partitions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Primitives;
+using static Dcron.Actors.Tests.Simulation.Guarantee;
 
-namespace Dcron.Actors.Tests.Simulation;
+namespace Dcron.Actors.Tests.Simulation.Checkers;
 
-internal sealed partial class GuaranteeChecker
+/// <summary>
+/// Guarantee: each dependent job records each upstream result once, and its due time ran once, was skipped or is
+/// waiting.
+/// </summary>
+internal sealed class DependencyChecker(JournalReader journal)
 {
-    /// <summary>
-    /// Checks that each dependent job records each upstream result once, and that its due time ran once, was skipped or
-    /// is waiting.
-    /// </summary>
     public void CheckDependents(JobTable jobs)
     {
-        var events = Events().ToList();
-        var places = events
+        var events = journal.Events.ToList();
+        var replacedSuffixes = events
             .OfType<JobEvent.ExecutionPlanned>()
             .Where(e => e.InPlaceOf is not null)
             .ToDictionary(e => e.Execution, e => e.InPlaceOf!);
         foreach (var end in events.OfType<JobEvent.ExecutionEnded>())
         {
             // A manual rerun is reported to dependent jobs as the execution that it replaces.
-            if (places.TryGetValue(end.Execution, out var place))
+            if (replacedSuffixes.TryGetValue(end.Execution, out var suffix))
             {
                 foreach (var dependent in end.Dependents)
-                    CheckRunsOnce(events, end.Execution with { Job = dependent, Suffix = place });
+                    CheckRunsOnce(events, end.Execution with { Job = dependent, Suffix = suffix });
                 continue;
             }
 
@@ -32,21 +33,21 @@ internal sealed partial class GuaranteeChecker
                 // A dependent job does not receive results from before its creation.
                 if (jobs.Find(dependent) is not { } job || end.At < job.CreatedAt)
                     continue;
-                var owed =
+                var isUndelivered =
                     jobs.Find(end.Job)
                         ?.ParentOutbox.Undelivered.Any(u =>
                             u.Due == end.Execution.Due
                             && u.Suffix == end.Execution.Suffix
                             && u.Dependents.Contains(dependent)
                         ) == true;
-                var heard = events
+                var receipts = events
                     .OfType<JobEvent.ParentEnded>()
                     .Count(e => e.Job == dependent && e.Parent == end.Execution && !e.Again);
                 Require(
-                    owed ? heard <= 1 : heard == 1,
-                    $"{dependent} heard {heard} times of {end.Execution}, owed: {owed}:\n{DescribeEvents(end.Execution)}\nand\n{DescribeEvents(end.Execution with { Job = dependent })}"
+                    isUndelivered ? receipts <= 1 : receipts == 1,
+                    $"{dependent} heard {receipts} times of {end.Execution}, owed: {isUndelivered}:\n{journal.DescribeEvents(end.Execution)}\nand\n{journal.DescribeEvents(end.Execution with { Job = dependent })}"
                 );
-                if (heard == 1)
+                if (receipts == 1)
                     CheckSettled(events, job, end.Execution);
             }
         }
@@ -55,7 +56,7 @@ internal sealed partial class GuaranteeChecker
     private void CheckRunsOnce(List<JobEvent> events, ExecutionId id)
     {
         var runs = events.OfType<JobEvent.ExecutionPlanned>().Count(e => e.Execution == id);
-        Require(runs <= 1, $"{id} ran {runs} times:\n{DescribeEvents(id)}");
+        Require(runs <= 1, $"{id} ran {runs} times:\n{journal.DescribeEvents(id)}");
     }
 
     private void CheckSettled(List<JobEvent> events, JobState job, ExecutionId parent)
@@ -69,7 +70,7 @@ internal sealed partial class GuaranteeChecker
         var isSettled = runs + skips > 0;
         Require(
             runs <= 1 && isSettled != waits,
-            $"{id} ran {runs} times, was skipped {skips} times, waits: {waits}:\n{DescribeEvents(id)}"
+            $"{id} ran {runs} times, was skipped {skips} times, waits: {waits}:\n{journal.DescribeEvents(id)}"
         );
     }
 }

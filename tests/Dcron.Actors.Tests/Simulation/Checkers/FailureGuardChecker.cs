@@ -1,17 +1,20 @@
 using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
+using static Dcron.Actors.Tests.Simulation.Guarantee;
 
-namespace Dcron.Actors.Tests.Simulation;
+namespace Dcron.Actors.Tests.Simulation.Checkers;
 
-// Guarantee: a job with pauseAfterFailures never places more executions than it has failures left, and is paused at the
-// last failure.
-internal sealed partial class GuaranteeChecker
+/// <summary>
+/// Guarantee: a job with pauseAfterFailures never places more executions than it has failures left, and is paused at
+/// the last failure.
+/// </summary>
+internal sealed class FailureGuardChecker(JournalReader journal)
 {
     /// <returns>How often the guard paused a job.</returns>
     public int CheckFailureGuard()
     {
         var pauses = 0;
-        foreach (var events in Events().GroupBy(e => e.Job))
+        foreach (var events in journal.Events.GroupBy(e => e.Job))
         {
             var job = (JobState?)null;
             var mustPause = false;
@@ -34,9 +37,9 @@ internal sealed partial class GuaranteeChecker
                     && job.ConsecutiveFailures > before!.ConsecutiveFailures
                     && job.ConsecutiveFailures >= limit
                     && job.Pause is not { Rule: null, Until: null };
-                var placed = Placed(job);
+                var placed = ListPlaced(job);
                 if (
-                    placed.Find(open => !open.Forced && !Placed(before).Exists(old => old.Id == open.Id))
+                    placed.Find(open => !open.Forced && !ListPlaced(before).Exists(old => old.Id == open.Id))
                     is not { } added
                 )
                     continue;
@@ -46,14 +49,14 @@ internal sealed partial class GuaranteeChecker
                     && (added.IsManual || (job.Pause is null && added.Due <= e.At));
                 Require(
                     isAllowed,
-                    $"{added.Id} got a node as one of {placed.Count}, after {job.ConsecutiveFailures} of {limit} failures:\n{DescribeEvents(added.Id)}"
+                    $"{added.Id} got a node as one of {placed.Count}, after {job.ConsecutiveFailures} of {limit} failures:\n{journal.DescribeEvents(added.Id)}"
                 );
             }
         }
 
         return pauses;
 
-        static List<OpenExecution> Placed(JobState? job) =>
+        static List<OpenExecution> ListPlaced(JobState? job) =>
             [
                 .. (job?.Open ?? []).Where(open =>
                     !job!.IsOrphan(open.Id) && open.Attempts.Any(attempt => attempt.Id.Node.Length > 0)

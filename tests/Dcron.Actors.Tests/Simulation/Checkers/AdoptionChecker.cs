@@ -1,27 +1,32 @@
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Primitives;
+using static Dcron.Actors.Tests.Simulation.Guarantee;
 
-namespace Dcron.Actors.Tests.Simulation;
+namespace Dcron.Actors.Tests.Simulation.Checkers;
 
-// Guarantee: a command under a shim keeps its real outcome if its node returns in time, and overlaps no other run even
-// after it is recorded as lost.
-internal sealed partial class GuaranteeChecker
+/// <summary>
+/// Guarantee: a command under a shim keeps its real outcome if its node returns in time, and overlaps no other run even
+/// after it is recorded as lost.
+/// </summary>
+internal sealed class AdoptionChecker(JournalReader journal)
 {
     private readonly Dictionary<AttemptId, Outcome?> expectedOutcomes = [];
-    private readonly HashSet<AttemptId> fenced = [];
-    private readonly HashSet<AttemptId> adopted = [];
+    private readonly HashSet<AttemptId> fencedAttempts = [];
+    private readonly HashSet<AttemptId> adoptedAttempts = [];
 
     public AdoptionCoverage Coverage { get; } = new();
+
+    public bool IsFenced(AttemptId id) => fencedAttempts.Contains(id);
 
     public void RecordSupervised(ArmedAttempt attempt)
     {
         expectedOutcomes[attempt.Id] = null;
         if (attempt.Exclusive)
-            fenced.Add(attempt.Id);
+            fencedAttempts.Add(attempt.Id);
     }
 
-    public void RecordAdopted(AttemptId id) => adopted.Add(id);
+    public void RecordAdopted(AttemptId id) => adoptedAttempts.Add(id);
 
     public void RecordOutcome(AttemptId id, Outcome outcome)
     {
@@ -41,12 +46,12 @@ internal sealed partial class GuaranteeChecker
     public void AllowOverlap(AttemptId id)
     {
         AllowLoss(id);
-        fenced.Remove(id);
+        fencedAttempts.Remove(id);
     }
 
-    private void CheckAdoption()
+    public void CheckOutcomes()
     {
-        var ends = Events().OfType<JobEvent.AttemptFinished>().ToList();
+        var ends = journal.Events.OfType<JobEvent.AttemptFinished>().ToList();
         foreach (var (index, e) in ends.Index())
         {
             if (!expectedOutcomes.TryGetValue(e.Attempt, out var outcome))
@@ -60,9 +65,9 @@ internal sealed partial class GuaranteeChecker
                 continue;
             Require(
                 e.Result.Outcome == outcome,
-                $"{e.Attempt} ended as {outcome} and its node returned in time, yet:\n{DescribeEvents(e.Attempt.Execution)}"
+                $"{e.Attempt} ended as {outcome} and its node returned in time, yet:\n{journal.DescribeEvents(e.Attempt.Execution)}"
             );
-            if (adopted.Contains(e.Attempt))
+            if (adoptedAttempts.Contains(e.Attempt))
                 Coverage.Survived++;
         }
     }

@@ -1,11 +1,12 @@
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
 using Dcron.Core.Primitives;
+using static Dcron.Actors.Tests.Simulation.Guarantee;
 
-namespace Dcron.Actors.Tests.Simulation;
+namespace Dcron.Actors.Tests.Simulation.Checkers;
 
-// Guarantee: a graceful shutdown affects a job no worse than a crash does.
-internal sealed partial class GuaranteeChecker
+/// <summary>Guarantee: a graceful shutdown affects a job no worse than a crash does.</summary>
+internal sealed class ShutdownChecker(JournalReader journal)
 {
     // From is null until the scheduler has learned of the shutdown.
     private readonly List<(Incarnation On, DateTimeOffset? From, DateTimeOffset Until)> shutdowns = [];
@@ -31,10 +32,10 @@ internal sealed partial class GuaranteeChecker
     /// <summary>Drops the shutdowns in progress, because the next scheduler may not learn of them.</summary>
     public void RecordSchedulerCrash(DateTimeOffset now) => shutdowns.RemoveAll(s => s.Until > now);
 
-    private void CheckShutdowns()
+    public void CheckOutcomes()
     {
-        var killed = Events().OfType<JobEvent.ExecutionKilled>().Select(e => e.Execution).ToHashSet();
-        foreach (var e in Events())
+        var killed = journal.Events.OfType<JobEvent.ExecutionKilled>().Select(e => e.Execution).ToHashSet();
+        foreach (var e in journal.Events)
         {
             switch (e)
             {
@@ -42,7 +43,7 @@ internal sealed partial class GuaranteeChecker
                     Require(
                         killed.Contains(x.Attempt.Execution)
                             || result.Reason.StartsWith("replaced by", StringComparison.Ordinal),
-                        $"{x.Attempt} ran and is cancelled, which nobody wanted ({result.Reason}):\n{DescribeEvents(x.Attempt.Execution)}"
+                        $"{x.Attempt} ran and is cancelled, which nobody wanted ({result.Reason}):\n{journal.DescribeEvents(x.Attempt.Execution)}"
                     );
                     break;
                 case JobEvent.AttemptFinished { Result: { Outcome: Outcome.Skipped } result } x:

@@ -1,0 +1,151 @@
+using Dcron.Core.Membership;
+using Dcron.Core.Nodes;
+
+namespace Dcron.Actors.Tests.Membership;
+
+/// <summary>The active scheduler, its reassignment of work, and the invariants for both.</summary>
+internal sealed class SimulatedSingleton(SimulatedWorld world)
+{
+    private static readonly TimeSpan MaxTimeWithoutScheduler = TimeSpan.FromSeconds(15);
+
+    private readonly HashSet<(string Name, Incarnation Process)> reassignedNodes = [];
+    private long latestTerm;
+    private TimeSpan lastScheduledAt;
+
+    /// <summary>The scheduler of the latest term. Null if it has stopped.</summary>
+    public SimulatedNode? ActiveNode => world.Nodes.FirstOrDefault(p => p.Term?.Number == latestTerm);
+
+    public void ResetSchedulingGap() => lastScheduledAt = world.Now;
+
+    /// <summary>Whether the node's armed attempts have been moved to other nodes.</summary>
+    public bool IsWorkReassigned(SimulatedNode node) => reassignedNodes.Contains((node.Self.Name, node.Self.Process));
+
+    public void RunSchedulers()
+    {
+        foreach (var node in world.Nodes.Where(p => p.HasSchedulerRole && p.IsRunning))
+        {
+            var oldest = node
+                .View.Where(m => m.Value == SimulatedStatus.Up && world.IsSchedulerNode(m.Key))
+                .Select(m => m.Key)
+                .OrderBy(m => m.Value)
+                .FirstOrDefault();
+            if (oldest != node.Self.Process)
+                node.Term = null;
+            else if (node.Term is null)
+                BeginTerm(node);
+            else
+                ReassignLostWork(node, node.Term);
+        }
+    }
+
+    public void CheckInvariants()
+    {
+        foreach (var (name, process) in reassignedNodes)
+        {
+            var node = world.GetNode(process);
+            world.Require(
+                !node.IsRunning || !node.HasLease,
+                $"{name}{process} may still start what runs elsewhere by now"
+            );
+        }
+
+        var eligible = world
+            .Nodes.Where(p => p.HasSchedulerRole && p.IsAlive && !world.Revocations.IsRevoked(p.Host))
+            .ToList();
+        foreach (
+            var node in eligible.Where(p =>
+                !p.IsRunning || world.IsCutOffFromStore(p.Host) || world.HasSlowStore(p.Host)
+            )
+        )
+            node.HealthySince = world.Now;
+        if (
+            world.Nodes.Any(p =>
+                p.Term is { } nodeTerm
+                && nodeTerm.Number == latestTerm
+                && p.IsRunning
+                && !world.IsCutOffFromStore(p.Host)
+            )
+        )
+            lastScheduledAt = world.Now;
+        var since = eligible.Select(p => p.HealthySince).Append(world.Now).Min();
+        var gap = world.Now - (since > lastScheduledAt ? since : lastScheduledAt);
+        world.Require(
+            gap <= MaxTimeWithoutScheduler,
+            $"nobody has scheduled for {gap.TotalSeconds:0.0} s though a node could"
+        );
+    }
+
+    // The node recovers the journal, checks that it is in the membership table, and only then writes its new term.
+    private void BeginTerm(SimulatedNode node)
+    {
+        if (node.IsBeginningTerm)
+            return;
+        node.IsBeginningTerm = true;
+        var recovered = latestTerm;
+        world.AskStore(
+            node,
+            store => store.List,
+            (list, _) =>
+            {
+                if (list?.Contains(node.Self.Process) == true)
+                    world.AskStore(node, TryWriteTerm, (isWritten, _) => OnTermWritten(list, isWritten), Finish);
+                else
+                    Finish();
+            },
+            Finish
+        );
+
+        // The journal accepts each sequence number once.
+        bool TryWriteTerm(SimulatedStore store)
+        {
+            if (latestTerm != recovered)
+                return false;
+            store.HasTerms = true;
+            latestTerm = recovered + 1;
+            return true;
+        }
+
+        void OnTermWritten(MemberList list, bool isWritten)
+        {
+            Finish();
+            if (!isWritten)
+                return;
+            node.Term = new Term(recovered + 1, world.Now);
+            // The new scheduler does not wait for downed members to be removed.
+            foreach (
+                var executor in world.Nodes.Where(p =>
+                    p.HadLease
+                    && node.View.GetValueOrDefault(p.Self.Process, SimulatedStatus.Down) == SimulatedStatus.Down
+                )
+            )
+                if (list.CanReassignWork(executor.Self.Process))
+                    node.Term.ReassignAt[executor.Self.Process] = world.Now + SimulatedWorld.Lease;
+        }
+
+        void Finish() => node.IsBeginningTerm = false;
+    }
+
+    private void ReassignLostWork(SimulatedNode node, Term nodeTerm)
+    {
+        // The journal rejects writes from an earlier term.
+        if (nodeTerm.Number < latestTerm || world.IsCutOffFromStore(node.Host))
+            return;
+        foreach (
+            var member in node
+                .Members.Where(m => m.Value == SimulatedStatus.Removed)
+                .Select(m => new Incarnation(m.Key))
+        )
+        {
+            if (
+                nodeTerm.ReassignAt.ContainsKey(member)
+                || node.Coordinator!.List?.FindDowning(member) is not { Free: true }
+            )
+                continue;
+            nodeTerm.ReassignAt[member] = world.Now + SimulatedWorld.Lease;
+        }
+
+        foreach (var (member, at) in nodeTerm.ReassignAt)
+            if (at <= world.Now)
+                reassignedNodes.Add((world.GetNode(member).Self.Name, member));
+    }
+}

@@ -1,0 +1,86 @@
+using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
+using Dcron.Core.Health;
+using Dcron.Core.Primitives;
+using static Dcron.Actors.Tests.Simulation.Guarantee;
+
+namespace Dcron.Actors.Tests.Simulation.Checkers;
+
+/// <summary>Guarantee P10: no start is missed silently, and a healthy cluster reports no problem.</summary>
+internal sealed class DroppedStartChecker(World world)
+{
+    private static readonly StallTimes Times = new(SimulatedScheduler.Settings.StallAfter);
+
+    private int ordersUntilDrop;
+    private ArmedAttempt? droppedAttempt;
+    private DateTimeOffset expectedStart;
+
+    /// <summary>
+    /// Drops one arm order in a settled cluster and checks that this is detected. Time advances in long steps, because
+    /// no other fault occurs.
+    /// </summary>
+    /// <param name="ordersBeforeDrop">The number of arm orders that are delivered before the dropped one.</param>
+    /// <returns>True if the health check detected the dropped attempt, and false if it ended or was held back for
+    /// another reason.</returns>
+    public bool DropOrderAndCheckDetection(int ordersBeforeDrop)
+    {
+        var partition = world.Partition;
+        // A backlog under a limit is a real problem.
+        var unlimitedJobs = partition
+            .Jobs.All.Where(job => !partition.Slots.IsLimited(job.Definition))
+            .Select(job => job.Name)
+            .ToHashSet();
+        var misses = partition.SampleWork(world.Now).Misses.RemoveAll(miss => !unlimitedJobs.Contains(miss.Job));
+        Require(
+            misses.IsEmpty,
+            $"A healthy cluster has problems: {string.Join(", ", misses)}\n{SimulatedScheduler.Describe(partition)}"
+        );
+
+        ordersUntilDrop = ordersBeforeDrop;
+        world.ShouldDropOrder = ShouldDropOrder;
+        var until = world.Now + SimulatedScheduler.Settings.ArmAhead + TimeSpan.FromMinutes(1);
+        while (world.Now < until)
+        {
+            world.Advance(Times.SampleInterval, 100);
+            world.PersistRound();
+            world.ExchangeMessages(100);
+            partition.SampleWork(world.Now);
+            if (droppedAttempt is null)
+                continue;
+            var job = partition.Jobs.Find(droppedAttempt.Id.Execution.Job);
+            if (
+                job?.Find(droppedAttempt.Id.Execution)?.Find(droppedAttempt.Id) is not { IsFinished: false }
+                || job.Pause is not null
+            )
+                return false;
+            if (partition.Outcomes.ProblemOf(job, world.Now) is not null)
+                return true;
+            // The attempt is queued behind a backlog, so it is not expected to start yet.
+            var ahead = job.Open.Where(open =>
+                open.Due < droppedAttempt.Id.Execution.Due
+                || open.Attempts.Any(one => !one.IsFinished && one.StartAt < droppedAttempt.StartAt)
+            );
+            if (
+                job.Definition.Overlap == OverlapPolicy.Queue
+                && ahead.Any(open => open.Due < world.Now - Times.LateThreshold)
+            )
+                return false;
+            until = expectedStart + TimeSpan.FromMinutes(1);
+        }
+
+        Require(
+            droppedAttempt is null,
+            $"Nothing noticed that {droppedAttempt?.Id} never started:\n{SimulatedScheduler.Describe(partition)}"
+        );
+        return false;
+    }
+
+    private bool ShouldDropOrder(ArmedAttempt attempt)
+    {
+        if (ordersUntilDrop-- != 0)
+            return false;
+        droppedAttempt = attempt;
+        expectedStart = Instants.Later(attempt.StartAt, world.Now);
+        return true;
+    }
+}
