@@ -49,7 +49,7 @@ public interface IExecutionStore
 
     /// <summary>Executions counted by due time. The bounds are as for <see cref="ChartBuilder"/>.</summary>
     /// <exception cref="ArgumentException">There would be no step, or too many.</exception>
-    Task<HistoryChart> ChartAsync(ReadChart asked, CancellationToken cancel);
+    Task<HistoryChart> ChartAsync(ReadChart request, CancellationToken cancel);
 
     /// <summary>Returns an execution with its output, or null if it is not recorded.</summary>
     Task<RecordedExecution?> FindAsync(ExecutionId id, CancellationToken cancel);
@@ -77,22 +77,22 @@ public interface IExecutionStore
     );
 
     /// <summary>
-    /// Deletes records beyond each job's retention policy, oldest first: at most <paramref name="most"/> rows per job,
-    /// and any number of packed results. Returns the jobs with more to delete. Skips have the same count and age limits
-    /// as executions. The trimmed range is recorded in <see cref="RecordedRange.TrimmedThrough"/>.
+    /// Deletes records beyond each job's retention policy, oldest first: at most <paramref name="maxRows"/> rows per
+    /// job, and any number of packed results. Returns the jobs with more to delete. Skips have the same count and age
+    /// limits as executions. The trimmed range is recorded in <see cref="RecordedRange.TrimmedThrough"/>.
     /// </summary>
     Task<IReadOnlyCollection<JobId>> TrimAsync(
         IReadOnlyDictionary<JobId, HistoryPolicy> jobs,
         DateTimeOffset now,
-        int most,
+        int maxRows,
         CancellationToken cancel
     );
 
     /// <summary>
-    /// Deletes up to <paramref name="most"/> rows of any job that ended before <paramref name="before"/>. Returns the
-    /// number deleted.
+    /// Deletes up to <paramref name="maxRows"/> rows of any job that ended before <paramref name="before"/>. Returns
+    /// the number deleted.
     /// </summary>
-    Task<int> TrimOlderAsync(DateTimeOffset before, int most, CancellationToken cancel);
+    Task<int> TrimOlderAsync(DateTimeOffset before, int maxRows, CancellationToken cancel);
 
     /// <summary>The last time this node evicted history to stay within the size limit, or null.</summary>
     HistoryEviction? LastEviction => null;

@@ -6,6 +6,8 @@ using Dcron.Actors.Protocol;
 using Dcron.Core.Definitions;
 using Dcron.Core.Nodes;
 using Dcron.Storage.Sql;
+using Etcdserverpb;
+using Mvccpb;
 
 namespace Dcron.Storage.Etcd;
 
@@ -14,9 +16,10 @@ namespace Dcron.Storage.Etcd;
 /// concurrently. A batch spans several transactions, but each attempt is atomic with its output. The sender repeats a
 /// partly failed batch.
 /// </summary>
-public sealed partial class EtcdExecutionStore : IRowStore
+public sealed class EtcdExecutionStore : IRowStore
 {
     private const int MaxParallelRequests = 4;
+    private const int JobsPerTransaction = 50;
 
     private readonly EtcdSettings settings;
     private readonly EtcdConnection connection;
@@ -32,7 +35,7 @@ public sealed partial class EtcdExecutionStore : IRowStore
     private readonly TimeProvider clock;
     private readonly HistoryLimit sizeLimit;
     private long bytesSinceMeasurement;
-    private long packedWhenMeasured;
+    private long packBytesAtMeasurement;
 
     /// <param name="settings">The section <c>akka.persistence.etcd</c>.</param>
     /// <param name="maxBytes">The size limit, above which the largest job histories are trimmed. Packs may use half of
@@ -48,12 +51,14 @@ public sealed partial class EtcdExecutionStore : IRowStore
         writer = new EtcdHistoryWriter(connection, keys);
         reader = new EtcdHistoryReader(connection, keys);
         scan = new EtcdHistoryScan(connection, keys, reader);
-        search = new EtcdHistorySearch(connection, keys, reader, scan);
+        search = new EtcdHistorySearch(keys, reader, scan);
         trimming = new EtcdHistoryTrimming(connection, keys, reader);
         eviction = new EtcdHistoryEviction(connection, keys, scan, trimming, sizeLimit);
         packs = new EtcdPackStore(connection, keys, reader, schema, sizeLimit);
         bytesSinceMeasurement = maxBytes;
     }
+
+    public IPackStore Packs => packs;
 
     public HistoryEviction? LastEviction { get; private set; }
 
@@ -85,7 +90,20 @@ public sealed partial class EtcdExecutionStore : IRowStore
     {
         try
         {
-            await WriteRowsAsync(attempts, skips, cancel);
+            await WrapErrorsAsync(async () =>
+            {
+                var attemptRows = attempts
+                    .GroupBy(a => a.Id)
+                    .Select(g => AttemptRow.From(g.Aggregate(Evidence.ChooseBetter)));
+                var skipRows = skips
+                    .GroupBy(s => (s.Job, s.After, s.Through, s.Suffix))
+                    .Select(g => SkipRow.From(g.Last()))
+                    .ToList();
+                bytesSinceMeasurement += await writer.WriteAsync(attemptRows, skipRows, cancel);
+                if (bytesSinceMeasurement + packs.Bytes - packBytesAtMeasurement > sizeLimit.Slack)
+                    await EnforceSizeLimitAsync(cancel);
+                return true;
+            });
         }
         catch (StoreUnavailableException e) when (e.InnerException is EtcdException { Fault: EtcdFault.TooLarge } fault)
         {
@@ -93,58 +111,110 @@ public sealed partial class EtcdExecutionStore : IRowStore
         }
     }
 
-    private Task<bool> WriteRowsAsync(
-        IReadOnlyCollection<AttemptRecord> attempts,
-        IReadOnlyCollection<SkipRecord> skips,
-        CancellationToken cancel
-    ) =>
-        WrapErrorsAsync(async () =>
-        {
-            var attemptRows = attempts
-                .GroupBy(a => a.Id)
-                .Select(g => AttemptRow.From(g.Aggregate(Evidence.ChooseBetter)));
-            var skipRows = skips
-                .GroupBy(s => (s.Job, s.After, s.Through, s.Suffix))
-                .Select(g => SkipRow.From(g.Last()))
-                .ToList();
-            bytesSinceMeasurement += await writer.WriteAsync(attemptRows, skipRows, cancel);
-            if (bytesSinceMeasurement + packs.Bytes - packedWhenMeasured > sizeLimit.Slack)
-                await EnforceSizeLimitAsync(cancel);
-            return true;
-        });
+    public Task<Page<RecordedExecution>> ListAsync(JobId job, string? cursor, int limit, CancellationToken cancel) =>
+        WrapErrorsAsync(() =>
+            reader.ListAsync(job, cursor is null ? null : ExecutionCursor.Parse(cursor), limit, cancel)
+        );
 
-    /// <exception cref="FormatException">The cursor is invalid.</exception>
-    public Task<Page<RecordedExecution>> ListAsync(JobId job, string? cursor, int limit, CancellationToken cancel)
-    {
-        try
-        {
-            var behind = cursor is null ? (ExecutionCursor?)null : ExecutionCursor.Parse(cursor);
-            return WrapErrorsAsync(() => reader.ListAsync(job, behind, limit, cancel));
-        }
-        catch (FormatException e)
-        {
-            return Task.FromException<Page<RecordedExecution>>(e);
-        }
-    }
-
-    /// <exception cref="FormatException">The cursor is invalid.</exception>
     public Task<Page<RecordedExecution>> SearchAsync(
         ExecutionQuery query,
         string? cursor,
         int limit,
         CancellationToken cancel
+    ) =>
+        WrapErrorsAsync(() =>
+            search.FindAsync(query, query.Matches, ExecutionSearch.ParseCursor(cursor), limit, cancel)
+        );
+
+    public IComparer<ExecutionId> GetSortOrder(ExecutionQuery query) =>
+        query.Job is null ? EtcdHistorySearch.IndexOrder : HistorySearch.NewestFirst;
+
+    public Task<Page<RecordedExecution>> SearchCandidatesAsync(
+        ExecutionQuery query,
+        ExecutionId? startAfter,
+        int limit,
+        CancellationToken cancel
     )
     {
-        var behind = cursor is null ? (ExecutionId?)null : ExecutionId.Parse(cursor);
-        return WrapErrorsAsync(() => search.FindAsync(query, query.Matches, behind, limit, cancel));
+        var otherFilters = query with { Outcomes = [], Trigger = null };
+        bool MatchesOutcomeAndTrigger(AttemptRecord a) =>
+            (query.Outcomes.IsEmpty || query.Outcomes.Contains(a.Result.Outcome))
+            && a.Trigger == (query.Trigger ?? a.Trigger);
+        return WrapErrorsAsync(() =>
+            search.FindAsync(
+                query,
+                e => otherFilters.Matches(e) && e.Attempts.Any(MatchesOutcomeAndTrigger),
+                startAfter,
+                limit,
+                cancel
+            )
+        );
     }
 
-    public async Task<HistoryChart> ChartAsync(ReadChart asked, CancellationToken cancel) =>
-        (
-            await WrapErrorsAsync(() =>
-                search.CountAsync(new ChartBuilder(asked.From, asked.To, asked.Step), asked, cancel)
+    public Task AddToChartAsync(ChartBuilder chart, ReadChart request, CancellationToken cancel) =>
+        WrapErrorsAsync(() => search.AddToChartAsync(chart, request, cancel));
+
+    public Task AddToSummaryAsync(SummaryBuilder summary, CancellationToken cancel) =>
+        WrapErrorsAsync(async () =>
+        {
+            await scan.SummarizeAsync(summary, cancel);
+            return true;
+        });
+
+    public Task<List<RecordedExecution>> ReadDueTimesAsync(
+        IReadOnlyCollection<ExecutionId> dueTimes,
+        CancellationToken cancel
+    ) =>
+        WrapErrorsAsync(async () =>
+        {
+            var ranges = dueTimes.Select(id =>
+                AttemptRange(id.Job, id.Due.ToUnixTimeSeconds(), id.Due.ToUnixTimeSeconds())
+            );
+            var rows = new List<AttemptRow>();
+            foreach (var transactions in ranges.Chunk(JobsPerTransaction * 2).Chunk(MaxParallelRequests))
+            foreach (var response in await Task.WhenAll(transactions.Select(t => reader.ReadRangesAsync(t, cancel))))
+                rows.AddRange(response.SelectMany(kvs => kvs).Select(EtcdHistoryReader.ParseWithoutOutput));
+            return AttemptRow.GroupUnsorted(rows);
+        });
+
+    public Task<HashSet<ExecutionId>> ListIdsAsync(
+        IReadOnlyCollection<JobId>? jobs,
+        long from,
+        long through,
+        CancellationToken cancel
+    ) =>
+        WrapErrorsAsync(async () =>
+        {
+            if (jobs is not null)
+            {
+                var ranges = jobs.Select(job => AttemptRange(job, from, through, keysOnly: true));
+                var attempts = await ReadJobRangesAsync(ranges, cancel);
+                return [.. attempts.Select(kv => EtcdHistoryKeys.ParseExecutionId(keys.PathOfAttempt(kv.Key)))];
+            }
+
+            var ids = new HashSet<ExecutionId>();
+            var start = keys.IndexFrom(through);
+            var end = keys.IndexFrom(from - 1);
+            await foreach (
+                var kv in reader.ScanAsync(start, end, descending: false, cancel, EtcdHistoryReader.LargePageSize)
             )
-        ).Build();
+                if (keys.ParseIndexKey(kv.Key) is (false, var path))
+                    ids.Add(EtcdHistoryKeys.ParseExecutionId(path));
+            return ids;
+        });
+
+    public async Task<Dictionary<JobId, (int Count, long Oldest)>> CountSkipsAsync(
+        IReadOnlyCollection<JobId> jobs,
+        CancellationToken cancel
+    )
+    {
+        var ranges = jobs.Select(job => EtcdHistoryReader.PrefixRange(keys.Skips(job.Value)));
+        var skips = await WrapErrorsAsync(() => ReadJobRangesAsync(ranges, cancel));
+        return skips
+            .Select(kv => EtcdHistoryValues.ParseSkip(kv.Value))
+            .GroupBy(skip => skip.Job, skip => skip.At)
+            .ToDictionary(job => JobId.Of(job.Key), job => (job.Count(), job.Min()));
+    }
 
     public Task<RecordedExecution?> FindAsync(ExecutionId id, CancellationToken cancel) =>
         WrapErrorsAsync(() => reader.FindAsync(id, cancel));
@@ -159,12 +229,18 @@ public sealed partial class EtcdExecutionStore : IRowStore
     public Task<IReadOnlyCollection<JobId>> TrimAsync(
         IReadOnlyDictionary<JobId, HistoryPolicy> jobs,
         DateTimeOffset now,
-        int most,
+        int maxRows,
         CancellationToken cancel
-    ) => WrapErrorsAsync(() => trimming.TrimAsync(jobs, now, most, cancel));
+    ) => WrapErrorsAsync(() => trimming.TrimAsync(jobs, now, maxRows, cancel));
 
-    public Task<int> TrimOlderAsync(DateTimeOffset before, int most, CancellationToken cancel) =>
-        WrapErrorsAsync(() => trimming.TrimOlderAsync(before, most, cancel));
+    public Task<int> TrimOlderAsync(DateTimeOffset before, int maxRows, CancellationToken cancel) =>
+        WrapErrorsAsync(() => trimming.TrimOlderAsync(before, maxRows, cancel));
+
+    public Task<IReadOnlyCollection<JobId>> TrimThroughAsync(
+        IReadOnlyCollection<ExecutionId> newest,
+        int maxRows,
+        CancellationToken cancel
+    ) => WrapErrorsAsync(() => trimming.TrimThroughAsync(newest, maxRows, cancel));
 
     public ValueTask DisposeAsync()
     {
@@ -176,13 +252,29 @@ public sealed partial class EtcdExecutionStore : IRowStore
     internal Task MarkTrimmedAsync(TrimmedRow[] rows, CancellationToken cancel) =>
         trimming.AdvanceTrimPointsAsync([.. rows.Select(r => (r.Job, r.Through))], cancel);
 
+    private RangeRequest AttemptRange(JobId job, long from, long through, bool keysOnly = false) =>
+        new()
+        {
+            Key = keys.AttemptsFrom(job.Value, from),
+            RangeEnd = keys.AttemptsFrom(job.Value, through + 1),
+            KeysOnly = keysOnly,
+        };
+
+    private async Task<List<KeyValue>> ReadJobRangesAsync(IEnumerable<RangeRequest> ranges, CancellationToken cancel)
+    {
+        var entries = new List<KeyValue>();
+        foreach (var chunk in ranges.Chunk(JobsPerTransaction))
+            entries.AddRange((await reader.ReadRangesAsync(chunk, cancel)).SelectMany(kvs => kvs));
+        return entries;
+    }
+
     private async Task EnforceSizeLimitAsync(CancellationToken cancel)
     {
-        var room = sizeLimit.Bytes - packs.Bytes;
-        if (await eviction.EvictAsync(room, room - sizeLimit.Slack, cancel) is [_, ..] jobs)
+        var rowBudget = sizeLimit.Bytes - packs.Bytes;
+        if (await eviction.EvictAsync(rowBudget, rowBudget - sizeLimit.Slack, cancel) is [_, ..] jobs)
             LastEviction = HistoryEviction.ForJobs(clock.GetUtcNow(), sizeLimit, jobs);
         bytesSinceMeasurement = 0;
-        packedWhenMeasured = sizeLimit.Bytes - room;
+        packBytesAtMeasurement = sizeLimit.Bytes - rowBudget;
     }
 
     internal static async Task<T> WrapErrorsAsync<T>(Func<Task<T>> work)

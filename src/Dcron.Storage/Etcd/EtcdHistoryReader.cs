@@ -42,22 +42,13 @@ internal sealed class EtcdHistoryReader(EtcdConnection connection, EtcdHistoryKe
     public async Task<RecordedExecution?> FindAsync(ExecutionId id, CancellationToken cancel)
     {
         var execution = EtcdHistoryKeys.ExecutionPrefix(id.Job.Value, id.Due.ToUnixTimeSeconds(), id.Suffix ?? "");
-        var request = new TxnRequest();
-        foreach (var start in new[] { keys.Attempt(execution), keys.Outputs(execution) })
-            request.Success.Add(
-                new RequestOp
-                {
-                    RequestRange = new RangeRequest { Key = start, RangeEnd = EtcdHistoryKeys.PrefixEnd(start) },
-                }
-            );
-        var answer = await connection.TxnAsync(Operation, request, cancel);
-
-        var outputs = answer
-            .Responses[1]
-            .ResponseRange.Kvs.ToLookup(kv => keys.PathOfOutput(kv.Key), kv => kv.Value, StringComparer.Ordinal);
-        var rows = answer
-            .Responses[0]
-            .ResponseRange.Kvs.Select(kv => EtcdHistoryValues.ParseAttempt(kv.Value))
+        var ranges = await ReadRangesAsync(
+            [PrefixRange(keys.Attempt(execution)), PrefixRange(keys.Outputs(execution))],
+            cancel
+        );
+        var outputs = ranges[1].ToLookup(kv => keys.PathOfOutput(kv.Key), kv => kv.Value, StringComparer.Ordinal);
+        var rows = ranges[0]
+            .Select(kv => EtcdHistoryValues.ParseAttempt(kv.Value))
             .Select(r =>
                 r.Output.Length > 0
                     ? r
@@ -104,19 +95,33 @@ internal sealed class EtcdHistoryReader(EtcdConnection connection, EtcdHistoryKe
         CancellationToken cancel
     )
     {
-        var request = new TxnRequest();
-        foreach (var job in jobs)
-            request.Success.Add(new RequestOp { RequestRange = new RangeRequest { Key = keys.Trimmed(job) } });
-        var answer = await connection.TxnAsync(Operation, request, cancel);
-        return
-        [
-            .. answer.Responses.Select(r =>
-                r.ResponseRange.Kvs is [var kv]
-                    ? (long.Parse(kv.Value.ToStringUtf8(), CultureInfo.InvariantCulture), kv.ModRevision)
-                    : ((long, long)?)null
-            ),
-        ];
+        var ranges = await ReadRangesAsync(jobs.Select(job => new RangeRequest { Key = keys.Trimmed(job) }), cancel);
+        return ranges.ConvertAll<(long, long)?>(kvs =>
+            kvs is [var kv] ? (long.Parse(kv.Value.ToStringUtf8(), CultureInfo.InvariantCulture), kv.ModRevision) : null
+        );
     }
+
+    /// <summary>Reads key ranges in one transaction, and returns the entries of each.</summary>
+    public async Task<List<IReadOnlyList<KeyValue>>> ReadRangesAsync(
+        IEnumerable<RangeRequest> ranges,
+        CancellationToken cancel
+    )
+    {
+        var request = new TxnRequest();
+        foreach (var range in ranges)
+            request.Read(range);
+        var response = await connection.TxnAsync(Operation, request, cancel);
+        return [.. response.Responses.Select(r => r.ResponseRange.Kvs)];
+    }
+
+    public static RangeRequest PrefixRange(ByteString prefix) =>
+        new() { Key = prefix, RangeEnd = EtcdHistoryKeys.PrefixEnd(prefix) };
+
+    public static AttemptRow ParseWithoutOutput(KeyValue kv) =>
+        EtcdHistoryValues.ParseAttempt(kv.Value) with
+        {
+            Output = "",
+        };
 
     private async Task<List<RecordedExecution>> ReadExecutionsAsync(
         ByteString start,
@@ -130,10 +135,10 @@ internal sealed class EtcdHistoryReader(EtcdConnection connection, EtcdHistoryKe
         var executions = new HashSet<(long, string)>();
         await foreach (var kv in ScanAsync(start, end, newestFirst, cancel))
         {
-            var row = EtcdHistoryValues.ParseAttempt(kv.Value);
+            var row = ParseWithoutOutput(kv);
             if (executions.Add((row.Due, row.Suffix)) && executions.Count > most)
                 break;
-            rows.Add(row with { Output = "" });
+            rows.Add(row);
         }
 
         var grouped = Group(rows);

@@ -1,9 +1,6 @@
 using System.Runtime.CompilerServices;
-using Akka.Persistence.Etcd.Client;
 using Dcron.Actors.Protocol;
 using Dcron.Storage.Sql;
-using Etcdserverpb;
-using Google.Protobuf;
 
 namespace Dcron.Storage.Etcd;
 
@@ -11,15 +8,10 @@ namespace Dcron.Storage.Etcd;
 /// Searches and counts executions in etcd. A search across jobs uses the index and reads full attempts only for
 /// matches. A search within one job has no index and reads the attempts directly.
 /// </summary>
-internal sealed class EtcdHistorySearch(
-    EtcdConnection connection,
-    EtcdHistoryKeys keys,
-    EtcdHistoryReader reader,
-    EtcdHistoryScan scan
-)
+internal sealed class EtcdHistorySearch(EtcdHistoryKeys keys, EtcdHistoryReader reader, EtcdHistoryScan scan)
 {
     private const int MaxScannedEntries = 100_000;
-    private const int PerTransaction = 100;
+    private const int ExecutionsPerTransaction = 100;
 
     /// <summary>Searching an output costs a request, and counts as this many scanned entries.</summary>
     private const int OutputCost = 500;
@@ -39,57 +31,57 @@ internal sealed class EtcdHistorySearch(
     public async Task<Page<RecordedExecution>> FindAsync(
         ExecutionQuery query,
         Func<RecordedExecution, bool> matches,
-        ExecutionId? behind,
+        ExecutionId? startAfter,
         int limit,
         CancellationToken cancel
     )
     {
-        var found = new List<RecordedExecution>();
-        var looked = 0;
-        var last = default(ExecutionId);
-        await foreach (var execution in NewestFirstAsync(query.Job, behind, query.From, query.To, cancel))
+        var page = await ScanMatchesAsync().FillPageAsync(limit, execution => execution.Id.ToString());
+        return page with { Items = [.. await LoadAttemptsAsync(page.Items, cancel)] };
+
+        // Filters during the scan, because only a match is worth a request for its output.
+        async IAsyncEnumerable<Page<RecordedExecution>> ScanMatchesAsync()
         {
-            var fits = matches(execution);
-            if (fits && query.Output is not null)
+            var scannedEntries = 0;
+            await foreach (var execution in ScanNewestFirstAsync(query.Job, startAfter, query.From, query.To, cancel))
             {
-                looked += OutputCost;
-                fits = await reader.FindAsync(execution.Id, cancel) is { } whole && query.MatchesOutput(whole);
+                var isMatch = matches(execution);
+                if (isMatch && query.Output is not null)
+                {
+                    scannedEntries += OutputCost;
+                    isMatch = await reader.FindAsync(execution.Id, cancel) is { } full && query.MatchesOutput(full);
+                }
+
+                var isAtScanLimit = ++scannedEntries >= MaxScannedEntries;
+                if (isMatch || isAtScanLimit)
+                    yield return new(isMatch ? [execution] : [], execution.Id.ToString());
+                if (isAtScanLimit)
+                    yield break;
             }
 
-            if (fits)
-                found.Add(execution);
-            if (found.Count > limit)
-                return new Page<RecordedExecution>(
-                    [.. await LoadAttemptsAsync(found[..limit], cancel)],
-                    found[limit - 1].Id.ToString()
-                );
-            last = execution.Id;
-            if (++looked >= MaxScannedEntries)
-                return new Page<RecordedExecution>([.. await LoadAttemptsAsync(found, cancel)], last.ToString());
+            yield return new([], Next: null);
         }
-
-        return new Page<RecordedExecution>([.. await LoadAttemptsAsync(found, cancel)], null);
     }
 
-    public async Task<ChartBuilder> CountAsync(ChartBuilder chart, ReadChart asked, CancellationToken cancel)
+    public async Task<ChartBuilder> AddToChartAsync(ChartBuilder chart, ReadChart request, CancellationToken cancel)
     {
-        if (asked.Job is null)
+        if (request.Job is null)
         {
-            await scan.CountAsync(chart, asked, cancel);
+            await scan.CountAsync(chart, request, cancel);
             return chart;
         }
 
-        var except = asked.Except.ToHashSet();
-        await foreach (var execution in NewestFirstAsync(asked.Job, null, asked.From, chart.End, cancel))
+        var except = request.Except.ToHashSet();
+        await foreach (var execution in ScanNewestFirstAsync(request.Job, null, request.From, chart.End, cancel))
             if (!except.Contains(execution.Id))
                 chart.Add(execution);
         return chart;
     }
 
     // An execution's attempts are adjacent in key order.
-    private async IAsyncEnumerable<RecordedExecution> NewestFirstAsync(
+    private async IAsyncEnumerable<RecordedExecution> ScanNewestFirstAsync(
         JobId? job,
-        ExecutionId? behind,
+        ExecutionId? startAfter,
         DateTimeOffset? from,
         DateTimeOffset? to,
         [EnumeratorCancellation] CancellationToken cancel
@@ -98,8 +90,8 @@ internal sealed class EtcdHistorySearch(
         var attempts = new List<AttemptRow>();
         await foreach (
             var row in job is { } one
-                ? ScanJobAsync(one.Value, behind, from, to, cancel)
-                : ScanIndexAsync(behind, from, to, cancel)
+                ? ScanJobAsync(one.Value, startAfter, from, to, cancel)
+                : ScanIndexAsync(startAfter, from, to, cancel)
         )
         {
             if (attempts is [var first, ..] && (first.Job, first.Due, first.Suffix) != (row.Job, row.Due, row.Suffix))
@@ -116,14 +108,14 @@ internal sealed class EtcdHistorySearch(
     }
 
     private async IAsyncEnumerable<AttemptRow> ScanIndexAsync(
-        ExecutionId? behind,
+        ExecutionId? startAfter,
         DateTimeOffset? from,
         DateTimeOffset? to,
         [EnumeratorCancellation] CancellationToken cancel
     )
     {
         var start =
-            behind is { } execution ? EtcdHistoryKeys.PrefixEnd(keys.IndexKey(isSkip: false, Path(execution)))
+            startAfter is { } execution ? EtcdHistoryKeys.PrefixEnd(keys.IndexKey(isSkip: false, GetKeyPath(execution)))
             : to is { } latest ? keys.IndexFrom(latest.ToUnixTimeSeconds())
             : keys.IndexPrefix;
         var end = from is { } earliest
@@ -139,7 +131,7 @@ internal sealed class EtcdHistorySearch(
 
     private async IAsyncEnumerable<AttemptRow> ScanJobAsync(
         string job,
-        ExecutionId? behind,
+        ExecutionId? startAfter,
         DateTimeOffset? from,
         DateTimeOffset? to,
         [EnumeratorCancellation] CancellationToken cancel
@@ -147,7 +139,7 @@ internal sealed class EtcdHistorySearch(
     {
         var start = from is { } earliest ? keys.AttemptsFrom(job, earliest.ToUnixTimeSeconds()) : keys.Attempts(job);
         var end =
-            behind is { } execution ? keys.Attempt(Path(execution))
+            startAfter is { } execution ? keys.Attempt(GetKeyPath(execution))
             : to is { } latest ? keys.AttemptsFrom(job, latest.ToUnixTimeSeconds() + 1)
             : EtcdHistoryKeys.PrefixEnd(keys.Attempts(job));
         await foreach (var kv in reader.ScanAsync(start, end, descending: true, cancel))
@@ -155,35 +147,23 @@ internal sealed class EtcdHistorySearch(
     }
 
     private async Task<List<RecordedExecution>> LoadAttemptsAsync(
-        List<RecordedExecution> found,
+        IEnumerable<RecordedExecution> executions,
         CancellationToken cancel
     )
     {
-        var whole = new List<RecordedExecution>();
-        foreach (var some in found.Chunk(PerTransaction))
+        var loaded = new List<RecordedExecution>();
+        foreach (var chunk in executions.Chunk(ExecutionsPerTransaction))
         {
-            var request = new TxnRequest();
-            foreach (var start in some.Select(e => keys.Attempt(Path(e.Id))))
-                request.Success.Add(
-                    new RequestOp
-                    {
-                        RequestRange = new RangeRequest { Key = start, RangeEnd = EtcdHistoryKeys.PrefixEnd(start) },
-                    }
-                );
-            var answer = await connection.TxnAsync("Reading the history", request, cancel);
+            var ranges = chunk.Select(e => EtcdHistoryReader.PrefixRange(keys.Attempt(GetKeyPath(e.Id))));
 
-            // Skip executions that were trimmed concurrently.
-            foreach (var kvs in answer.Responses.Select(r => r.ResponseRange.Kvs).Where(kvs => kvs.Count > 0))
-                whole.Add(
-                    EtcdHistoryReader.Group(
-                        kvs.Select(kv => EtcdHistoryValues.ParseAttempt(kv.Value) with { Output = "" })
-                    )[0]
-                );
+            // A range is empty if its execution was trimmed concurrently.
+            foreach (var kvs in await reader.ReadRangesAsync(ranges, cancel))
+                loaded.AddRange(EtcdHistoryReader.Group(kvs.Select(EtcdHistoryReader.ParseWithoutOutput)));
         }
 
-        return whole;
+        return loaded;
     }
 
-    private static string Path(ExecutionId id) =>
+    private static string GetKeyPath(ExecutionId id) =>
         EtcdHistoryKeys.ExecutionPrefix(id.Job.Value, id.Due.ToUnixTimeSeconds(), id.Suffix);
 }

@@ -4,115 +4,81 @@ using LinqToDB.Data;
 
 namespace Dcron.Storage.Sql;
 
-/// <summary>
-/// Searches executions across jobs. SQL selects candidates that have a matching attempt. The outcome depends on all
-/// attempts of an execution, so it is checked in memory.
-/// </summary>
+/// <summary>Selects the candidates for a search in SQL: the executions that have a matching attempt.</summary>
 internal static class HistorySearch
 {
-    // Bounds the queries per page, because executions that succeeded on a retry are false candidates in a search for
-    // failures.
-    private const int MaxQueriesPerPage = 20;
-
-    // Output is searched in memory, because neither database folds the case of all Unicode letters. These limits apply
-    // per page.
+    // Limits per page. Output is searched in memory, because neither database folds the case of all Unicode letters.
     private const int MaxOutputs = 3_000;
     private const long MaxCharacters = 32_000_000;
     private const int OutputsPerQuery = 100;
 
-    public static readonly Comparer<ExecutionId> Order = Comparer<ExecutionId>.Create(
+    public static readonly Comparer<ExecutionId> NewestFirst = Comparer<ExecutionId>.Create(
         (a, b) =>
             a.Due != b.Due ? b.Due.CompareTo(a.Due)
             : a.Job != b.Job ? b.Job.CompareTo(a.Job)
             : string.CompareOrdinal(b.Suffix, a.Suffix)
     );
 
-    public static async Task<Page<RecordedExecution>> FindAsync(
+    public static async Task<Page<RecordedExecution>> FindCandidatesAsync(
         DataConnection db,
         ExecutionQuery query,
-        ExecutionId? behind,
+        ExecutionId? startAfter,
         int limit,
         CancellationToken cancel
     )
     {
-        var found = new List<RecordedExecution>();
-        for (var turn = 0; turn < (query.Output is null ? MaxQueriesPerPage : 1); turn++)
-        {
-            var candidates = await FindCandidatesAsync(db, query, behind, limit + 1, cancel);
-            found.AddRange(candidates.Items.Where(query.Matches));
-            if (found.Count > limit)
-                return new Page<RecordedExecution>([.. found.Take(limit)], found[limit - 1].Id.ToString());
-            if (candidates.Next is null)
-                return new Page<RecordedExecution>([.. found], null);
-            behind = ExecutionId.Parse(candidates.Next);
-        }
-
-        return new Page<RecordedExecution>([.. found], behind.ToString());
-    }
-
-    public static async Task<Page<RecordedExecution>> FindCandidatesAsync(
-        DataConnection db,
-        ExecutionQuery query,
-        ExecutionId? behind,
-        int most,
-        CancellationToken cancel
-    )
-    {
         if (query.Output is not null)
-            return await SearchOutputAsync(db, query, behind, most, cancel);
-        var found = await ReadAsync(db, query, behind, most + 1, cancel);
+            return await SearchOutputAsync(db, query, startAfter, limit, cancel);
+        var found = await ReadExecutionsAsync(db, query, startAfter, limit + 1, cancel);
         return new Page<RecordedExecution>(
-            [.. found.Take(most)],
-            found.Count > most ? found[most - 1].Id.ToString() : null
+            [.. found.Take(limit)],
+            found.Count > limit ? found[limit - 1].Id.ToString() : null
         );
     }
 
     private static async Task<Page<RecordedExecution>> SearchOutputAsync(
         DataConnection db,
         ExecutionQuery query,
-        ExecutionId? behind,
-        int most,
+        ExecutionId? startAfter,
+        int limit,
         CancellationToken cancel
     )
     {
         var found = new List<RecordedExecution>();
-        for (
-            var (looked, characters) = (0, 0L);
-            looked < MaxOutputs && characters < MaxCharacters;
-            looked += OutputsPerQuery
-        )
+        var characters = 0L;
+        for (var outputs = 0; outputs < MaxOutputs && characters < MaxCharacters; outputs += OutputsPerQuery)
         {
-            var some = await ReadAsync(db, query, behind, OutputsPerQuery, cancel);
-            foreach (var execution in some)
+            var batch = await ReadExecutionsAsync(db, query, startAfter, OutputsPerQuery, cancel);
+            foreach (var execution in batch)
             {
-                behind = execution.Id;
+                startAfter = execution.Id;
                 characters += execution.Attempts.Sum(a => (long)a.Output.Length);
                 if (!query.MatchesOutput(execution))
                     continue;
                 found.Add(execution with { Attempts = [.. execution.Attempts.Select(a => a with { Output = "" })] });
-                if (found.Count == most)
-                    return new Page<RecordedExecution>([.. found], behind.ToString());
+                if (found.Count == limit)
+                    return new Page<RecordedExecution>([.. found], startAfter.ToString());
             }
 
-            if (some.Count < OutputsPerQuery)
+            if (batch.Count < OutputsPerQuery)
                 return new Page<RecordedExecution>([.. found], null);
         }
 
-        return new Page<RecordedExecution>([.. found], behind.ToString());
+        return new Page<RecordedExecution>([.. found], startAfter.ToString());
     }
 
-    private static async Task<List<RecordedExecution>> ReadAsync(
+    private static async Task<List<RecordedExecution>> ReadExecutionsAsync(
         DataConnection db,
         ExecutionQuery query,
-        ExecutionId? behind,
-        int most,
+        ExecutionId? startAfter,
+        int limit,
         CancellationToken cancel
     )
     {
         var attempts = db.GetTable<AttemptRow>();
         var keys = FilterByOutcomeAndNode(
                 attempts,
-                AfterCursor(FilterByJobTimeAndTrigger(attempts, query), behind),
+                FilterAfterCursor(FilterByJobTimeAndTrigger(attempts, query), startAfter),
                 query
             )
             .Select(a => new
@@ -125,15 +91,17 @@ internal static class HistorySearch
             .OrderByDescending(k => k.Due)
             .ThenByDescending(k => k.Job)
             .ThenByDescending(k => k.Suffix)
-            .Take(most);
-        var whole = keys.InnerJoin(
+            .Take(limit);
+        var fullRows = keys.InnerJoin(
             attempts,
             (k, a) => a.Job == k.Job && a.Due == k.Due && a.Suffix == k.Suffix,
             (k, a) => a
         );
-        var rows = await (query.Output is null ? SqlExecutionStore.WithoutOutput(whole) : whole).ToListAsync(cancel);
+        var rows = await (query.Output is null ? SqlExecutionStore.WithoutOutput(fullRows) : fullRows).ToListAsync(
+            cancel
+        );
         rows.Sort(AttemptRow.CompareKeys);
-        return [.. AttemptRow.Group(rows).OrderBy(e => e.Id, Order)];
+        return [.. AttemptRow.Group(rows).OrderBy(e => e.Id, NewestFirst)];
     }
 
     private static IQueryable<AttemptRow> FilterByJobTimeAndTrigger(
@@ -174,13 +142,13 @@ internal static class HistorySearch
             );
     }
 
-    private static IQueryable<AttemptRow> AfterCursor(IQueryable<AttemptRow> attempts, ExecutionId? cursor)
+    private static IQueryable<AttemptRow> FilterAfterCursor(IQueryable<AttemptRow> attempts, ExecutionId? cursor)
     {
-        if (cursor is not { } behind)
+        if (cursor is not { } startAfter)
             return attempts;
-        var due = behind.Due.ToUnixTimeSeconds();
-        var job = behind.Job.Value;
-        var suffix = behind.Suffix;
+        var due = startAfter.Due.ToUnixTimeSeconds();
+        var job = startAfter.Job.Value;
+        var suffix = startAfter.Suffix;
 
         // The first condition is redundant, but lets the database seek to the start of the page in the index.
         return attempts.Where(a =>

@@ -1,3 +1,4 @@
+using System.Data.Common;
 using Dcron.Actors.History;
 using Dcron.Actors.History.Packs;
 using Dcron.Actors.Protocol;
@@ -13,8 +14,10 @@ namespace Dcron.Storage.Sql;
 /// The history in an SQL database: SQLite for one node, PostgreSQL for a cluster. Safe for use by several threads and
 /// nodes at once.
 /// </summary>
-public sealed partial class SqlExecutionStore : IRowStore
+public sealed class SqlExecutionStore : IRowStore
 {
+    private const int JobsPerStatement = 100;
+
     private readonly HistoryDatabase database;
     private readonly SqlHistoryEviction? eviction;
 
@@ -26,6 +29,12 @@ public sealed partial class SqlExecutionStore : IRowStore
         if (packs.Limit is { } limit)
             eviction = new SqlHistoryEviction(database, packs, limit, TimeProvider.System);
     }
+
+    public IPackStore Packs { get; }
+
+    public string LowSpaceWarning => database.LowSpace;
+
+    public HistoryEviction? LastEviction => eviction?.Last;
 
     /// <summary>Opens <c>history.db</c> in an existing directory.</summary>
     /// <param name="maxBytes">The size limit that <see cref="RunMaintenanceAsync"/> enforces, or 0 for no
@@ -69,14 +78,16 @@ public sealed partial class SqlExecutionStore : IRowStore
         CancellationToken cancel
     )
     {
-        var attemptRows = Sorted(
-            attempts.GroupBy(a => a.Id).Select(g => AttemptRow.From(g.Aggregate(Evidence.ChooseBetter))),
-            AttemptRow.CompareKeys
-        );
-        var skipRows = Sorted(
-            skips.GroupBy(s => (s.Job, s.After, s.Through, s.Suffix)).Select(g => SkipRow.From(g.Last())),
-            SkipRow.CompareKeys
-        );
+        var attemptRows = attempts
+            .GroupBy(a => a.Id)
+            .Select(g => AttemptRow.From(g.Aggregate(Evidence.ChooseBetter)))
+            .ToList();
+        var skipRows = skips
+            .GroupBy(s => (s.Job, s.After, s.Through, s.Suffix))
+            .Select(g => SkipRow.From(g.Last()))
+            .ToList();
+        attemptRows.Sort(AttemptRow.CompareKeys);
+        skipRows.Sort(SkipRow.CompareKeys);
         await database.WriteRowsAsync(
             async transaction =>
             {
@@ -95,11 +106,11 @@ public sealed partial class SqlExecutionStore : IRowStore
 
     public Task<Page<RecordedExecution>> ListAsync(JobId job, string? cursor, int limit, CancellationToken cancel)
     {
-        var behind = cursor is null ? (ExecutionCursor?)null : ExecutionCursor.Parse(cursor);
+        var startAfter = cursor is null ? (ExecutionCursor?)null : ExecutionCursor.Parse(cursor);
         return database.ReadAsync(
             async db =>
             {
-                var keys = await AfterCursor(Attempts(db, job), behind)
+                var keys = await FilterAfterCursor(QueryAttempts(db, job), startAfter)
                     .Select(a => new { a.Due, a.Suffix })
                     .Distinct()
                     .OrderByDescending(k => k.Due)
@@ -112,7 +123,7 @@ public sealed partial class SqlExecutionStore : IRowStore
                 var shown = keys.Take(limit).Select(k => (k.Due, k.Suffix)).ToHashSet();
                 var newest = keys[0].Due;
                 var oldest = keys[shown.Count - 1].Due;
-                var rows = await WithoutOutput(Attempts(db, job).Where(a => a.Due <= newest && a.Due >= oldest))
+                var rows = await WithoutOutput(QueryAttempts(db, job).Where(a => a.Due <= newest && a.Due >= oldest))
                     .ToListAsync(cancel);
 
                 var items = AttemptRow
@@ -133,24 +144,63 @@ public sealed partial class SqlExecutionStore : IRowStore
         string? cursor,
         int limit,
         CancellationToken cancel
+    ) => ExecutionSearch.FindPageAsync(query, cursor, limit, id => SearchCandidatesAsync(query, id, limit + 1, cancel));
+
+    public IComparer<ExecutionId> GetSortOrder(ExecutionQuery query) => HistorySearch.NewestFirst;
+
+    public Task<Page<RecordedExecution>> SearchCandidatesAsync(
+        ExecutionQuery query,
+        ExecutionId? startAfter,
+        int limit,
+        CancellationToken cancel
+    ) => database.ReadAsync(db => HistorySearch.FindCandidatesAsync(db, query, startAfter, limit, cancel), cancel);
+
+    public Task AddToChartAsync(ChartBuilder chart, ReadChart request, CancellationToken cancel) =>
+        HistoryCounts.ReadAsync(database, chart, request, cancel);
+
+    public Task AddToSummaryAsync(SummaryBuilder summary, CancellationToken cancel) =>
+        HistorySummary.ScanAsync(database, summary, cancel);
+
+    public Task<List<RecordedExecution>> ReadDueTimesAsync(
+        IReadOnlyCollection<ExecutionId> dueTimes,
+        CancellationToken cancel
+    ) => HistorySummary.ReadDueTimesAsync(database, dueTimes, cancel);
+
+    public async Task<HashSet<ExecutionId>> ListIdsAsync(
+        IReadOnlyCollection<JobId>? jobs,
+        long from,
+        long through,
+        CancellationToken cancel
     )
     {
-        var behind = cursor is null ? (ExecutionId?)null : ExecutionId.Parse(cursor);
-        return database.ReadAsync(db => HistorySearch.FindAsync(db, query, behind, limit, cancel), cancel);
+        static ExecutionId ReadId(DbDataReader r) =>
+            new(JobId.Of(r.GetString(0)), DateTimeOffset.FromUnixTimeSeconds(r.GetInt64(1)), r.GetString(2));
+        var all = $"SELECT job, due, suffix FROM dcron_attempts WHERE due BETWEEN {from} AND {through}";
+        return jobs is null
+            ? [.. await database.QueryAsync(all, ReadId, cancel)]
+            : [.. await QueryByJobsAsync(jobs, names => $"{all} AND job IN ({names})", ReadId, cancel)];
     }
 
-    public async Task<HistoryChart> ChartAsync(ReadChart asked, CancellationToken cancel)
+    public async Task<Dictionary<JobId, (int Count, long Oldest)>> CountSkipsAsync(
+        IReadOnlyCollection<JobId> jobs,
+        CancellationToken cancel
+    )
     {
-        var chart = new ChartBuilder(asked.From, asked.To, asked.Step);
-        await CountAsync(chart, asked, cancel);
-        return chart.Build();
+        var counts = await QueryByJobsAsync(
+            jobs,
+            names => $"SELECT job, count(*), min(at) FROM dcron_skips WHERE job IN ({names}) GROUP BY job",
+            r => (JobId.Of(r.GetString(0)), ((int)r.GetInt64(1), r.GetInt64(2))),
+            cancel
+        );
+        return counts.ToDictionary();
     }
 
     public async Task<RecordedExecution?> FindAsync(ExecutionId id, CancellationToken cancel) =>
         AttemptRow
             .GroupUnsorted(
                 await database.QueryAsync(
-                    $"SELECT {AttemptRow.Columns}, output FROM dcron_attempts WHERE job = @job AND due = @due AND suffix = @suffix",
+                    $"SELECT {AttemptRow.Columns}, output FROM dcron_attempts "
+                        + "WHERE job = @job AND due = @due AND suffix = @suffix",
                     AttemptRow.Read,
                     cancel,
                     ("job", id.Job.Value),
@@ -174,7 +224,7 @@ public sealed partial class SqlExecutionStore : IRowStore
         return database.ReadAsync(
             async db =>
             {
-                var attempts = Attempts(db, job).Where(a => a.Due > afterSeconds && a.Due <= throughSeconds);
+                var attempts = QueryAttempts(db, job).Where(a => a.Due > afterSeconds && a.Due <= throughSeconds);
                 var tooMany = await attempts
                     .Select(a => new { a.Due, a.Suffix })
                     .Distinct()
@@ -211,16 +261,41 @@ public sealed partial class SqlExecutionStore : IRowStore
     public Task<IReadOnlyCollection<JobId>> TrimAsync(
         IReadOnlyDictionary<JobId, HistoryPolicy> jobs,
         DateTimeOffset now,
-        int most,
+        int maxRows,
         CancellationToken cancel
-    ) => database.WriteManyAsync(sql => HistoryTrimming.TrimAsync(database, sql, jobs, now, most, cancel), cancel);
+    ) => database.WriteManyAsync(sql => HistoryTrimming.TrimAsync(database, sql, jobs, now, maxRows, cancel), cancel);
 
-    public Task<int> TrimOlderAsync(DateTimeOffset before, int most, CancellationToken cancel) =>
-        database.WriteManyAsync(sql => HistoryTrimming.TrimOlderAsync(sql, before, most, cancel), cancel);
+    public Task<int> TrimOlderAsync(DateTimeOffset before, int maxRows, CancellationToken cancel) =>
+        database.WriteManyAsync(sql => HistoryTrimming.TrimOlderAsync(sql, before, maxRows, cancel), cancel);
 
-    public string LowSpaceWarning => database.LowSpace;
+    public Task<IReadOnlyCollection<JobId>> TrimThroughAsync(
+        IReadOnlyCollection<ExecutionId> newest,
+        int maxRows,
+        CancellationToken cancel
+    ) =>
+        database.WriteManyAsync<IReadOnlyCollection<JobId>>(
+            async sql =>
+            {
+                var unfinishedJobs = new List<JobId>();
+                foreach (var id in newest.OrderBy(id => id.Job))
+                {
+                    var due = id.Due.ToUnixTimeSeconds();
+                    var deleted = await HistoryTrimming.DeleteThroughExecutionAsync(
+                        sql,
+                        id.Job,
+                        due,
+                        id.Suffix,
+                        maxRows,
+                        cancel
+                    );
+                    if (deleted >= maxRows)
+                        unfinishedJobs.Add(id.Job);
+                }
 
-    public HistoryEviction? LastEviction => eviction?.Last;
+                return unfinishedJobs;
+            },
+            cancel
+        );
 
     public async Task RunMaintenanceAsync(CancellationToken cancel)
     {
@@ -255,15 +330,34 @@ public sealed partial class SqlExecutionStore : IRowStore
             cancel
         );
 
-    private static IQueryable<AttemptRow> Attempts(DataConnection db, JobId job) =>
+    private async Task<List<T>> QueryByJobsAsync<T>(
+        IEnumerable<JobId> jobs,
+        Func<string, string> sql,
+        Func<DbDataReader, T> read,
+        CancellationToken cancel
+    )
+    {
+        var rows = new List<T>();
+        foreach (var chunk in jobs.Chunk(JobsPerStatement))
+        {
+            (string Name, object Value)[] names = [.. chunk.Select((job, i) => ($"@j{i}", (object)job.Value))];
+            rows.AddRange(
+                await database.QueryAsync(sql(string.Join(", ", names.Select(n => n.Name))), read, cancel, names)
+            );
+        }
+
+        return rows;
+    }
+
+    private static IQueryable<AttemptRow> QueryAttempts(DataConnection db, JobId job) =>
         db.GetTable<AttemptRow>().Where(a => a.Job == job.Value);
 
-    private static IQueryable<AttemptRow> AfterCursor(IQueryable<AttemptRow> attempts, ExecutionCursor? cursor)
+    private static IQueryable<AttemptRow> FilterAfterCursor(IQueryable<AttemptRow> attempts, ExecutionCursor? cursor)
     {
-        if (cursor is not { } behind)
+        if (cursor is not { } startAfter)
             return attempts;
-        var due = behind.Due.ToUnixTimeSeconds();
-        var suffix = behind.Suffix;
+        var due = startAfter.Due.ToUnixTimeSeconds();
+        var suffix = startAfter.Suffix;
 
         // The first condition is redundant, but lets the database seek to the start of the page in the index.
         return attempts.Where(a => a.Due <= due && (a.Due < due || string.CompareOrdinal(a.Suffix, suffix) < 0));
@@ -298,11 +392,4 @@ public sealed partial class SqlExecutionStore : IRowStore
                 OutputCut = a.OutputCut,
                 Output = "",
             });
-
-    private static List<T> Sorted<T>(IEnumerable<T> rows, Comparison<T> order)
-    {
-        var sorted = rows.ToList();
-        sorted.Sort(order);
-        return sorted;
-    }
 }

@@ -78,9 +78,9 @@ internal sealed class FakeStore : IExecutionStore
             )
         );
 
-    public Task<HistoryChart> ChartAsync(ReadChart asked, CancellationToken cancel)
+    public Task<HistoryChart> ChartAsync(ReadChart request, CancellationToken cancel)
     {
-        var chart = new ChartBuilder(asked.From, asked.To, asked.Step);
+        var chart = new ChartBuilder(request.From, request.To, request.Step);
         if (ReadResult() is { } found)
             chart.Add(found);
         return Task.FromResult(chart.Build());
@@ -111,7 +111,7 @@ internal sealed class FakeStore : IExecutionStore
     public Task<IReadOnlyCollection<JobId>> TrimAsync(
         IReadOnlyDictionary<JobId, HistoryPolicy> jobs,
         DateTimeOffset now,
-        int most,
+        int maxRows,
         CancellationToken cancel
     )
     {
@@ -120,7 +120,7 @@ internal sealed class FakeStore : IExecutionStore
         return fault is null ? Task.FromResult<IReadOnlyCollection<JobId>>([]) : throw new IOException(fault);
     }
 
-    public Task<int> TrimOlderAsync(DateTimeOffset before, int most, CancellationToken cancel)
+    public Task<int> TrimOlderAsync(DateTimeOffset before, int maxRows, CancellationToken cancel)
     {
         var fault = OlderTrimFault;
         olderTrims.Writer.TryWrite(before);

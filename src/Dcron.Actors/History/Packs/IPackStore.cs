@@ -53,15 +53,22 @@ public interface IRowStore : IExecutionStore, IFormatMark, IAsyncDisposable
     /// </summary>
     Task<Page<RecordedExecution>> SearchCandidatesAsync(
         ExecutionQuery query,
-        ExecutionId? behind,
+        ExecutionId? startAfter,
         int limit,
         CancellationToken cancel
     );
 
-    Task CountAsync(ChartBuilder chart, ReadChart asked, CancellationToken cancel);
+    Task AddToChartAsync(ChartBuilder chart, ReadChart request, CancellationToken cancel);
+
+    async Task<HistoryChart> IExecutionStore.ChartAsync(ReadChart request, CancellationToken cancel)
+    {
+        var chart = new ChartBuilder(request.From, request.To, request.Step);
+        await AddToChartAsync(chart, request, cancel);
+        return chart.Build();
+    }
 
     /// <summary>Gives the builder every attempt in its range, the skips, and how far each job is trimmed.</summary>
-    Task ScanAsync(SummaryBuilder summary, CancellationToken cancel);
+    Task AddToSummaryAsync(SummaryBuilder summary, CancellationToken cancel);
 
     /// <summary>
     /// All executions of the same job and due time as one of these, whatever their suffix. Output may be left out.
@@ -78,7 +85,7 @@ public interface IRowStore : IExecutionStore, IFormatMark, IAsyncDisposable
     )
     {
         var summary = new SummaryBuilder(after, through);
-        await ScanAsync(summary, cancel);
+        await AddToSummaryAsync(summary, cancel);
         foreach (var execution in await ReadDueTimesAsync(summary.GetExecutionsToLoad(), cancel))
             summary.Add(execution);
         return summary.Build();
@@ -103,12 +110,12 @@ public interface IRowStore : IExecutionStore, IFormatMark, IAsyncDisposable
     );
 
     /// <summary>
-    /// Deletes these executions and their jobs' older ones, up to <paramref name="most"/> rows per job. Returns the
+    /// Deletes these executions and their jobs' older ones, up to <paramref name="maxRows"/> rows per job. Returns the
     /// jobs with more to delete.
     /// </summary>
     Task<IReadOnlyCollection<JobId>> TrimThroughAsync(
         IReadOnlyCollection<ExecutionId> newest,
-        int most,
+        int maxRows,
         CancellationToken cancel
     );
 }

@@ -1,3 +1,5 @@
+using Dcron.Actors.Protocol;
+
 namespace Dcron.Actors.History.Packs;
 
 /// <summary>
@@ -5,25 +7,25 @@ namespace Dcron.Actors.History.Packs;
 /// every result had a row. Packing does no lookup, so an attempt may be in several packs and a row. Readers then choose
 /// the record that an upsert would have kept.
 /// </summary>
-public sealed partial class PackedHistory(IRowStore rows, TimeProvider clock) : IExecutionStore, IAsyncDisposable
+public sealed class PackedHistory(IRowStore rows, TimeProvider clock) : IExecutionStore, IAsyncDisposable
 {
     /// <summary>Under high load, the horizon stays between one and two of these margins ahead of the results.</summary>
     private const int HorizonMarginSeconds = 60;
 
-    // One write costs as much as several hundred packed results, so small writes are throttled while their senders
-    // batch.
+    // One write costs as much as several hundred packed results, so small writes wait while their senders batch.
     private const int SmallWriteThreshold = 1_000;
     private static readonly TimeSpan MinWriteInterval = TimeSpan.FromMilliseconds(100);
 
-    private readonly IPackStore packs = rows.Packs;
-    private readonly PackLog log = new(rows.Packs, clock);
+    private static readonly Comparer<ExecutionId> OldestFirst = Comparer<ExecutionId>.Create(
+        (a, b) => a.Due != b.Due ? a.Due.CompareTo(b.Due) : string.CompareOrdinal(a.Suffix, b.Suffix)
+    );
 
-    /// <summary>Serializes folds and sweeps, which would otherwise conflict and retry.</summary>
-    private readonly SemaphoreSlim rewriteLock = new(1);
+    private readonly IPackStore packs = rows.Packs;
+    private readonly PackMaintenance maintenance = new(rows, clock);
 
     /// <summary>The horizon as last read. Another node may have advanced it.</summary>
     private long knownHorizon = long.MinValue;
-    private long? lastAppend;
+    private long? lastAppendTimestamp;
 
     public IRowStore Rows => rows;
 
@@ -31,6 +33,10 @@ public sealed partial class PackedHistory(IRowStore rows, TimeProvider clock) : 
     public PackingRule? Rule { get; set; }
 
     public bool HasPacks => knownHorizon != long.MinValue;
+
+    public HistoryEviction? LastEviction => new[] { rows.LastEviction, maintenance.LastEviction }.MaxBy(e => e?.At);
+
+    public string LowSpaceWarning => rows.LowSpaceWarning;
 
     public async Task InitializeAsync(CancellationToken cancel)
     {
@@ -64,54 +70,217 @@ public sealed partial class PackedHistory(IRowStore rows, TimeProvider clock) : 
             await rows.WriteAsync(forRows, skips, cancel);
         if (forPacks.Count == 0)
             return;
-        if (log.IsFull)
-            await FoldAsync(cancel);
+        if (maintenance.Log.IsFull)
+            await maintenance.FoldLogAsync(cancel);
         if (attempts.Count < SmallWriteThreshold && forRows.Count + skips.Count == 0)
             await ThrottleWritesAsync(cancel);
-        lastAppend = clock.GetTimestamp();
-        await log.AppendAsync(forPacks, cancel);
+        lastAppendTimestamp = clock.GetTimestamp();
+        await maintenance.Log.AppendAsync(forPacks, cancel);
     }
+
+    public async Task<RecordedExecution?> FindAsync(ExecutionId id, CancellationToken cancel)
+    {
+        var due = id.Due.ToUnixTimeSeconds();
+        var packed =
+            id.Suffix is "" or null && due <= await packs.HorizonAsync(cancel)
+                ? await new PackScan(packs, [id.Job], due, due).ReadAsync(cancel).FirstOrDefaultAsync(cancel)
+                : null;
+        var inRows = await rows.FindAsync(id, cancel);
+        return packed?.MergeWith(inRows) ?? inRows;
+    }
+
+    public async Task<Page<RecordedExecution>> ListAsync(JobId job, string? cursor, int limit, CancellationToken cancel)
+    {
+        var position = cursor is null ? (ExecutionCursor?)null : ExecutionCursor.Parse(cursor);
+        if (await packs.HorizonAsync(cancel) is null)
+            return await rows.ListAsync(job, cursor, limit, cancel);
+
+        var packed = await new PackScan(packs, [job], Pack.Earliest, position?.Due.ToUnixTimeSeconds() ?? Pack.Latest)
+            .ReadAsync(cancel)
+            .Where(result => position?.Precedes(result.Id) != false)
+            .Take(limit + 1)
+            .ToListAsync(cancel);
+        var page = await rows.ListAsync(job, cursor, limit, cancel);
+        var merged = await PackedResult.MergeAllAsync(rows, packed, page.Items, cancel);
+        var all = merged.OrderByDescending(e => e.Id, OldestFirst).ToList();
+        return new Page<RecordedExecution>(
+            [.. all.Take(limit)],
+            all.Count > limit ? ExecutionCursor.After(all[limit - 1].Id).ToString() : page.Next
+        );
+    }
+
+    public async Task<RecordedRange> ReadRangeAsync(
+        JobId job,
+        DateTimeOffset after,
+        DateTimeOffset through,
+        CancellationToken cancel
+    )
+    {
+        const int maxEntries = Accounting.MaxEntries + 1;
+        if (await packs.HorizonAsync(cancel) is not { } horizon)
+            return await rows.ReadRangeAsync(job, after, through, cancel);
+
+        var scan = new PackScan(
+            packs,
+            [job],
+            after.ToUnixTimeSeconds() + 1,
+            Math.Min(horizon, through.ToUnixTimeSeconds())
+        );
+        var packed = await scan.ReadAsync(cancel).TakeLast(maxEntries).ToListAsync(cancel);
+        var range = await rows.ReadRangeAsync(job, after, through, cancel);
+        var merged = await PackedResult.MergeAllAsync(rows, packed, range.Executions, cancel);
+        return range with
+        {
+            Executions = [.. merged.OrderBy(e => e.Id, OldestFirst).Take(maxEntries)],
+            TrimmedThrough = new[] { range.TrimmedThrough, await TrimMarks.ReadForJobAsync(packs, job, cancel) }.Max(),
+        };
+    }
+
+    public async Task<Page<RecordedExecution>> SearchAsync(
+        ExecutionQuery query,
+        string? cursor,
+        int limit,
+        CancellationToken cancel
+    )
+    {
+        // Report an invalid cursor even if the store is unavailable.
+        ExecutionSearch.ParseCursor(cursor);
+        if (await packs.HorizonAsync(cancel) is not { } horizon || query.From?.ToUnixTimeSeconds() > horizon)
+            return await rows.SearchAsync(query, cursor, limit, cancel);
+
+        var search = new PackedSearch(rows, query, horizon, batchSize: limit + 1);
+        return await ExecutionSearch.FindPageAsync(query, cursor, limit, id => search.ReadCandidatesAsync(id, cancel));
+    }
+
+    public async Task<HistoryChart> ChartAsync(ReadChart request, CancellationToken cancel)
+    {
+        var chart = new ChartBuilder(request.From, request.To, request.Step);
+        if (await packs.HorizonAsync(cancel) is { } horizon)
+            await AddPackedToChartAsync(chart, request, Math.Min(horizon, chart.End.ToUnixTimeSeconds() - 1), cancel);
+        await rows.AddToChartAsync(chart, request, cancel);
+        return chart.Build();
+    }
+
+    public async Task<ImmutableArray<JobSummary>> SummarizeAsync(
+        DateTimeOffset after,
+        DateTimeOffset through,
+        CancellationToken cancel
+    )
+    {
+        if (await packs.HorizonAsync(cancel) is not { } horizon)
+            return await rows.SummarizeAsync(after, through, cancel);
+
+        var summary = new SummaryBuilder(after, through);
+        var scan = new PackScan(
+            packs,
+            null,
+            after.ToUnixTimeSeconds() + 1,
+            Math.Min(horizon, through.ToUnixTimeSeconds())
+        );
+        await foreach (var result in scan.ReadAsync(cancel))
+            summary.RecordSuccess(result.Job.Value, result.Due);
+        await rows.AddToSummaryAsync(summary, cancel);
+        foreach (var (job, trimmed) in await TrimMarks.ReadAllAsync(packs, cancel))
+            summary.RecordTrimmedThrough(job, trimmed);
+
+        var wanted = summary.GetExecutionsToLoad();
+        var parts = await PackScan.FindAsync(packs, wanted.Where(id => id.Due.ToUnixTimeSeconds() <= horizon), cancel);
+        var inRows = await rows.ReadDueTimesAsync(wanted, cancel);
+        foreach (var execution in await PackedResult.MergeAllAsync(rows, parts.Values, inRows, cancel))
+            summary.Add(execution);
+        return summary.Build();
+    }
+
+    public bool ShouldPostponeTrimming(JobId job) => maintenance.ShouldPostponeTrimming(job);
+
+    public Task<IReadOnlyCollection<JobId>> TrimAsync(
+        IReadOnlyDictionary<JobId, HistoryPolicy> jobs,
+        DateTimeOffset now,
+        int maxRows,
+        CancellationToken cancel
+    ) => maintenance.TrimAsync(jobs, now, maxRows, cancel);
+
+    public Task<int> TrimOlderAsync(DateTimeOffset before, int maxRows, CancellationToken cancel) =>
+        maintenance.TrimOlderAsync(before, maxRows, cancel);
+
+    public Task RunMaintenanceAsync(CancellationToken cancel) => maintenance.RunMaintenanceAsync(cancel);
 
     public ValueTask DisposeAsync()
     {
-        rewriteLock.Dispose();
+        maintenance.Dispose();
         return rows.DisposeAsync();
     }
 
     private async Task AdvanceHorizonAsync(IReadOnlyCollection<AttemptRecord> attempts, CancellationToken cancel)
     {
-        var plain = 0;
+        var packableCount = 0;
         var latest = long.MinValue;
         foreach (var attempt in attempts.Where(PackEntry.AffectsPacks))
         {
             latest = Math.Max(latest, attempt.Id.Execution.Due.ToUnixTimeSeconds());
             if (PackEntry.IsPackable(attempt))
-                plain++;
+                packableCount++;
         }
 
         if (latest > knownHorizon)
             knownHorizon = await packs.HorizonAsync(cancel) ?? long.MinValue;
-        if (plain == 0 || Rule?.ShouldPack(plain, HasPacks) != true || latest + HorizonMarginSeconds < knownHorizon)
+        if (
+            packableCount == 0
+            || Rule?.ShouldPack(packableCount, HasPacks) != true
+            || latest + HorizonMarginSeconds < knownHorizon
+        )
             return;
         await packs.ExtendHorizonAsync(latest + (2 * HorizonMarginSeconds), cancel);
         knownHorizon = latest + (2 * HorizonMarginSeconds);
     }
 
     private Task ThrottleWritesAsync(CancellationToken cancel) =>
-        lastAppend is { } last && MinWriteInterval - clock.GetElapsedTime(last) is { Ticks: > 0 } left
+        lastAppendTimestamp is { } last && MinWriteInterval - clock.GetElapsedTime(last) is { Ticks: > 0 } left
             ? Task.Delay(left, clock, cancel)
             : Task.CompletedTask;
 
-    private async Task FoldAsync(CancellationToken cancel)
+    private async Task AddPackedToChartAsync(
+        ChartBuilder chart,
+        ReadChart request,
+        long through,
+        CancellationToken cancel
+    )
     {
-        await rewriteLock.WaitAsync(cancel);
-        try
+        var from = request.From.ToUnixTimeSeconds();
+        var step = (long)request.Step.TotalSeconds;
+        var except = request.Except.ToHashSet();
+        var jobs = request.Job is { } job ? new[] { job } : null;
+
+        // There may be millions of rows, so query only slices that have packs, and keep only a hash per row.
+        var rowHashesByRange = new Dictionary<long, HashSet<int>>();
+        await foreach (var result in new PackScan(packs, jobs, from, through).ReadAsync(cancel))
         {
-            await log.FoldAsync(cancel);
-        }
-        finally
-        {
-            rewriteLock.Release();
+            if (except.Count > 0 && except.Contains(result.Id))
+                continue;
+            var (first, last) = jobs is null
+                ? (Math.Max(from, Pack.SliceStart(result.Due)), Math.Min(through, Pack.SliceEnd(result.Due)))
+                : (from, through);
+            if (!rowHashesByRange.TryGetValue(first, out var hashes))
+                rowHashesByRange[first] = hashes = [
+                    .. (await rows.ListIdsAsync(jobs, first, last, cancel)).Select(id => id.GetHashCode()),
+                ];
+
+            // The row query will count its part as a whole execution, so subtract that.
+            var inRows =
+                hashes.Count > 0 && hashes.Contains(result.Id.GetHashCode())
+                    ? await rows.FindAsync(result.Id, cancel)
+                    : null;
+            if (inRows is not null)
+                chart.Add(inRows, count: -1);
+            if (inRows is not null || result.Previous is not null)
+                chart.Add(result.MergeWith(inRows));
+            else
+                chart.Add(
+                    (int)((result.Due - from) / step),
+                    Outcome.Succeeded,
+                    result.Started - (result.ToStart ?? result.Due * 1000),
+                    1
+                );
         }
     }
 }

@@ -59,6 +59,33 @@ internal sealed class PackedResult
         );
     }
 
+    /// <summary>Merges packed results into listed executions, which have no output. The order is undefined.</summary>
+    public static async Task<IEnumerable<RecordedExecution>> MergeAllAsync(
+        IRowStore rows,
+        IEnumerable<PackedResult> packed,
+        IEnumerable<RecordedExecution> inRows,
+        CancellationToken cancel
+    )
+    {
+        var all = inRows.ToDictionary(e => e.Id);
+        foreach (var result in packed)
+            all[result.Id] = await result.MergeWithoutOutputAsync(rows, hasRows: all.ContainsKey(result.Id), cancel);
+        return all.Values;
+    }
+
+    // Few packed executions also have rows, and only until their job's next trim.
+    public async ValueTask<RecordedExecution> MergeWithoutOutputAsync(
+        IRowStore rows,
+        bool hasRows,
+        CancellationToken cancel
+    )
+    {
+        if (!hasRows)
+            return MergeWith(null);
+        var merged = MergeWith(await rows.FindAsync(Id, cancel));
+        return merged with { Attempts = [.. merged.Attempts.Select(a => a with { Output = "" })] };
+    }
+
     private static DateTimeOffset? ToInstant(long? millis) =>
         millis is null ? null : DateTimeOffset.FromUnixTimeMilliseconds(millis.Value);
 

@@ -1,15 +1,16 @@
 namespace Dcron.Actors.History.Packs;
 
-public sealed partial class PackedHistory
+/// <summary>Rewrites packs: folds the log, and applies retention policies and the size limit with the rows.</summary>
+internal sealed class PackMaintenance(IRowStore rows, TimeProvider clock) : IDisposable
 {
     private const int JobsPerTransaction = 20;
-    private const int MaxSweeps = 5;
+    private const int MaxSweepAttempts = 5;
 
     /// <summary>
     /// A sweep that rewrites more of the log than this triggers a fold. Otherwise, with short retention, every bucket's
     /// sweep would rewrite the whole log.
     /// </summary>
-    private const int MaxLogRewritten = 64 * 1024;
+    private const int MaxRewrittenLogBytes = 64 * 1024;
 
     // Trimming a job scans its bucket, which then gets a cooldown that limits trimming to 5% of a core. Below about 8
     // million packed results, the cooldown ends before the next minute's plan.
@@ -21,23 +22,26 @@ public sealed partial class PackedHistory
     private static readonly int[] EvictionKeepCounts = [10, 1, 0];
 
     private readonly long[] cooldownEnds = new long[Shelves.Buckets];
-    private HistoryEviction? packEviction;
+    private readonly IPackStore packs = rows.Packs;
 
-    public HistoryEviction? LastEviction => new[] { rows.LastEviction, packEviction }.MaxBy(eviction => eviction?.At);
+    /// <summary>Serializes folds and sweeps, which would otherwise conflict and retry.</summary>
+    private readonly SemaphoreSlim rewriteLock = new(1);
 
-    public string LowSpaceWarning => rows.LowSpaceWarning;
+    public PackLog Log { get; } = new(rows.Packs, clock);
+
+    public HistoryEviction? LastEviction { get; private set; }
 
     public bool ShouldPostponeTrimming(JobId job) => clock.GetTimestamp() < cooldownEnds[Shelves.BucketOf(job)];
 
     public async Task<IReadOnlyCollection<JobId>> TrimAsync(
         IReadOnlyDictionary<JobId, HistoryPolicy> jobs,
         DateTimeOffset now,
-        int most,
+        int maxRows,
         CancellationToken cancel
     )
     {
-        var more = new HashSet<JobId>();
-        var done = new HashSet<JobId>();
+        var unfinishedJobs = new HashSet<JobId>();
+        var trimmedJobs = new HashSet<JobId>();
         foreach (var bucket in await packs.HorizonAsync(cancel) is null ? [] : jobs.Keys.GroupBy(Shelves.BucketOf))
         {
             var sweep = await SweepAsync(
@@ -50,30 +54,30 @@ public sealed partial class PackedHistory
             cooldownEnds[bucket.Key] =
                 clock.GetTimestamp()
                 + (Math.Min(sweep.ScannedBytes / SweptBytesPerSecond, MaxCooldownSeconds) * clock.TimestampFrequency);
-            foreach (var some in sweep.Jobs.Select(j => j.ExcessRow).OfType<ExecutionId>().Chunk(JobsPerTransaction))
-                more.UnionWith(await rows.TrimThroughAsync(some, most, cancel));
+            foreach (var chunk in sweep.Jobs.Select(j => j.ExcessRow).OfType<ExecutionId>().Chunk(JobsPerTransaction))
+                unfinishedJobs.UnionWith(await rows.TrimThroughAsync(chunk, maxRows, cancel));
 
             // Count skips in one query. Trimming rows job by job would usually find nothing, and cost more than
             // everything else.
             var skips = await rows.CountSkipsAsync([.. sweep.Jobs.Select(j => j.Job)], cancel);
             bool HasExpiredSkips(SweptJob j) =>
-                skips.TryGetValue(j.Job, out var of)
-                && (of.Count > j.Retention.Keep || of.Oldest < j.Retention.EndedBefore);
-            done.UnionWith(sweep.Jobs.Where(j => !j.HasOldRow && !HasExpiredSkips(j)).Select(j => j.Job));
+                skips.TryGetValue(j.Job, out var jobSkips)
+                && (jobSkips.Count > j.Retention.Keep || jobSkips.Oldest < j.Retention.EndedBefore);
+            trimmedJobs.UnionWith(sweep.Jobs.Where(j => !j.HasOldRow && !HasExpiredSkips(j)).Select(j => j.Job));
         }
 
-        foreach (var some in jobs.Where(job => !done.Contains(job.Key)).Chunk(JobsPerTransaction))
-            more.UnionWith(await rows.TrimAsync(some.ToDictionary(), now, most, cancel));
-        return more;
+        foreach (var chunk in jobs.Where(job => !trimmedJobs.Contains(job.Key)).Chunk(JobsPerTransaction))
+            unfinishedJobs.UnionWith(await rows.TrimAsync(chunk.ToDictionary(), now, maxRows, cancel));
+        return unfinishedJobs;
     }
 
-    public async Task<int> TrimOlderAsync(DateTimeOffset before, int most, CancellationToken cancel)
+    public async Task<int> TrimOlderAsync(DateTimeOffset before, int maxRows, CancellationToken cancel)
     {
         var due = before.ToUnixTimeSeconds();
         var ended = before.ToUnixTimeMilliseconds();
         if (await packs.HorizonAsync(cancel) is not null)
             await SweepAllAsync(due, new Retention(int.MaxValue, due + 1, ended), cancel);
-        return await rows.TrimOlderAsync(before, most, cancel);
+        return await rows.TrimOlderAsync(before, maxRows, cancel);
     }
 
     public async Task RunMaintenanceAsync(CancellationToken cancel)
@@ -81,21 +85,36 @@ public sealed partial class PackedHistory
         await rows.RunMaintenanceAsync(cancel);
         if (await packs.HorizonAsync(cancel) is null)
             return;
-        await FoldAsync(cancel);
-        foreach (var spared in EvictionKeepCounts)
+        await FoldLogAsync(cancel);
+        foreach (var keepCount in EvictionKeepCounts)
         {
             if (packs.Limit is not { } limit || await packs.FindEvictionCutoffAsync(cancel) is not { } through)
                 return;
-            await SweepAllAsync(through, new Retention(spared, long.MinValue, long.MinValue), cancel);
-            packEviction = new HistoryEviction(clock.GetUtcNow(), limit, "older packed runs");
+            await SweepAllAsync(through, new Retention(keepCount, long.MinValue, long.MinValue), cancel);
+            LastEviction = new HistoryEviction(clock.GetUtcNow(), limit, "older packed runs");
         }
     }
+
+    public async Task FoldLogAsync(CancellationToken cancel)
+    {
+        await rewriteLock.WaitAsync(cancel);
+        try
+        {
+            await Log.FoldAsync(cancel);
+        }
+        finally
+        {
+            rewriteLock.Release();
+        }
+    }
+
+    public void Dispose() => rewriteLock.Dispose();
 
     private async Task SweepAllAsync(long dueThrough, Retention retention, CancellationToken cancel)
     {
         // Fold first, or the log would be rewritten for each bucket.
         if (await packs.ReadAsync(Shelves.Log, Pack.Earliest, dueThrough, cancel).AnyAsync(cancel))
-            await FoldAsync(cancel);
+            await FoldLogAsync(cancel);
         for (var bucket = 0; bucket < Shelves.Buckets; bucket++)
         {
             if (await packs.ReadAsync(bucket, Pack.Earliest, dueThrough, cancel).AnyAsync(cancel))
@@ -114,18 +133,18 @@ public sealed partial class PackedHistory
         await rewriteLock.WaitAsync(cancel);
         try
         {
-            for (var turn = 0; turn < MaxSweeps; turn++)
+            for (var attempt = 0; attempt < MaxSweepAttempts; attempt++)
             {
                 var sweep = new PackSweep(rows, bucket, jobs, through, retentionOf);
                 if (!await sweep.TrySweepAsync(cancel))
                     continue;
-                if (sweep.RewrittenLogBytes > MaxLogRewritten)
-                    await log.FoldAsync(cancel);
+                if (sweep.RewrittenLogBytes > MaxRewrittenLogBytes)
+                    await Log.FoldAsync(cancel);
                 return sweep;
             }
 
             throw new InvalidOperationException(
-                $"Concurrent changes by other nodes interrupted history trimming {MaxSweeps} times in a row."
+                $"Concurrent changes by other nodes interrupted history trimming {MaxSweepAttempts} times in a row."
             );
         }
         finally
