@@ -1,5 +1,6 @@
 using System.Text;
 using Dcron.Core.Trust;
+using Dcron.Runners.Platform;
 
 namespace Dcron.Application.Access;
 
@@ -18,11 +19,8 @@ public static class AdminTokenFile
     {
         var token = Token.New(TokenFactory.KindOf(TokenUse.Api), fingerprint);
         var draft = Path.Combine(dataDir, $".{Prefix}{token.Id}");
-        using (var file = new FileStream(draft, FileMode.CreateNew))
-        {
-            file.Write(Encoding.ASCII.GetBytes(token.Hash + "\n"));
-            file.Flush(flushToDisk: true);
-        }
+        using var file = new FileStream(draft, FileMode.CreateNew);
+        file.Write(Encoding.ASCII.GetBytes(token.Hash + "\n"));
 
         // The hash is not secret, and the service account must be able to read a file that root wrote.
         if (!OperatingSystem.IsWindows())
@@ -30,7 +28,7 @@ public static class AdminTokenFile
                 draft,
                 UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead
             );
-        File.Move(draft, GetPath(dataDir, token.Id));
+        AtomicFile.Commit(file, draft, GetPath(dataDir, token.Id));
         return token.Text;
     }
 

@@ -99,25 +99,21 @@ internal sealed class SpoolFolder(TimeProvider clock, string folder, string rule
                 Access = FileAccess.Write,
                 UnixCreateMode = OwnerOnly,
             };
-            using (var file = new FileStream(temporary, options))
-            {
-                File.SetUnixFileMode(file.SafeFileHandle, OwnerOnly);
-                if (
-                    Account.NodeIsRoot
-                    && LibC.fchown(
-                        (int)file.SafeFileHandle.DangerousGetHandle(),
-                        owner.Uid,
-                        CommandCalls.FindGroup("crontab") ?? 0
-                    ) != 0
-                )
-                    throw new IOException(
-                        $"cannot make {owner.Name} the owner of a file in {folder}. Check the user's disk quota."
-                    );
-                file.Write(WritesHeader ? CrontabContent.WithHeader(content, clock.GetLocalNow()) : content);
-                file.Flush(flushToDisk: true);
-            }
-
-            File.Move(temporary, path, overwrite: true);
+            using var file = new FileStream(temporary, options);
+            File.SetUnixFileMode(file.SafeFileHandle, OwnerOnly);
+            if (
+                Account.NodeIsRoot
+                && LibC.fchown(
+                    (int)file.SafeFileHandle.DangerousGetHandle(),
+                    owner.Uid,
+                    CommandCalls.FindGroup("crontab") ?? 0
+                ) != 0
+            )
+                throw new IOException(
+                    $"cannot make {owner.Name} the owner of a file in {folder}. Check the user's disk quota."
+                );
+            file.Write(WritesHeader ? CrontabContent.WithHeader(content, clock.GetLocalNow()) : content);
+            AtomicFile.Commit(file, temporary, path);
             return new(SpoolCode.Ok);
         }
         finally

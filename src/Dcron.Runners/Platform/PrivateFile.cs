@@ -9,27 +9,16 @@ public static class PrivateFile
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
-    /// <summary>
-    /// Replaces the file atomically and durably, so that it is never partly written, even after a power failure.
-    /// </summary>
+    /// <inheritdoc cref="AtomicFile"/>
     public static void Write(string path, string text) => Write(path, Encoding.UTF8.GetBytes(text));
 
-    /// <inheritdoc cref="Write(string, string)"/>
+    /// <inheritdoc cref="AtomicFile"/>
     public static void Write(string path, byte[] content)
     {
         var temporaryPath = path + ".new";
-        using (var file = Create(temporaryPath))
-        {
-            file.Write(content);
-            file.Flush(flushToDisk: true);
-        }
-
-        File.Move(temporaryPath, path, overwrite: true);
-        if (!OperatingSystem.IsLinux())
-            return;
-        // Otherwise a power cut could undo the rename.
-        using var folder = LibC.OpenFolder(Path.GetDirectoryName(Path.GetFullPath(path))!);
-        RandomAccess.FlushToDisk(folder);
+        using var file = Create(temporaryPath);
+        file.Write(content);
+        AtomicFile.Commit(file, temporaryPath, path);
     }
 
     /// <summary>Replaces any existing file.</summary>

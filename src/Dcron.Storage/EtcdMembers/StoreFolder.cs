@@ -6,8 +6,6 @@ namespace Dcron.Storage.EtcdMembers;
 /// <summary>The files of the node's etcd member, in the <c>store</c> subdirectory of the data directory.</summary>
 public sealed class StoreFolder(string dataDir)
 {
-    private const UnixFileMode OwnerReadWrite = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-
     public string Root { get; } = Path.Combine(dataDir, "store");
 
     /// <summary>The certificate and key of the store's CA, identical on all scheduler nodes.</summary>
@@ -36,32 +34,21 @@ public sealed class StoreFolder(string dataDir)
 
     public ClientCertificateCache ClientCertificate { get; } = new();
 
-    public static void Create(string folder)
-    {
-        if (OperatingSystem.IsWindows())
-            PrivateAccess.CreateFolder(folder);
-        else
-            Directory.CreateDirectory(folder, OwnerReadWrite | UnixFileMode.UserExecute);
-    }
-
+    // Unlike a PrivateFile, it inherits the directory's access rules on Windows.
     public static FileStream CreateFile(string path)
     {
         var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.ReadWrite };
         if (!OperatingSystem.IsWindows())
-            options.UnixCreateMode = OwnerReadWrite;
+            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
         return new FileStream(path, options);
     }
 
     /// <summary>Atomically writes a file that only this user can access.</summary>
     public static void Write(string path, string text)
     {
-        using (var file = CreateFile(path + ".new"))
-        {
-            file.Write(Encoding.UTF8.GetBytes(text));
-            file.Flush(flushToDisk: true);
-        }
-
-        File.Move(path + ".new", path, overwrite: true);
+        using var file = CreateFile(path + ".new");
+        file.Write(Encoding.UTF8.GetBytes(text));
+        AtomicFile.Commit(file, path + ".new", path);
     }
 
     /// <summary>Renames first, so that a crash cannot leave a partial copy that etcd would start from.</summary>

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Dcron.Runners.Platform;
 using Dcron.Storage.EtcdMembers;
 using Dcron.Storage.Options;
 using Etcdserverpb;
@@ -49,15 +50,16 @@ public sealed class EtcdMaintenance(ManagedEtcdSettings settings, long quota, Et
         if (settings.Snapshots == 0 || source is null || File.Exists(file))
             return;
 
-        StoreFolder.Create(settings.Folder.Snapshots);
+        PrivateFile.CreateFolder(settings.Folder.Snapshots);
         var size = (await admin.StatusAsync(source.ClientUrl!, cancel))?.DbSize;
         if (new DriveInfo(settings.Folder.Snapshots).AvailableFreeSpace < 2 * size)
             throw new IOException("not enough free disk space for a snapshot");
         var part = Path.Combine(settings.Folder.Snapshots, "part");
         try
         {
-            await FetchAsync(source.ClientUrl!, part, cancel);
-            File.Move(part, file);
+            await using var download = StoreFolder.CreateFile(part);
+            await FetchAsync(source.ClientUrl!, download, cancel);
+            AtomicFile.Commit(download, part, file);
         }
         finally
         {
@@ -116,9 +118,8 @@ public sealed class EtcdMaintenance(ManagedEtcdSettings settings, long quota, Et
     }
 
     // The stream's last message is the SHA-256 hash of the preceding data.
-    private async Task FetchAsync(string url, string path, CancellationToken cancel)
+    private async Task FetchAsync(string url, FileStream file, CancellationToken cancel)
     {
-        await using var file = StoreFolder.CreateFile(path);
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         using var call = admin
             .GetMaintenanceClient(url)
@@ -132,6 +133,5 @@ public sealed class EtcdMaintenance(ManagedEtcdSettings settings, long quota, Et
 
         if (!last.Span.SequenceEqual(hash.GetCurrentHash()))
             throw new IOException($"the snapshot from {url} failed its checksum");
-        file.Flush(flushToDisk: true);
     }
 }

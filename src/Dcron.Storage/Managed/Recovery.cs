@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Dcron.Runners.Platform;
 using Dcron.Storage.EtcdMembers;
 using Dcron.Storage.Options;
 using Grpc.Core;
@@ -91,7 +92,7 @@ public sealed class Recovery(StorageOptions config, TextWriter output, TimeProvi
     // recovery fails.
     private void CreateMissingFiles()
     {
-        StoreFolder.Create(Folder.Root);
+        PrivateFile.CreateFolder(Folder.Root);
         if (!File.Exists(Folder.Authority))
             StoreFolder.Write(Folder.Authority, StoreCertificates.NewAuthority(clock.GetUtcNow()));
         if (!File.Exists(Folder.Members))
@@ -153,11 +154,11 @@ public sealed class Recovery(StorageOptions config, TextWriter output, TimeProvi
 
     private void CopyData()
     {
-        StoreFolder.Create(WorkDirectory);
+        PrivateFile.CreateFolder(WorkDirectory);
         foreach (var file in Directory.GetFiles(Folder.Data, "*", SearchOption.AllDirectories))
         {
             var copy = Path.Combine(WorkDirectory, Path.GetRelativePath(Folder.Data, file));
-            StoreFolder.Create(Path.GetDirectoryName(copy)!);
+            PrivateFile.CreateFolder(Path.GetDirectoryName(copy)!);
             File.Copy(file, copy);
             using var written = File.OpenWrite(copy);
             written.Flush(flushToDisk: true);

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Dcron.Runners.Platform;
 using Dcron.Storage.EtcdMembers;
 using Dcron.Storage.Options;
 using Dcron.Storage.Sql;
@@ -57,7 +58,7 @@ public static class StoreSetup
         var (authority, store) = Read(grant);
         if (settings.Folder.HasData)
             return $"Keeping the existing store in {settings.Folder.Root} and all its data.";
-        StoreFolder.Create(settings.Folder.Root);
+        PrivateFile.CreateFolder(settings.Folder.Root);
         StoreFolder.Write(settings.Folder.Authority, authority);
         settings.Known.Save(store ?? new SavedMembership([settings.ClientUrl], 1, null) { Founds = true });
         string?[] lines =
