@@ -18,7 +18,7 @@ internal sealed class RefusalLog(ILoggingAdapter log, TimeProvider clock)
 
     public void Warn(string line)
     {
-        line = string.Concat(line.TrimEnd('.').Take(MaxLength).Select(c => char.IsControl(c) ? ' ' : c));
+        line = line.TrimEnd('.').KeepFirst(MaxLength).ReplaceControlCharacters();
         lock (logged)
         {
             if (clock.GetElapsedTime(since) >= Period)

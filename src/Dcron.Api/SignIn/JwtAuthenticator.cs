@@ -99,7 +99,7 @@ internal sealed class JwtAuthenticator(JwtSettings settings, OidcProvider provid
 
     // The issuer of a rejected token is untrusted input.
     private static string Sanitize(string? issuer) =>
-        string.Concat((issuer ?? "").Take(MaxIssuerLength).Select(c => char.IsControl(c) ? '?' : c));
+        (issuer ?? "").KeepFirst(MaxIssuerLength).ReplaceControlCharacters('?');
 
     private static DateTimeOffset AsUtc(DateTime time) => new(time.Ticks, TimeSpan.Zero);
 }

@@ -10,7 +10,7 @@ public sealed record Grant(string Group, Role Role, ImmutableArray<JobLabel> Lab
 
     /// <param name="name">Untrusted input, which is sanitized for logs and lists.</param>
     public Caller ToCaller(CallerKind kind, string name, string subject) =>
-        new(kind, string.Concat(name.Take(MaxNameLength).Select(c => char.IsControl(c) ? '?' : c)), Role, Labels)
+        new(kind, name.KeepFirst(MaxNameLength).ReplaceControlCharacters('?'), Role, Labels)
         {
             Subject = $"{kind}:{subject}",
         };

@@ -146,7 +146,7 @@ internal static class ClusterChecks
 
     public static IEnumerable<Finding> CheckAwaitedNodes(IEnumerable<AwaitedNode> nodes) =>
         from node in nodes
-        let attempts = node.Attempts == 1 ? "1 attempt is" : $"{node.Attempts} attempts are"
+        let attempts = DisplayText.Pluralize(node.Attempts, "attempt is", "attempts are")
         select new Finding(
             "awaited",
             "node-awaited",

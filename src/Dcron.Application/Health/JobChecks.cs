@@ -79,7 +79,7 @@ internal static class JobChecks
 
         return findings.Count > 0
             ? findings
-            : [Finding.Ok("channels", count == 1 ? "1 notification channel" : $"{count} notification channels")];
+            : [Finding.Ok("channels", DisplayText.Pluralize(count, "notification channel"))];
     }
 
     private static Finding ToFinding(ChannelInfo channel) =>

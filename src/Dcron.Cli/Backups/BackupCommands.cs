@@ -152,7 +152,7 @@ internal static class BackupCommands
             ", ",
             kinds
                 .Where((kind, i) => i == 0 || kind.Count > 0)
-                .Select(kind => $"{kind.Count} {kind.Word}{(kind.Count == 1 ? "" : "s")}")
+                .Select(kind => DisplayText.Pluralize(kind.Count, kind.Word))
         );
     }
 }

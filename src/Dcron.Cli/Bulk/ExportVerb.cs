@@ -44,7 +44,7 @@ internal static class ExportVerb
                             terminal.Out.WriteLine(document.GetRawText());
                     }
                 );
-                terminal.PrintNote((showProgress ? "\r" : "") + (count == 1 ? "1 job" : $"{count} jobs"));
+                terminal.PrintNote((showProgress ? "\r" : "") + DisplayText.Pluralize(count, "job"));
 
                 JsonElement Read(string line)
                 {

@@ -3,6 +3,7 @@ using System.Text.Json;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
+using static Dcron.Core.Primitives.DisplayText;
 
 namespace Dcron.Cli.Check;
 
@@ -58,8 +59,6 @@ internal static class CheckVerb
             lenient,
         };
     }
-
-    private static string Pluralize(int count, string noun) => $"{count} {noun}{(count == 1 ? "" : "s")}";
 
     private static void Write(Utf8JsonWriter json, IEnumerable<FileProblem> problems)
     {

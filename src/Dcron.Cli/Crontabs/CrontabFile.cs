@@ -119,7 +119,7 @@ internal sealed class CrontabFile(string name, string? source)
 
     private static string ToExcerpt(string text)
     {
-        var printable = new string([.. text.Take(MaxExcerptLength).Select(c => char.IsControl(c) ? ' ' : c)]);
+        var printable = text.KeepFirst(MaxExcerptLength).ReplaceControlCharacters();
         return text.Length > MaxExcerptLength ? printable + "..." : printable;
     }
 }

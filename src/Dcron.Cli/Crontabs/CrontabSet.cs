@@ -110,7 +110,7 @@ internal sealed class CrontabSet(
         );
 
         static string? FormatCount(int count, string noun, string text) =>
-            count == 0 ? null : $"{count} {noun}{(count == 1 ? "" : "s")} {text}";
+            count == 0 ? null : $"{DisplayText.Pluralize(count, noun)} {text}";
     }
 
     /// <exception cref="Failure">The crontabs contain no jobs.</exception>

@@ -23,7 +23,7 @@ internal static class DoctorVerb
                     is > 0
                         and var failed
                 )
-                    throw Failure.Refused(failed == 1 ? "1 check failed" : $"{failed} checks failed", []);
+                    throw Failure.Refused($"{DisplayText.Pluralize(failed, "check")} failed", []);
             }
         );
 

@@ -3,6 +3,7 @@ using System.CommandLine;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
+using static Dcron.Core.Primitives.DisplayText;
 
 namespace Dcron.Cli.Executions;
 
@@ -43,7 +44,7 @@ internal static class ExecutionKill
                             consent.Confirm(
                                 parsed,
                                 session.Terminal,
-                                $"Kill {FormatCount(open.Count)} of {name}?",
+                                $"Kill {Pluralize(open.Count, "execution")} of {name}?",
                                 named: false
                             );
                         await KillAllAsync(session, name, open, why, "unfinished", cancel);
@@ -85,7 +86,7 @@ internal static class ExecutionKill
                 if (active.Count == 0)
                     await session.Api.GetJobAsync(job, cancel);
                 else
-                    consent.Confirm(parsed, session.Terminal, $"Kill {FormatCount(active.Count)} of {job}?");
+                    consent.Confirm(parsed, session.Terminal, $"Kill {Pluralize(active.Count, "execution")} of {job}?");
                 await KillAllAsync(
                     session,
                     job,
@@ -157,12 +158,11 @@ internal static class ExecutionKill
                 session.Terminal.Out.WriteLineAsync(
                     killed.IsEmpty
                         ? $"{job} has no {kind} executions"
-                        : $"killing {FormatCount(killed.Count)} of {job}{DescribeAwaitedNodes(killed.Select(one => one.Value))}"
+                        : $"killing {Pluralize(killed.Count, "execution")} of {job}"
+                            + DescribeAwaitedNodes(killed.Select(one => one.Value))
                 )
         );
     }
-
-    private static string FormatCount(int executions) => executions == 1 ? "1 execution" : $"{executions} executions";
 
     private static string DescribeKill(KilledResponse answer)
     {

@@ -45,7 +45,7 @@ internal static class OutputDeletion
                 session.PrintMessage(
                     answer,
                     target,
-                    $"deleted the output of {answer.Value.Executions} execution{(answer.Value.Executions == 1 ? "" : "s")}"
+                    $"deleted the output of {DisplayText.Pluralize(answer.Value.Executions, "execution")}"
                 );
                 if (answer.Value.Running.Count > 0)
                     throw Failure.Refused(

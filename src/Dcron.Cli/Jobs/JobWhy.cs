@@ -93,12 +93,12 @@ internal static class JobWhy
             terminal.Out.WriteLine("Currently blocked by:");
         else if (answer.Finding is { } found)
             terminal.Out.WriteLine(
-                ReplaceControlCharacters($"The job is failing: {found.Cause.TrimEnd('.')}. {found.Remedy}")
+                $"The job is failing: {found.Cause.TrimEnd('.')}. {found.Remedy}".ReplaceControlCharacters()
             );
         else
             terminal.Out.WriteLine("Nothing is blocking this job.");
         foreach (var reason in reasons)
-            terminal.Out.WriteLine("  " + ReplaceControlCharacters(reason));
+            terminal.Out.WriteLine("  " + reason.ReplaceControlCharacters());
     }
 
     private static void PrintDetail(Terminal terminal, WhyResponse answer)
@@ -107,7 +107,7 @@ internal static class JobWhy
         if (reasons.Count > 0)
             terminal.Out.WriteLine($"{answer.Job} was not due at {answer.At?.Text()}:");
         foreach (var reason in reasons)
-            terminal.Out.WriteLine("  " + ReplaceControlCharacters(reason));
+            terminal.Out.WriteLine("  " + reason.ReplaceControlCharacters());
         var entries = answer.Items;
         if (reasons.Count > 0 && entries.Count > 0)
             terminal.Out.WriteLine("Nearest due times:");
@@ -173,7 +173,4 @@ internal static class JobWhy
         return string.Join(",", nodes)
             + (candidates.Count > nodes.Count ? $" and {candidates.Count - nodes.Count} more" : "");
     }
-
-    private static string ReplaceControlCharacters(string text) =>
-        new([.. text.Select(c => char.IsControl(c) ? ' ' : c)]);
 }

@@ -23,20 +23,12 @@ internal sealed class Facts
         {
             // Align the continuation lines of a multi-line value, such as a script, with its first line.
             var heading = AnsiStyle.Paint(terminal, AnsiStyle.Heading, name) + new string(' ', width - name.Length);
-            foreach (
-                var line in value.ReplaceLineEndings("\n").TrimEnd('\n').Split('\n').Select(ReplaceControlCharacters)
-            )
+            var lines = value.ReplaceLineEndings("\n").TrimEnd('\n').Split('\n');
+            foreach (var line in lines.Select(text => text.ReplaceControlCharacters()))
             {
                 terminal.Out.WriteLine(heading + AnsiStyle.Paint(terminal, AnsiStyle.ForStatus(line), line));
                 heading = new string(' ', width);
             }
         }
-    }
-
-    private static string ReplaceControlCharacters(string line)
-    {
-        if (!line.Any(char.IsControl))
-            return line;
-        return new string([.. line.Select(c => char.IsControl(c) ? ' ' : c)]);
     }
 }

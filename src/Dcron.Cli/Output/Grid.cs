@@ -36,7 +36,7 @@ internal sealed class Grid(params string[] headings)
     public bool EndsWithReason { get; init; }
 
     public void Add(params object?[] cells) =>
-        rows.Add([.. cells.Select(cell => ReplaceControlCharacters(ValueText.Format(cell)))]);
+        rows.Add([.. cells.Select(cell => ValueText.Format(cell).ReplaceControlCharacters())]);
 
     public void Print(Terminal terminal)
     {
@@ -55,14 +55,6 @@ internal sealed class Grid(params string[] headings)
             PrintTable(terminal, shown, cells, widths);
         else
             PrintColumns(terminal.Out, widths);
-    }
-
-    /// <summary>Prevents untrusted text from moving the terminal's cursor.</summary>
-    private static string ReplaceControlCharacters(string text)
-    {
-        if (!text.Any(char.IsControl))
-            return text;
-        return new string([.. text.Select(c => char.IsControl(c) ? ' ' : c)]);
     }
 
     private static void PrintTable(Terminal terminal, string[] shown, List<string[]> body, int[] widths)

@@ -1,5 +1,6 @@
 using Dcron.Core.Executor;
 using Dcron.Core.Nodes;
+using static Dcron.Core.Primitives.DisplayText;
 
 namespace Dcron.Core.Health;
 
@@ -105,7 +106,8 @@ internal static class StallRules
             return null;
         return new(
             StallCauses.Unresponsive,
-            $"its executor does not respond, with {FormatAttemptCount(waiting.Count)} overdue and {running.Count} running",
+            $"its executor does not respond, with {Pluralize(waiting.Count, "attempt")} overdue "
+                + $"and {running.Count} running",
             SelectJobs(waiting.Concat(running))
         );
     }
@@ -120,7 +122,8 @@ internal static class StallRules
             ? null
             : new(
                 StallCauses.ResultsMissing,
-                $"{FormatAttemptCount(expected.Count - answer.Running)} ended without a result reaching the scheduler",
+                $"{Pluralize(expected.Count - answer.Running, "attempt")} ended without a result "
+                    + "reaching the scheduler",
                 SelectJobs(expected)
             );
     }
@@ -129,7 +132,7 @@ internal static class StallRules
         node.ItemsInState(WorkState.Overrun) is { Count: > 0 } overrun
             ? new(
                 StallCauses.TimeoutOverrun,
-                $"{FormatAttemptCount(overrun.Count)} still running after the timeout and the kill grace",
+                $"{Pluralize(overrun.Count, "attempt")} still running after the timeout and the kill grace",
                 SelectJobs(overrun)
             )
             : null;
@@ -155,7 +158,7 @@ internal static class StallRules
     {
         if (node.MovingQueues.Count > 0 || node.ItemsInState(WorkState.Waiting) is not { Count: > 0 } waiting)
             return null;
-        var overdue = $"{FormatAttemptCount(waiting.Count)} overdue";
+        var overdue = $"{Pluralize(waiting.Count, "attempt")} overdue";
         var holders = node.ItemsInState(WorkState.Running);
         if (node.Probe?.Answer is not { } answer)
             return new(StallCauses.NotStarting, overdue, SelectJobs(waiting));
@@ -210,8 +213,6 @@ internal static class StallRules
                 "the scheduler stopped planning jobs after an internal error",
                 node.Quarantined
             );
-
-    private static string FormatAttemptCount(int count) => count == 1 ? "1 attempt" : $"{count} attempts";
 
     private static IEnumerable<JobId> SelectJobs(IEnumerable<WorkItem> items) => items.Select(item => item.Job);
 

@@ -75,7 +75,7 @@ public static class NodeProblems
     public static string Shorten(string text)
     {
         var kept = text.Length <= MaxLength ? text : text[..(MaxLength - 3)] + "...";
-        return string.Concat(kept.Select(c => char.IsControl(c) ? ' ' : c));
+        return kept.ReplaceControlCharacters();
     }
 
     /// <summary>

@@ -27,7 +27,7 @@ internal sealed record TextRule(int MaxBytes, string? Example = null, bool Lines
     public static string ToPrintable(string text)
     {
         var cut = text.Length > 60 ? text[..57] + "..." : text;
-        return cut.Any(char.IsControl) ? new string([.. cut.Select(c => char.IsControl(c) ? '\uFFFD' : c)]) : cut;
+        return cut.ReplaceControlCharacters('\uFFFD');
     }
 
     private bool IsForbidden(char c) => char.IsControl(c) && c != '\t' && !(Lines && c is '\n' or '\r');

@@ -133,11 +133,11 @@ internal sealed class CronFields
     {
         if (count is 5 or 6)
             return $"'{text}' is not a valid cron expression{CronHints.ForExpression(text)}";
-        var noun = count == 1 ? "field" : "fields";
+        var fields = DisplayText.Pluralize(count, "field");
         var hint =
             count == 7
                 ? "; a year field is not supported, so use startsAt and expiresAt"
                 : CronHints.ForExpression(text);
-        return $"'{text}' has {count} {noun}; a cron expression has 5 (minute, hour, day of month, month, day of week) or 6 (seconds first){hint}";
+        return $"'{text}' has {fields}; a cron expression has 5 (minute, hour, day of month, month, day of week) or 6 (seconds first){hint}";
     }
 }

@@ -125,6 +125,5 @@ public static class Chains
         }
     }
 
-    private static string Printable(string text) =>
-        string.Concat(text.Take(100).Select(c => char.IsControl(c) ? '?' : c));
+    private static string Printable(string text) => text.KeepFirst(100).ReplaceControlCharacters('?');
 }

@@ -74,7 +74,7 @@ internal sealed class ReadyNotice(
             var count = (
                 await services.GetRequiredKeyedService<IJobProjection>(Unguarded.Key).FreshAsync(cancel)
             ).Count;
-            return count == 1 ? "1 job" : $"{count} jobs";
+            return DisplayText.Pluralize(count, "job");
         }
         catch (SchedulerUnavailableException)
         {

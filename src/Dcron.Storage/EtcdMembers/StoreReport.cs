@@ -14,14 +14,13 @@ public sealed record StoreReport(string Text, bool IsWarning)
         var away = members.Where(m => !m.IsHealthy && m.ClientUrl is not null).ToList();
         var tolerableFailures = voters.Count(m => m.IsHealthy) - (voters.Count / 2) - 1;
         var survives =
-            tolerableFailures > 0
-                ? $"can tolerate {tolerableFailures} {(tolerableFailures == 1 ? "failure" : "failures")}"
+            tolerableFailures > 0 ? $"can tolerate {DisplayText.Pluralize(tolerableFailures, "failure")}"
             : members.Count < 3 ? "cannot tolerate a failure yet: that requires three scheduler nodes"
             : "cannot tolerate another failure";
         var names = string.Join(", ", voters.Select(m => m.Name));
         string[] sentences =
         [
-            $"The store has {voters.Count} voting {(voters.Count == 1 ? "member" : "members")} ({names}) and {survives}.",
+            $"The store has {DisplayText.Pluralize(voters.Count, "voting member")} ({names}) and {survives}.",
             .. members
                 .Where(m => !m.IsVoter)
                 .Select(m =>

@@ -1,5 +1,6 @@
 using Dcron.Actors.Client;
 using Dcron.Application.Access;
+using static Dcron.Core.Primitives.DisplayText;
 
 namespace Dcron.Api.Native.Bulk;
 
@@ -24,7 +25,7 @@ internal static class JobsExport
         var notes = DescribeOmissions(jobs, full, drained).ToList();
         if (jobs.Count < all.Count)
             notes.Add(
-                $"This export omits {Pluralize(all.Count - jobs.Count, "job", "jobs")} of watched crontabs. Copy the files instead."
+                $"This export omits {Pluralize(all.Count - jobs.Count, "job")} of watched crontabs. Copy the files instead."
             );
         return new ExportedJobs(
             jobs,
@@ -46,12 +47,10 @@ internal static class JobsExport
             yield return $"{Pluralize(paused, "job is", "jobs are")} paused, but this export omits pauses, so {(paused == 1 ? "it" : "they")} will run "
                 + $"wherever the export is applied. {useFullExport} pauses.";
         if (!full && calendars > 0)
-            yield return $"Jobs refer to {Pluralize(calendars, "calendar", "calendars")} that this export omits. {useFullExport} calendars.";
+            yield return $"Jobs refer to {Pluralize(calendars, "calendar")} that this export omits. {useFullExport} calendars.";
         if (full && jobs.Any(j => j.Pause is { Rule: not null }))
             yield return "Label and cluster-wide pauses are not exported. Each job that they cover is exported as paused.";
         if (drained.Count > 0)
             yield return $"This export does not record that these nodes are drained: {string.Join(", ", drained)}.";
     }
-
-    private static string Pluralize(int count, string one, string many) => $"{count} {(count == 1 ? one : many)}";
 }

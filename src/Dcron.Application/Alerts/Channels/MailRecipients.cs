@@ -46,7 +46,9 @@ internal sealed class MailRecipients
     // Permanent refusals come first: the detail is truncated, and no retry will report them again.
     private IEnumerable<string> Problems() =>
         [
-            .. invalid == 0 ? [] : new[] { $"skipped {invalid} invalid {(invalid == 1 ? "address" : "addresses")}" },
+            .. invalid == 0
+                ? []
+                : new[] { "skipped " + DisplayText.Pluralize(invalid, "invalid address", "invalid addresses") },
             .. refusals
                 .OrderBy(refusal => !refusal.IsPermanent)
                 .Select(one => $"{(one.IsPermanent ? "rejected" : "deferred")} for {one.Address} ({one.Reply})"),

@@ -1,0 +1,15 @@
+namespace Dcron.Core.Primitives;
+
+/// <summary>Formats text for messages, logs and terminals.</summary>
+public static class DisplayText
+{
+    /// <summary><c>1 job</c>, <c>2 jobs</c>.</summary>
+    public static string Pluralize(long count, string singular, string? plural = null) =>
+        $"{count} {(count == 1 ? singular : plural ?? singular + "s")}";
+
+    /// <summary>Prevents untrusted text from forging a log line or moving a terminal's cursor.</summary>
+    public static string ReplaceControlCharacters(this string text, char replacement = ' ') =>
+        text.Any(char.IsControl) ? string.Concat(text.Select(c => char.IsControl(c) ? replacement : c)) : text;
+
+    public static string KeepFirst(this string text, int length) => text[..Math.Min(text.Length, length)];
+}
