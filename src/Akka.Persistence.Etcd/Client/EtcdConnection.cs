@@ -1,5 +1,8 @@
 using System.Diagnostics;
+using System.Runtime.CompilerServices;
+using Akka.Persistence.Etcd.Keys;
 using Etcdserverpb;
+using Google.Protobuf;
 using Grpc.Core;
 
 namespace Akka.Persistence.Etcd.Client;
@@ -53,6 +56,32 @@ public sealed class EtcdConnection : IDisposable
     /// <exception cref="EtcdException">All attempts failed, or etcd refused the call.</exception>
     public Task<RangeResponse> RangeAsync(string what, RangeRequest request, CancellationToken stop = default) =>
         CallAsync(what, (e, o) => e.Kv.RangeAsync(request, o), stop);
+
+    /// <summary>Lazily reads all keys with a prefix. Each page may have a later revision.</summary>
+    internal async IAsyncEnumerable<RangeResponse> ReadPagesAsync(
+        string what,
+        ByteString prefix,
+        int pageSize,
+        bool keysOnly,
+        [EnumeratorCancellation] CancellationToken stop
+    )
+    {
+        var request = new RangeRequest
+        {
+            Key = prefix,
+            RangeEnd = EtcdKeys.EndOf(prefix),
+            Limit = pageSize,
+            KeysOnly = keysOnly,
+        };
+        while (true)
+        {
+            var page = await RangeAsync(what, request, stop);
+            yield return page;
+            if (!page.More)
+                yield break;
+            request.Key = EtcdKeys.After(page.Kvs[^1].Key);
+        }
+    }
 
     /// <summary>Runs a call, retrying across endpoints until the deadline.</summary>
     /// <param name="what">Names the call in error messages, as in "Replay of 'id'".</param>

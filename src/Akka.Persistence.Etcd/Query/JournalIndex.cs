@@ -27,11 +27,11 @@ internal sealed class JournalIndex(EtcdConnection connection, EtcdKeys keys, int
         var picked = new SortedDictionary<long, List<ByteString>>();
         var count = 0;
         var bound = long.MaxValue;
-        await foreach (var (page, revision) in ReadPagesAsync(stop))
+        await foreach (var page in ReadPagesAsync(stop))
         {
             if (through == 0)
-                through = revision;
-            foreach (var kv in page)
+                through = page.Header.Revision;
+            foreach (var kv in page.Kvs)
             {
                 if (
                     kv.CreateRevision > through
@@ -60,8 +60,8 @@ internal sealed class JournalIndex(EtcdConnection connection, EtcdKeys keys, int
     {
         var last = new SortedDictionary<long, List<ByteString>>();
         var kept = 0;
-        await foreach (var (page, _) in ReadPagesAsync(stop))
-        foreach (var kv in page)
+        await foreach (var page in ReadPagesAsync(stop))
+        foreach (var kv in page.Kvs)
         {
             kept += Add(last, kv);
             while (kept - last.First().Value.Count is var rest && rest >= count)
@@ -88,24 +88,6 @@ internal sealed class JournalIndex(EtcdConnection connection, EtcdKeys keys, int
     private static IEnumerable<JournalEntry> ToEntries(SortedDictionary<long, List<ByteString>> transactions) =>
         transactions.SelectMany(t => JournalEntry.FromTransaction(t.Key, t.Value));
 
-    private async IAsyncEnumerable<(IEnumerable<Mvccpb.KeyValue> Keys, long Revision)> ReadPagesAsync(
-        [EnumeratorCancellation] CancellationToken stop
-    )
-    {
-        var request = new RangeRequest
-        {
-            Key = keys.Events,
-            RangeEnd = EtcdKeys.EndOf(keys.Events),
-            Limit = PageSize,
-            KeysOnly = true,
-        };
-        while (true)
-        {
-            var page = await connection.RangeAsync("Reading all events", request, stop);
-            yield return (page.Kvs, page.Header.Revision);
-            if (!page.More)
-                yield break;
-            request.Key = EtcdKeys.After(page.Kvs[^1].Key);
-        }
-    }
+    private IAsyncEnumerable<RangeResponse> ReadPagesAsync(CancellationToken stop) =>
+        connection.ReadPagesAsync("Reading all events", keys.Events, PageSize, keysOnly: true, stop);
 }

@@ -61,16 +61,16 @@ internal sealed class PersistenceIds(EtcdConnection connection, EtcdKeys keys, I
         [EnumeratorCancellation] CancellationToken stop
     )
     {
-        var request = new RangeRequest
+        var through = 0L;
+        var pages = connection.ReadPagesAsync(
+            "Reading persistence ids",
+            keys.PersistenceIds,
+            PageSize,
+            keysOnly: true,
+            stop
+        );
+        await foreach (var page in pages)
         {
-            Key = keys.PersistenceIds,
-            RangeEnd = EtcdKeys.EndOf(keys.PersistenceIds),
-            Limit = PageSize,
-            KeysOnly = true,
-        };
-        for (var through = 0L; ; )
-        {
-            var page = await connection.RangeAsync("Reading persistence ids", request, stop);
             if (through == 0)
                 through = page.Header.Revision;
             yield return (
@@ -81,9 +81,6 @@ internal sealed class PersistenceIds(EtcdConnection connection, EtcdKeys keys, I
                 ],
                 through
             );
-            if (!page.More)
-                yield break;
-            request.Key = EtcdKeys.After(page.Kvs[^1].Key);
         }
     }
 }

@@ -28,11 +28,11 @@ internal sealed class TagIndex(EtcdConnection connection, EtcdKeys keys, string 
     {
         // A max-heap, so that a smaller offset evicts the largest.
         var first = new PriorityQueue<TagEntry, long>(Comparer<long>.Create((a, b) => b.CompareTo(a)));
-        await foreach (var (entries, revision) in ReadPagesAsync(stop))
+        await foreach (var page in ReadPagesAsync(stop))
         {
             if (through == 0)
-                through = revision;
-            foreach (var entry in entries)
+                through = page.Header.Revision;
+            foreach (var entry in page.Kvs.Select(TagEntry.Parse))
             {
                 if (entry.LastOffset <= after || entry.Revision > through)
                     continue;
@@ -53,8 +53,8 @@ internal sealed class TagIndex(EtcdConnection connection, EtcdKeys keys, string 
     public async Task<long> FindOffsetFromEndAsync(int count, CancellationToken stop)
     {
         var last = new PriorityQueue<long, long>();
-        await foreach (var (entries, _) in ReadPagesAsync(stop))
-        foreach (var offset in entries.Select(e => e.Offset))
+        await foreach (var page in ReadPagesAsync(stop))
+        foreach (var offset in page.Kvs.Select(kv => TagEntry.Parse(kv).Offset))
             if (last.Count < count)
                 last.Enqueue(offset, offset);
             else
@@ -62,23 +62,6 @@ internal sealed class TagIndex(EtcdConnection connection, EtcdKeys keys, string 
         return last.TryPeek(out var least, out _) ? least - 1 : TagEntry.LastOffsetOf(0);
     }
 
-    private async IAsyncEnumerable<(IEnumerable<TagEntry> Entries, long Revision)> ReadPagesAsync(
-        [EnumeratorCancellation] CancellationToken stop
-    )
-    {
-        var request = new RangeRequest
-        {
-            Key = keys.Tag(tag),
-            RangeEnd = EtcdKeys.EndOf(keys.Tag(tag)),
-            Limit = PageSize,
-        };
-        while (true)
-        {
-            var page = await connection.RangeAsync(what, request, stop);
-            yield return (page.Kvs.Select(TagEntry.Parse), page.Header.Revision);
-            if (!page.More)
-                yield break;
-            request.Key = EtcdKeys.After(page.Kvs[^1].Key);
-        }
-    }
+    private IAsyncEnumerable<RangeResponse> ReadPagesAsync(CancellationToken stop) =>
+        connection.ReadPagesAsync(what, keys.Tag(tag), PageSize, keysOnly: false, stop);
 }

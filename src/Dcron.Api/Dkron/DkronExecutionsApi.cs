@@ -150,27 +150,22 @@ internal static class DkronExecutionsApi
         view.Attempts.Select(DkronExecution.From).OfType<DkronExecution>();
 
     // Skips armed executions, which are listed first but have no Dkron equivalent until they start.
-    private static async Task<List<ExecutionView>> ListNewestAsync(
+    private static ValueTask<List<ExecutionView>> ListNewestAsync(
         JobId job,
         IDcronClient client,
         CancellationToken cancel
-    )
-    {
-        var newest = new List<ExecutionView>();
-        string? cursor = null;
-        for (var pages = 0; pages < MaxPages && newest.Count < MaxListedExecutions; pages++)
-        {
-            var page = await client.ListExecutionsAsync(job, cursor, MaxListedExecutions, cancel);
-            newest.AddRange(
-                page.Items.Where(view => ToDkronExecutions(view).Any()).Take(MaxListedExecutions - newest.Count)
-            );
-            if (page.Next is null)
-                break;
-            cursor = page.Next;
-        }
+    ) =>
+        ReadExecutionsAsync(job, client, cancel)
+            .Where(view => ToDkronExecutions(view).Any())
+            .Take(MaxListedExecutions)
+            .ToListAsync(cancel);
 
-        return newest;
-    }
+    private static IAsyncEnumerable<ExecutionView> ReadExecutionsAsync(
+        JobId job,
+        IDcronClient client,
+        CancellationToken cancel
+    ) =>
+        Paging.ReadItemsAsync(cursor => client.ListExecutionsAsync(job, cursor, MaxListedExecutions, cancel), MaxPages);
 
     // Lists omit output. Each output is truncated as it is read, because together they may not fit in memory.
     private static async Task<List<DkronExecution>> LoadOutputAsync(
@@ -201,19 +196,9 @@ internal static class DkronExecutionsApi
         CancellationToken cancel
     )
     {
-        string? cursor = null;
-        for (var pages = 0; pages < MaxPages; pages++)
-        {
-            var page = await client.ListExecutionsAsync(job, cursor, MaxListedExecutions, cancel);
-            foreach (var view in page.Items)
-                if (ToDkronExecutions(view).Any(execution => execution.Id == id))
-                    return view.Id;
-
-            if (page.Next is null)
-                return null;
-            cursor = page.Next;
-        }
-
+        await foreach (var view in ReadExecutionsAsync(job, client, cancel))
+            if (ToDkronExecutions(view).Any(execution => execution.Id == id))
+                return view.Id;
         return null;
     }
 

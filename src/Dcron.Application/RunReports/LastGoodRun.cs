@@ -61,17 +61,10 @@ internal sealed class LastGoodRun(IDcronClient client, JobAuditSource? audit, bo
             Outcomes = [Outcome.Succeeded],
             To = failed.Due,
         };
-        string? cursor = null;
-        for (var pages = 0; pages < MaxPages; pages++)
-        {
-            var page = await client.FindExecutionsAsync(query, cursor, 1, cancel);
-            if (page.Items is [var good, ..])
-                return await client.FindExecutionAsync(good.Id, cancel);
-            if ((cursor = page.Next) is null)
-                break;
-        }
-
-        return null;
+        var success = await Paging
+            .ReadItemsAsync(cursor => client.FindExecutionsAsync(query, cursor, 1, cancel), MaxPages)
+            .FirstOrDefaultAsync(cancel);
+        return success is null ? null : await client.FindExecutionAsync(success.Id, cancel);
     }
 
     private async Task<List<AuditEntry>> ReadEditsAsync(JobId job, long after, long through, CancellationToken cancel)

@@ -20,6 +20,16 @@ public static class Paging
         } while (cursor is not null);
     }
 
+    /// <summary>Lazily reads the items of at most <paramref name="maxPages"/> pages.</summary>
+    public static IAsyncEnumerable<T> ReadItemsAsync<T>(Func<string?, Task<Page<T>>> readPage, int maxPages) =>
+        ReadPagesAsync(readPage).Take(maxPages).SelectMany(page => page.Items);
+
+    /// <summary>Lazily reads the pages of a list whose cursor is a job name.</summary>
+    public static IAsyncEnumerable<Page<T>> ReadJobPagesAsync<T>(
+        Func<JobId?, Task<Page<T>>> readPage,
+        JobId? after = null
+    ) => ReadPagesAsync(cursor => readPage(cursor is null ? null : JobId.Of(cursor)), after?.Value);
+
     /// <summary>
     /// Joins batches into one page of at most <paramref name="limit"/> items. If the batches run out first, the page
     /// gets the cursor of the last one, so a caller can bound the work with <c>Take</c>.
