@@ -113,10 +113,8 @@ internal sealed class LocalOutbox
     private void Write(Entry entry, LocalResults results)
     {
         var bytes = LocalFiles.Encode(results);
-        (entry.Bytes, entry.Unwritten) = (
-            bytes.Length,
-            LocalStore.Try(() => PrivateFile.Write(PathOf(entry), bytes)) is null ? null : bytes
-        );
+        entry.Bytes = bytes.Length;
+        entry.Unwritten = LocalStore.Try(() => PrivateFile.Write(PathOf(entry), bytes)) is null ? null : bytes;
     }
 
     private LocalResults Read(Entry entry)

@@ -50,12 +50,10 @@ internal sealed class LocalPlanner
             Runaway = RunawayLimits.Off,
             AcceptsLinks = false,
         };
-        (this.boot, savedBoot, Duplicates, onceLines) = (
-            boot,
-            saved?.Boot ?? boot,
-            saved?.Duplicates ?? [],
-            saved?.OnceLines ?? []
-        );
+        this.boot = boot;
+        savedBoot = saved?.Boot ?? boot;
+        Duplicates = saved?.Duplicates ?? [];
+        onceLines = saved?.OnceLines ?? [];
         Now = Instants.Later(clock, saved?.Cursor ?? clock);
         partition = new Partition(own, log);
         partition.Recover(new PartitionSnapshot(saved?.Jobs ?? [], [], []) { Deleted = saved?.Removed ?? [] });

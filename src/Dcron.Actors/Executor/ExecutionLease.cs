@@ -26,10 +26,8 @@ internal sealed class ExecutionLease(TimeSpan length, IBootClock clock)
     /// <param name="joining">Scheduler nodes that are joining.</param>
     public long BeginRequest(IReadOnlyList<Address> schedulers, IReadOnlyList<Address>? joining = null)
     {
-        (this.schedulers, schedulersIncludingJoining) = (
-            schedulers,
-            joining is { Count: > 0 } ? [.. schedulers, .. joining] : schedulers
-        );
+        this.schedulers = schedulers;
+        schedulersIncludingJoining = joining is { Count: > 0 } ? [.. schedulers, .. joining] : schedulers;
         foreach (var gone in confirmed.Keys.Except(schedulersIncludingJoining).ToList())
             confirmed.Remove(gone);
         validFrom = ComputeValidFrom();

@@ -56,7 +56,8 @@ internal sealed class TrimPlan
         {
             if (!jobWrites.TryGetValue(job, out var entry))
                 jobWrites[job] = entry = new JobWrites();
-            (entry.Keep, entry.Rows) = (keep, Math.Max(entry.Rows, Math.Max(1, keep.Keep / 10)));
+            entry.Keep = keep;
+            entry.Rows = Math.Max(entry.Rows, Math.Max(1, keep.Keep / 10));
         }
     }
 

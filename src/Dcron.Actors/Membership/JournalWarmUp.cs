@@ -10,18 +10,15 @@ namespace Dcron.Actors.Membership;
 /// plugins, connects and compiles queries, which takes up to two seconds on PostgreSQL. It receives each
 /// <see cref="MemberList"/>, and stops when done.
 /// </summary>
-internal sealed class JournalWarmUp : UntypedActor
+internal sealed class JournalWarmUp(TimeProvider clock) : UntypedActor
 {
     /// <summary>
     /// How long a new store is left to the founding node, because concurrent schema creation would conflict.
     /// </summary>
     public static readonly TimeSpan DelayAfterFounding = TimeSpan.FromSeconds(15);
 
-    private readonly TimeProvider clock;
-    private readonly WakeTimer timer;
+    private readonly WakeTimer timer = new(clock, Context.Self);
     private bool isPlanned;
-
-    public JournalWarmUp(TimeProvider clock) => (this.clock, timer) = (clock, new WakeTimer(clock, Self));
 
     protected override void PostStop() => timer.Dispose();
 

@@ -14,7 +14,8 @@ namespace Dcron.Actors.Nodes;
 /// a scheduler node it also confirms execution leases: it answers an executor's pulses until that member is downed or
 /// removed. All of its state comes from gossip or is resent every second, so a restart loses nothing.
 /// </summary>
-public sealed class NodeDirectoryActor : UntypedActor
+/// <param name="membership">The membership actor. Null if this node has none.</param>
+public sealed class NodeDirectoryActor(TimeProvider clock, IActorRef? membership = null) : UntypedActor
 {
     private static readonly Comparer<NodeView> ByName = Comparer<NodeView>.Create(
         (a, b) => string.CompareOrdinal(a.Name, b.Name)
@@ -25,9 +26,7 @@ public sealed class NodeDirectoryActor : UntypedActor
     /// </summary>
     private static readonly TimeSpan MismatchGrace = TimeSpan.FromSeconds(3);
 
-    private readonly TimeProvider clock;
-    private readonly WakeTimer mismatchTimer;
-    private readonly IActorRef? membership;
+    private readonly WakeTimer mismatchTimer = new(clock, Context.Self);
     private readonly Cluster cluster = Cluster.Get(Context.System);
     private readonly ILoggingAdapter log = Context.GetLogger();
     private readonly Dictionary<Address, Member> members = [];
@@ -42,10 +41,6 @@ public sealed class NodeDirectoryActor : UntypedActor
     private long term;
     private bool tableDecides;
     private Drains drains = Drains.None;
-
-    /// <param name="membership">The membership actor. Null if this node has none.</param>
-    public NodeDirectoryActor(TimeProvider clock, IActorRef? membership = null) =>
-        (this.clock, this.membership, mismatchTimer) = (clock, membership, new WakeTimer(clock, Self));
 
     protected override void PreStart()
     {

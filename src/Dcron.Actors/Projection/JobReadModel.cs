@@ -24,7 +24,9 @@ public sealed class JobReadModel
         DateTimeOffset? staleSince
     )
     {
-        (this.rows, Jobs, Remains) = (rows, new JobViewList(rows), remains);
+        this.rows = rows;
+        Jobs = new JobViewList(rows);
+        Remains = remains;
         Version = version;
         Complete = complete;
         StaleSince = staleSince;

@@ -223,7 +223,10 @@ internal static partial class WireMapper
         if (view.StartedAt is { } started)
             proto.StartedAt = Millis(started);
         if (view.Result is { } result)
-            (proto.Outcome, proto.FinishedAt) = (MapEnum(result.Outcome), Millis(result.FinishedAt));
+        {
+            proto.Outcome = MapEnum(result.Outcome);
+            proto.FinishedAt = Millis(result.FinishedAt);
+        }
         if (view.Result?.Usage is { } usage)
             proto.Usage = usage.ToProto();
         if (view.Result?.ExitCode is { } code)

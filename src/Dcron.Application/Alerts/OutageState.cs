@@ -21,7 +21,9 @@ public sealed partial class OutageState
 
     public OutageState(ApplicationOptions options, ILogger<OutageState> log)
     {
-        (this.options, this.log, State) = (options, log, new AlertState(options.NodeName));
+        this.options = options;
+        this.log = log;
+        State = new AlertState(options.NodeName);
         TryFileOperation(() =>
             State.Apply(
                 (

@@ -94,7 +94,10 @@ public sealed class RerunQueue(
         lock (gate)
         {
             if (queued.Count > 0 && !isRunning)
-                (isRunning, _) = (true, Task.Run(RunAsync, CancellationToken.None));
+            {
+                isRunning = true;
+                _ = Task.Run(RunAsync, CancellationToken.None);
+            }
         }
 
         return results;

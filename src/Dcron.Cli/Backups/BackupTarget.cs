@@ -19,7 +19,9 @@ internal sealed class BackupTarget : IDisposable
     /// <exception cref="Failure">The file already exists or cannot be created.</exception>
     public BackupTarget(string path, bool overwrite)
     {
-        (this.path, this.overwrite, tempPath) = (path, overwrite, $"{path}.{Guid.NewGuid():n}.part");
+        this.path = path;
+        this.overwrite = overwrite;
+        tempPath = $"{path}.{Guid.NewGuid():n}.part";
         if (path.Length == 0 || Directory.Exists(path))
             throw Failure.UsageError($"'{path}' is not a file. Specify one, such as dcron-backup.json.");
         // Never replace a link, or a device or pipe (which have length 0), with a regular file.

@@ -26,7 +26,8 @@ internal sealed class EndpointFailover : HttpMessageHandler
             count == 1
                 ? Timeout.InfiniteTimeSpan
                 : TimeSpan.FromTicks(Math.Min(ConnectTimeout.Ticks, timeout.Ticks / (count + 1)));
-        (this.endpoints, clients) = (endpoints, [.. endpoints.Select(endpoint => CreateInvoker(endpoint, connect))]);
+        this.endpoints = endpoints;
+        clients = [.. endpoints.Select(endpoint => CreateInvoker(endpoint, connect))];
     }
 
     /// <summary>The endpoint that was tried last.</summary>

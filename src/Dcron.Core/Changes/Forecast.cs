@@ -19,12 +19,12 @@ public sealed class Forecast
     private readonly ForecastWindow before;
     private readonly ForecastWindow after;
 
-    private Forecast(ForecastInput present, ForecastInput wanted, DateTimeOffset now, int maxDueTimes) =>
-        (this.now, before, after) = (
-            now,
-            new ForecastWindow(present, now, now + Span, maxDueTimes),
-            new ForecastWindow(wanted, now, now + Span, maxDueTimes)
-        );
+    private Forecast(ForecastInput present, ForecastInput wanted, DateTimeOffset now, int maxDueTimes)
+    {
+        this.now = now;
+        before = new ForecastWindow(present, now, now + Span, maxDueTimes);
+        after = new ForecastWindow(wanted, now, now + Span, maxDueTimes);
+    }
 
     /// <summary>Returns the impacts, most severe first. Empty if no runs change.</summary>
     /// <param name="maxDueTimes">The maximum number of due times to examine, applied separately before and after the

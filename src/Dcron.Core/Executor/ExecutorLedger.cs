@@ -38,7 +38,11 @@ public sealed class ExecutorLedger
     public ExecutorCapacity Capacity
     {
         get => slots.Capacity;
-        set => (slots.Capacity, requests.Capacity) = (value, value.Requests ?? value);
+        set
+        {
+            slots.Capacity = value;
+            requests.Capacity = value.Requests ?? value;
+        }
     }
 
     /// <summary>No-ops and unsupervised orphans hold no slot.</summary>

@@ -52,10 +52,14 @@ internal sealed class LedgerItems
         var execution = item.Attempt.Id.Execution;
         ref var chain = ref CollectionsMarshal.GetValueRefOrAddDefault(chains, execution.Job, out var exists);
         if (exists)
-            (item.Earlier, chain.Last.Later) = (chain.Last, item);
+        {
+            item.Earlier = chain.Last;
+            chain.Last.Later = item;
+        }
         else
             chain.First = item;
-        (chain.Last, chain.LatestDue) = (item, Math.Max(chain.LatestDue, execution.Due.UtcTicks));
+        chain.Last = item;
+        chain.LatestDue = Math.Max(chain.LatestDue, execution.Due.UtcTicks);
         Count++;
     }
 

@@ -83,11 +83,10 @@ internal sealed class OtlpExport(NodeConfig config, TelemetrySettings settings) 
             )
             .AddLogging(logging => logging.SetMinimumLevel(LogLevel.Trace));
         add(services.AddOpenTelemetry().ConfigureResource(DescribeResource), options =>
-            (options.Protocol, options.Endpoint) = (
-                target.IsGrpc ? OtlpExportProtocol.Grpc : OtlpExportProtocol.HttpProtobuf,
-                target.Endpoint
-            )
-        );
+        {
+            options.Protocol = target.IsGrpc ? OtlpExportProtocol.Grpc : OtlpExportProtocol.HttpProtobuf;
+            options.Endpoint = target.Endpoint;
+        });
         signals.Add(services.BuildServiceProvider());
         try
         {

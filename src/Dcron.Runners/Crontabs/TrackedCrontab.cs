@@ -127,12 +127,11 @@ internal sealed class TrackedCrontab(
         isDirectoryMissing = snapshot.Entry is null && Memory.Lines.Count > 0 && !Directory.Exists(Folder);
         if (isDirectoryMissing)
         {
-            (Lines, problems) = (
-                [],
-                [
-                    $"{File.Path}: the file does not run: {Folder} does not exist; restore it, or create it empty to remove the jobs",
-                ]
-            );
+            Lines = [];
+            problems =
+            [
+                $"{File.Path}: the file does not run: {Folder} does not exist; restore it, or create it empty to remove the jobs",
+            ];
             return;
         }
 

@@ -54,7 +54,8 @@ internal sealed class HttpConnections(Func<SocketsHttpHandler> createHandler)
         {
             if (clock.GetElapsedTime(secondBegan) is var elapsed && elapsed >= Second)
             {
-                (previous, current, secondBegan) = (current, previous, clock.GetTimestamp());
+                (previous, current) = (current, previous);
+                secondBegan = clock.GetTimestamp();
                 current.Clear();
                 if (elapsed >= 2 * Second)
                     previous.Clear();

@@ -16,8 +16,11 @@ public sealed class Cgroups
     // Cgroups awaiting removal. One cannot be removed while a job's background processes still run in it.
     private readonly ConcurrentQueue<string> ended;
 
-    private Cgroups(string folder) =>
-        (this.folder, ended) = (folder, new(Directory.EnumerateDirectories(folder, AttemptPrefix + "*")));
+    private Cgroups(string folder)
+    {
+        this.folder = folder;
+        ended = new(Directory.EnumerateDirectories(folder, AttemptPrefix + "*"));
+    }
 
     public string Folder => folder;
 

@@ -28,8 +28,14 @@ internal sealed class AllowLists
         ImmutableArray<string> protectedPaths
     )
     {
-        (kinds, labels, users, programs) = (Rule("kinds"), Rule("labels"), Rule("users"), Rule("programs"));
-        (commands, variables, folders, urls) = (Rule("commands"), Rule("environment"), Rule("folders"), Rule("urls"));
+        kinds = Rule("kinds");
+        labels = Rule("labels");
+        users = Rule("users");
+        programs = Rule("programs");
+        commands = Rule("commands");
+        variables = Rule("environment");
+        folders = Rule("folders");
+        urls = Rule("urls");
         this.protectedPaths = protectedPaths;
 
         AllowRule Rule(string name) => new($"{section}.{name}", [.. lists.GetValueOrDefault(name) ?? [AllowRule.Any]]);

@@ -129,7 +129,10 @@ internal sealed class UnixChild : ChildProcess
     public void ReportEnd(ChildExit exit, Rusage? used)
     {
         lock (gate)
-            (reaped, exit) = (true, exit with { Usage = used is { } known ? ToResourceUsage(known) : null });
+        {
+            reaped = true;
+            exit = exit with { Usage = used is { } known ? ToResourceUsage(known) : null };
+        }
         Reaper.Collect(this);
         exited.TrySetResult(exit);
     }

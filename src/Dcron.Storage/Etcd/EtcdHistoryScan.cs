@@ -131,7 +131,8 @@ internal sealed class EtcdHistoryScan(EtcdConnection connection, EtcdHistoryKeys
             if (found.More)
             {
                 var reached = EtcdHistoryKeys.ParseIndexDueTime(found.Kvs[^1].Key.Span[keys.IndexPrefix.Length..]);
-                (newest, seconds) = (reached, newest - reached + 1);
+                seconds = newest - reached + 1;
+                newest = reached;
                 next = FetchAsync(EtcdHistoryKeys.After(found.Kvs[^1].Key));
             }
             else

@@ -28,11 +28,9 @@ internal sealed class EtcdMemberStore : IMemberStore
     {
         this.settings = settings;
         connection = new EtcdConnection(settings with { AttemptTimeout = AttemptTimeout, Deadline = Deadline }, clock);
-        (tableKey, heartbeatsStart, heartbeatsEnd) = (
-            Key("cluster/list"),
-            Key("cluster/beats/"),
-            Key("cluster/beats0")
-        );
+        tableKey = Key("cluster/list");
+        heartbeatsStart = Key("cluster/beats/");
+        heartbeatsEnd = Key("cluster/beats0");
         // Written with the scheduler's first event, and never deleted.
         schedulerStreamKey = Key("p/scheduler");
     }

@@ -105,7 +105,8 @@ public sealed partial class CalendarPage
     private void ResetDraft(CalendarDefinition? calendar)
     {
         stored = calendar;
-        (draft, shown) = (CalendarDraft.From(Baseline), Baseline);
+        draft = CalendarDraft.From(Baseline);
+        shown = Baseline;
         ValidateDraft();
     }
 

@@ -39,16 +39,16 @@ internal sealed class StartLedger : IDisposable
         ILoggingAdapter log,
         Func<string, Stream> append,
         FallbackFolder? fallback
-    ) =>
-        (this.path, this.self, this.boot, this.log, this.append, this.fallback, contents) = (
-            path,
-            self,
-            boot,
-            log,
-            append,
-            fallback,
-            new StartFile(boot)
-        );
+    )
+    {
+        this.path = path;
+        this.self = self;
+        this.boot = boot;
+        this.log = log;
+        this.append = append;
+        this.fallback = fallback;
+        contents = new StartFile(boot);
+    }
 
     /// <summary>Reads the entries of earlier processes and opens the file for appending.</summary>
     /// <param name="path">Null to keep no file, so that attempts are in doubt after a crash.</param>

@@ -24,8 +24,9 @@ internal sealed class PackBuilder(long order) : IDisposable
             || length + entry.Bytes.Length > PackData.MaxLength
         )
             FinishPack();
-        (shelf, first, last) =
-            length == 0 ? (targetShelf, due, due) : (targetShelf, Math.Min(first, due), Math.Max(last, due));
+        shelf = targetShelf;
+        first = length == 0 ? due : Math.Min(first, due);
+        last = length == 0 ? due : Math.Max(last, due);
         entry.Bytes.CopyTo(buffer.AsSpan(length));
         length += entry.Bytes.Length;
     }

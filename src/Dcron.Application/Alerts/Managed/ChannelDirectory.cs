@@ -20,7 +20,10 @@ public sealed partial class ChannelDirectory
 
     public ChannelDirectory(Reloadable<AlertSettings> files, ChannelCopy copy, ILogger<ChannelDirectory> log)
     {
-        (this.files, this.copy, this.log, effective) = (files, copy, log, files.Value);
+        this.files = files;
+        this.copy = copy;
+        this.log = log;
+        effective = files.Value;
         Policies = new(effective.Policy);
         files.Subscribe(_ => Refresh());
         copy.Current.Subscribe(_ => Refresh());

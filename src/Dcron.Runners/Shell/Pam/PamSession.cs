@@ -85,12 +85,10 @@ internal sealed unsafe class PamSession
         this.arguments = arguments;
         this.inherited = inherited;
         this.variables = variables;
-        (use, user, uid, gid) = (
-            (PamUse)ParseNumber(settings[0]),
-            settings[1],
-            ParseNumber(settings[2]),
-            ParseNumber(settings[3])
-        );
+        use = (PamUse)ParseNumber(settings[0]);
+        user = settings[1];
+        uid = ParseNumber(settings[2]);
+        gid = ParseNumber(settings[3]);
         directory = settings[4];
         fallbackDirectory = settings[5];
         nullDevice = FromLibC("fcntl").Call(PamProgram.LastReserved, duplicateCloseOnExec);
@@ -98,21 +96,15 @@ internal sealed unsafe class PamSession
         nint pam = 0;
         if (use != PamUse.Off && PamProgram.FindService() is { } name && NativeLibrary.TryLoad("libpam.so.0", out pam))
             service = Marshal.StringToCoTaskMemUTF8(name);
-        (pamStart, pamSetItem, pamAccount) = (
-            FromLibrary(pam, "pam_start"),
-            FromLibrary(pam, "pam_set_item"),
-            FromLibrary(pam, "pam_acct_mgmt")
-        );
-        (pamSetCred, pamOpen, pamGetEnvList) = (
-            FromLibrary(pam, "pam_setcred"),
-            FromLibrary(pam, "pam_open_session"),
-            FromLibrary(pam, "pam_getenvlist")
-        );
-        (pamClose, pamEnd, pamStrError) = (
-            FromLibrary(pam, "pam_close_session"),
-            FromLibrary(pam, "pam_end"),
-            FromLibrary(pam, "pam_strerror")
-        );
+        pamStart = FromLibrary(pam, "pam_start");
+        pamSetItem = FromLibrary(pam, "pam_set_item");
+        pamAccount = FromLibrary(pam, "pam_acct_mgmt");
+        pamSetCred = FromLibrary(pam, "pam_setcred");
+        pamOpen = FromLibrary(pam, "pam_open_session");
+        pamGetEnvList = FromLibrary(pam, "pam_getenvlist");
+        pamClose = FromLibrary(pam, "pam_close_session");
+        pamEnd = FromLibrary(pam, "pam_end");
+        pamStrError = FromLibrary(pam, "pam_strerror");
     }
 
     /// <summary>Ends the process.</summary>

@@ -26,7 +26,10 @@ internal sealed class HeldCommand
 
     public HeldCommand(Start start, TimeProvider clock)
     {
-        (this.clock, description, startedAt, orderedAt) = (clock, start.Held, clock.GetTimestamp(), start.Stamp);
+        this.clock = clock;
+        description = start.Held;
+        startedAt = clock.GetTimestamp();
+        orderedAt = start.Stamp;
         output = new OutputBuffer(description.OutputLimit);
         timeout = start.HasTimeout ? TimeSpan.FromMilliseconds(start.Timeout) : null;
         fence = start.HasFence ? new Fence(start.Fence) : null;
