@@ -98,7 +98,7 @@ internal sealed class BackupRestorer(
                     $"In this cluster, {begun.Reason}. Repeat that restore, or start with a new store."
                 );
 
-        var found = (await FindFirstUnwatchedJobsAsync(cancel))
+        var found = (await FindFirstUnwatchedJobAsync(cancel))
             .Select(job => $"the job '{job.Definition.Name}'")
             .Concat((await client.ListCalendarsAsync(cancel)).Select(calendar => $"the calendar '{calendar.Name}'"))
             .Concat(pauses.Select(pause => $"a pause of {pause.ScopeDescription}"));
@@ -110,17 +110,13 @@ internal sealed class BackupRestorer(
     }
 
     // Nodes declare their watched crontabs as soon as a new cluster starts, so those jobs must not prevent a restore.
-    private async Task<IEnumerable<JobView>> FindFirstUnwatchedJobsAsync(CancellationToken cancel)
-    {
-        for (JobId? after = null; ; )
-        {
-            var page = await client.ListJobsAsync(after, limit: 1000, cancel);
-            var found = page.Items.RemoveAll(job => job.Definition.Crontab is not null);
-            if (!found.IsEmpty || page.Next is null || page.Items.IsEmpty)
-                return found;
-            after = page.Items[^1].Definition.Name;
-        }
-    }
+    private ValueTask<List<JobView>> FindFirstUnwatchedJobAsync(CancellationToken cancel) =>
+        Paging
+            .ReadJobPagesAsync(after => client.ListJobsAsync(after, limit: 1000, cancel))
+            .SelectMany(page => page.Items)
+            .Where(job => job.Definition.Crontab is null)
+            .Take(1)
+            .ToListAsync(cancel);
 
     /// <returns>Notes about the channels that will not work as they did.</returns>
     private async Task<List<string>> CheckChannelsAsync(List<ManagedChannel> channels, CancellationToken cancel)

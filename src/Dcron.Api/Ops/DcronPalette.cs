@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Dcron.Actors.Client;
 using Dcron.Actors.Protocol;
 using Dcron.Api.Http;
@@ -72,25 +71,11 @@ public static class DcronPalette
                 $"'{values["job"]}' is not a valid job name: it must be {JobId.WhyInvalid(values["job"])}."
             );
 
-    private static async IAsyncEnumerable<string> ListAsync(
-        IDcronClient client,
-        [EnumeratorCancellation] CancellationToken cancel
-    )
-    {
-        for (JobId? after = null; ; )
-        {
-            var page = await client.ListJobsAsync(after, Parameter.MaxLimit, cancel);
-            foreach (
-                var line in OpsTable
-                    .Format(["JOB", "SCHEDULE", "STATE", "NEXT DUE"], page.Items.Select(ToRow))
-                    .Skip(after is null ? 0 : 1)
-            )
-                yield return line;
-            if (page.Next is null || page.Items.IsEmpty)
-                yield break;
-            after = page.Items[^1].Definition.Name;
-        }
-    }
+    private static IAsyncEnumerable<string> ListAsync(IDcronClient client, CancellationToken cancel) =>
+        Paging
+            .ReadJobPagesAsync(after => client.ListJobsAsync(after, Parameter.MaxLimit, cancel))
+            .Select(page => OpsTable.Format(["JOB", "SCHEDULE", "STATE", "NEXT DUE"], page.Items.Select(ToRow)))
+            .SelectMany((lines, pageIndex) => pageIndex == 0 ? lines : lines.Skip(1));
 
     private static string[] ToRow(JobView job) =>
         [

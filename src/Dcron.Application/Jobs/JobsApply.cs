@@ -102,22 +102,17 @@ public sealed class JobsApply(
     {
         if (slots.Exists(s => s.Result!.Problems.Count > 0))
             return;
-        var old = new List<JobView>();
-        for (JobId? after = null; ; )
-        {
-            var from = after;
-            var page = await RetryWhileUnavailableAsync(() => client.ListJobsAsync(from, PageSize, cancel), cancel);
-            old.AddRange(
-                page.Items.Where(j =>
-                    j.Definition.Crontab is null
-                    && owner!.Value.IsSetOn(j.Definition)
-                    && !itemByJob.ContainsKey(j.Definition.Name)
-                )
-            );
-            if (page.Next is null || page.Items.IsEmpty)
-                break;
-            after = page.Items[^1].Definition.Name;
-        }
+        var old = await Paging
+            .ReadJobPagesAsync(after =>
+                RetryWhileUnavailableAsync(() => client.ListJobsAsync(after, PageSize, cancel), cancel)
+            )
+            .SelectMany(page => page.Items)
+            .Where(j =>
+                j.Definition.Crontab is null
+                && owner!.Value.IsSetOn(j.Definition)
+                && !itemByJob.ContainsKey(j.Definition.Name)
+            )
+            .ToListAsync(cancel);
 
         var results = new AppliedJob[old.Count];
         await BulkRunner.RunAsync(old.Count, MaxParallelDeletes, async i =>

@@ -155,7 +155,10 @@ internal sealed class FakeClient : IDcronClient
                 .OrderBy(j => j.Definition.Name)
                 .Where(j => after is null || j.Definition.Name > after.Value)
                 .ToList();
-            return new Page<JobView>([.. rest.Take(limit)], rest.Count > limit ? "more" : null);
+            return new Page<JobView>(
+                [.. rest.Take(limit)],
+                rest.Count > limit ? rest[limit - 1].Definition.Name.Value : null
+            );
         });
 
     public SortedDictionary<JobId, DeletedJob> Deleted { get; } = [];
