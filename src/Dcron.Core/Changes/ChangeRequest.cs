@@ -76,8 +76,8 @@ public sealed record ChangeRequest(string Action)
                     ? DateTimeOffset.FromUnixTimeMilliseconds(end.ToUnixTimeMilliseconds())
                     : null,
             Edit =
-                HasRequiredMember("edit", "set") && document.ReadObject("set", JobDocumentReader.EditExample) is { } set
-                    ? JobDocumentReader.ReadEdit(set)
+                HasRequiredMember("edit", "set") && document.ReadObject("set", JobEdit.Example) is { } set
+                    ? JobEdit.Read(set)
                     : null,
             Hour = HasRequiredMember("spread", "hour") ? document.ReadInstant("hour") : null,
             Calendar = HasRequiredMember("calendar", "calendar") ? ReadCalendar(document) : null,

@@ -125,7 +125,8 @@ internal static class CalendarDocumentReader
             else
                 document.AddProblem(
                     "dates",
-                    $"contains '{TextRule.ToPrintable(text)}', which is not a valid date (YYYY-MM-DD) or annual date (MM-DD)",
+                    $"contains '{TextRule.ToPrintable(text)}', which is not a valid date (YYYY-MM-DD) "
+                        + "or annual date (MM-DD)",
                     "2026-12-25"
                 );
         }

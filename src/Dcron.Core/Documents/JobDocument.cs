@@ -15,6 +15,8 @@ public static class JobDocument
 {
     private const string Example = """{"schedule": "0 3 * * *", "work": {"kind": "shell", "command": "backup.sh"}}""";
 
+    private static readonly TextRule PauseTextRule = new(2048, Empty: true);
+
     /// <summary>
     /// The options for writing any job document. The relaxed encoder keeps <c>&amp;&amp;</c> and <c>é</c> readable, so
     /// the output is not safe to embed in HTML.
@@ -45,7 +47,7 @@ public static class JobDocument
         definition = JsonObjectReader.ReadDocument(
             root,
             Example,
-            document => JobDocumentReader.Read(document, nameFromUrl),
+            document => JobDocumentFields.Read(document, nameFromUrl),
             out problems
         );
         if (problems.Count > 0)
@@ -68,8 +70,8 @@ public static class JobDocument
             Example,
             document =>
             {
-                pause = JobDocumentReader.ReadPaused(document);
-                return JobDocumentReader.Read(document, null);
+                pause = ReadPause(document);
+                return JobDocumentFields.Read(document, null);
             },
             out problems
         );
@@ -84,7 +86,7 @@ public static class JobDocument
     {
         writer.WriteStartObject("paused");
         // Earlier releases stored reasons that an import refuses.
-        var reason = JobDocumentReader.PauseTextRule.Validate(pause.Reason) is null
+        var reason = PauseTextRule.Validate(pause.Reason) is null
             ? pause.Reason
             : OperatorNote.Sanitize(pause.Reason, OperatorNote.MaxReasonLength);
         if (reason.Length > 0)
@@ -101,7 +103,7 @@ public static class JobDocument
     /// own. Default values are omitted, and equal definitions produce identical text.
     /// </summary>
     public static void Write(Utf8JsonWriter writer, JobDefinition definition) =>
-        JobDocumentFields.Write(writer, definition);
+        JobDocumentFields.All.Write(writer, definition);
 
     /// <summary>The whole document, on one line.</summary>
     public static string ToJson(JobDefinition definition)
@@ -115,5 +117,18 @@ public static class JobDocument
         }
 
         return Encoding.UTF8.GetString(buffer.WrittenSpan);
+    }
+
+    private static Pause? ReadPause(JsonObjectReader document)
+    {
+        if (document.ReadObject("paused", """{"reason": "disk replacement"}""") is not { } pause)
+            return null;
+        var read = new Pause(default, pause.ReadString("reason", PauseTextRule) ?? "")
+        {
+            By = pause.ReadString("by", PauseTextRule) ?? "",
+            Until = pause.ReadInstant("until"),
+        };
+        pause.ReportUnknownMembers();
+        return read;
     }
 }

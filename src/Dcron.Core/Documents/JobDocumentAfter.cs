@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Dcron.Core.Definitions;
 using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Documents;
@@ -8,9 +9,10 @@ internal static class JobDocumentAfter
 {
     private const string Example = """{"jobs": ["extract"], "on": "success"}""";
 
-    /// <summary>Reports a problem and returns null if the member is invalid.</summary>
-    public static AfterSchedule? Read(JsonObjectReader document, JobId? own)
+    public static JobDefinition Read(JsonObjectReader document, JobDefinition job)
     {
+        if (!document.Has("after"))
+            return job;
         if (document.Has("schedule"))
             document.AddProblem(
                 "after",
@@ -22,7 +24,7 @@ internal static class JobDocumentAfter
                 "has no effect with after, because due times come from the upstream jobs; omit it"
             );
         if (document.ReadObject("after", Example) is not { } after)
-            return null;
+            return job;
 
         after.ReportIfMissing("jobs", """["extract"]""");
         var named = after.ReadStrings(
@@ -31,19 +33,21 @@ internal static class JobDocumentAfter
             new TextRule(4 * JobId.MaxLength, "extract"),
             """["extract"]"""
         );
-        var jobs = named is { } texts ? ReadJobs(after, texts, own) : null;
+        var jobs = named is { } texts ? ReadJobs(after, texts, job.Name) : null;
         var on = after.ReadEnum("on", JobDocumentWords.AfterOn) ?? AfterOn.Success;
         var join = after.ReadEnum("join", JobDocumentWords.AfterJoin) ?? AfterJoin.All;
         after.ReportUnknownMembers();
-        return jobs is { } parents ? new AfterSchedule(parents, on, join) : null;
+        return jobs is { } upstream ? job with { Schedule = new AfterSchedule(upstream, on, join) } : job;
     }
 
-    public static void Write(Utf8JsonWriter writer, AfterSchedule after)
+    public static void Write(Utf8JsonWriter writer, JobDefinition job)
     {
+        if (job.Schedule is not AfterSchedule after)
+            return;
         writer.WriteStartObject("after");
         writer.WriteStartArray("jobs");
-        foreach (var job in after.Jobs)
-            writer.WriteStringValue(job.Value);
+        foreach (var upstream in after.Jobs)
+            writer.WriteStringValue(upstream.Value);
         writer.WriteEndArray();
         if (after.On != AfterOn.Success)
             writer.WriteString("on", JobDocumentWords.AfterOn.Format(after.On));
@@ -52,7 +56,7 @@ internal static class JobDocumentAfter
         writer.WriteEndObject();
     }
 
-    private static ImmutableArray<JobId>? ReadJobs(JsonObjectReader after, ImmutableArray<string> names, JobId? own)
+    private static ImmutableArray<JobId>? ReadJobs(JsonObjectReader after, ImmutableArray<string> names, JobId ownName)
     {
         var jobs = ImmutableArray.CreateBuilder<JobId>(names.Length);
         foreach (var (i, name) in names.Index())
@@ -63,7 +67,7 @@ internal static class JobDocumentAfter
                     $"is not a valid job name: expected {JobId.WhyInvalid(name)}",
                     "extract"
                 );
-            else if (job == own)
+            else if (job == ownName)
                 after.AddProblem($"jobs[{i}]", "is the job itself; a job cannot depend on itself");
             else if (jobs.Contains(job))
                 after.AddProblem($"jobs[{i}]", $"lists '{job}' twice; remove one");

@@ -2,224 +2,232 @@ using System.Text.Json;
 using Dcron.Core.Calendars;
 using Dcron.Core.Definitions;
 using Dcron.Core.Schedules;
-using static Dcron.Core.Documents.JobDocumentPolicies;
-using static Dcron.Core.Documents.JobDocumentWriter;
+using static Dcron.Core.Documents.JobDocumentParts;
+using static Dcron.Core.Documents.ValueFormats;
 
 namespace Dcron.Core.Documents;
 
-/// <summary>Reads and writes the top-level members of a job document.</summary>
+/// <summary>The top-level fields of a job document.</summary>
 internal static class JobDocumentFields
 {
-    public static readonly ImmutableArray<string> Members =
-    [
-        "name",
-        "description",
-        "labels",
-        "owner",
-        "runbook",
-        "schedule",
-        "after",
-        "timezone",
-        "calendars",
-        "onExcluded",
-        "ignoreBlackouts",
-        "jitter",
-        "jitterPerNode",
-        "work",
-        "inputs",
-        "target",
-        "overlap",
-        "cooldown",
-        "misfire",
-        "retry",
-        "timeout",
-        "killGrace",
-        "onLost",
-        "pauseAfterFailures",
-        "startsAt",
-        "expiresAt",
-        "ephemeral",
-        "history",
-        "copyOutput",
-        "priority",
-        "expect",
-        "alerts",
-        "foreign",
-        "crontab",
-    ];
+    public static readonly TextRule ZoneRule = new(128, "Europe/Berlin");
+    public static readonly ValueFormat<TimeSpan?> TimeoutFormat = Duration(Second, 30 * Day, "10m");
+    public static readonly ValueFormat<TimeSpan?> JitterFormat = Formatted(ReadJitter, DurationText.Format);
+    public static readonly ValueFormat<ImmutableSortedDictionary<string, string>> LabelsFormat = Map(
+        JobEdit.MaxLabels,
+        JobLabel.ValueRule,
+        """{"team": "billing"}""",
+        WhyInvalidLabelName
+    );
 
     private const int MaxCalendars = 20;
 
-    public static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
-    public static readonly TimeSpan Day = TimeSpan.FromDays(1);
-    public static readonly TextRule ZoneRule = new(128, "Europe/Berlin");
-
+    private static readonly TextRule JobNameRule = new(4 * JobId.MaxLength, "nightly-backup");
     private static readonly TextRule DescriptionRule = new(4096, Lines: true, Empty: true);
+    private static readonly TextRule RunbookRule = new(2048, "https://wiki.example.org/runbooks/backup", Empty: true);
     private static readonly TextRule ForeignValueRule = new(512 * 1024, "{}", Lines: true, Empty: true);
     private static readonly TextRule ScheduleRule = new(1024, "0 3 * * *");
     private static readonly TextRule CalendarNameRule = new(4 * CalendarId.MaxLength, "holidays");
 
-    public static JobDefinition? Read(JsonObjectReader document, JobId? nameFromUrl)
+    // While a document is read, the required properties keep these placeholders if they are missing or invalid.
+    private static readonly JobDefinition Defaults = new()
     {
-        var name = ReadName(document, nameFromUrl);
-        var (starts, expires) = ReadStartAndExpiry(document);
-        Schedule? schedule = document.Has("after")
-            ? JobDocumentAfter.Read(document, name)
-            : ReadSchedule(document, name);
-        var work = JobDocumentWork.Read(document);
-        var crontab = JobDocumentCrontab.Read(document);
-        if (crontab is not null)
-            schedule = schedule?.WithCronDaylightSaving();
-        var definition = new JobDefinition
-        {
-            Name = name ?? default,
-            Schedule = schedule!,
-            Work = work!,
-            Inputs = JobDocumentInputs.Read(document, schedule, work),
-            Description = document.ReadString("description", DescriptionRule) ?? "",
-            Labels = document.ReadMap("labels", 200, JobLabel.ValueRule, """{"team": "billing"}""", WhyInvalidLabelName)
-                ?? ImmutableSortedDictionary<string, string>.Empty,
-            Owner = ReadOwner(document),
-            Runbook = JobDocumentAlerts.ReadRunbook(document),
-            Target = ReadTarget(document),
-            Overlap = document.ReadEnum("overlap", JobDocumentWords.Overlap) ?? OverlapPolicy.Allow,
-            Cooldown = document.ReadDuration("cooldown", Second, 366 * Day, "10m") ?? TimeSpan.Zero,
-            Misfire = ReadMisfire(document),
-            Retry = ReadRetry(document),
-            Timeout = document.ReadDuration("timeout", Second, 30 * Day, "10m"),
-            KillGrace = document.ReadDuration("killGrace", TimeSpan.Zero, Day, "10s") ?? JobDefinition.DefaultKillGrace,
-            OnLost = document.ReadEnum("onLost", JobDocumentWords.OnLost) ?? OnLost.Mark,
-            PauseAfterFailures = document.ReadInteger("pauseAfterFailures", 1, JobDocumentAlerts.MaxFailures, 3) ?? 0,
-            StartsAt = starts,
-            ExpiresAt = expires,
-            Ephemeral = document.ReadBoolean("ephemeral") ?? false,
-            History = ReadHistory(document),
-            CopyOutput = JobDocumentOutput.Read(document),
-            Priority = document.ReadInteger("priority", -100, 100, 10) ?? 0,
-            Expect = JobDocumentExpect.Read(document),
-            Alerts = JobDocumentAlerts.Read(document),
-            Foreign = document.ReadMap("foreign", 20, ForeignValueRule, """{"dkron": "{}"}""", WhyInvalidLabelName)
-                ?? ImmutableSortedDictionary<string, string>.Empty,
-            Calendars = ReadCalendars(document),
-            OnExcluded = document.ReadEnum("onExcluded", JobDocumentWords.OnExcluded) ?? OnExcluded.Skip,
-            IgnoreBlackouts = document.ReadBoolean("ignoreBlackouts") ?? false,
-            Jitter = ReadJitter(document),
-            JitterPerNode = document.ReadBoolean("jitterPerNode") ?? false,
-            Crontab = crontab,
-        };
-        CheckCooldown(document, definition, schedule);
-        JobDocumentAlerts.CheckThreshold(document, definition);
-        return name is null || schedule is null || work is null ? null : definition;
+        Name = default,
+        Schedule = null!,
+        Work = null!,
+    };
+
+    public static readonly DocumentFields<JobDefinition> All = new DocumentFields<JobDefinition>(Defaults)
+        .AddCustom("name", ReadName, (writer, job) => writer.WriteString("name", job.Name.Value))
+        .Add("description", Text(DescriptionRule), j => j.Description, (j, v) => j with { Description = v })
+        .Add("labels", LabelsFormat, j => j.Labels, (j, v) => j with { Labels = v })
+        .Add("owner", OwnerFormat, j => j.Owner, (j, v) => j with { Owner = v })
+        .Add("runbook", Text(RunbookRule, WhyInvalidRunbook), j => j.Runbook, (j, v) => j with { Runbook = v })
+        .AddCustom("schedule", ReadSchedule, WriteSchedule)
+        .AddCustom("after", JobDocumentAfter.Read, JobDocumentAfter.Write)
+        // ReadSchedule reads the time zone, which is part of the schedule.
+        .AddWithReader("timezone", Text(ZoneRule), j => j.Schedule?.TimeZone, (_, job) => job)
+        .Add("calendars", ArrayOf(ReadCalendars, WriteCalendar), j => j.Calendars, (j, v) => j with { Calendars = v })
+        .Add("onExcluded", OneOf(JobDocumentWords.OnExcluded), j => j.OnExcluded, (j, v) => j with { OnExcluded = v })
+        .Add("ignoreBlackouts", Flag, j => j.IgnoreBlackouts, (j, v) => j with { IgnoreBlackouts = v })
+        .Add("jitter", JitterFormat, j => j.Jitter, (j, v) => j with { Jitter = v })
+        .Add("jitterPerNode", Flag, j => j.JitterPerNode, (j, v) => j with { JitterPerNode = v })
+        .Add("work", JobDocumentWork.Format, j => j.Work, (j, v) => j with { Work = v })
+        .Require(JobDocumentWork.Example)
+        .AddWithReader("inputs", JobDocumentInputs.Format, j => j.Inputs, JobDocumentInputs.Read)
+        .Add("target", TargetFormat, j => j.Target, (j, v) => j with { Target = v })
+        .Add("overlap", OneOf(JobDocumentWords.Overlap), j => j.Overlap, (j, v) => j with { Overlap = v })
+        .Add("cooldown", Duration(Second, 366 * Day, "10m"), j => j.Cooldown, (j, v) => j with { Cooldown = v })
+        .Add("misfire", MisfireFormat, j => j.Misfire, (j, v) => j with { Misfire = v })
+        .Add("retry", RetryFormat, j => j.Retry, (j, v) => j with { Retry = v })
+        .Check(CheckRetryDelay)
+        .Add("timeout", TimeoutFormat, j => j.Timeout, (j, v) => j with { Timeout = v })
+        .Add("killGrace", Duration(TimeSpan.Zero, Day, "10s"), j => j.KillGrace, (j, v) => j with { KillGrace = v })
+        .Add("onLost", OneOf(JobDocumentWords.OnLost), j => j.OnLost, (j, v) => j with { OnLost = v })
+        .Add("pauseAfterFailures", FailureCount, j => j.PauseAfterFailures, (j, v) => j with { PauseAfterFailures = v })
+        .Add("startsAt", Instant, j => j.StartsAt, (j, v) => j with { StartsAt = v })
+        .Add("expiresAt", Instant, j => j.ExpiresAt, (j, v) => j with { ExpiresAt = v })
+        .Check(CheckExpiry)
+        .Add("ephemeral", Flag, j => j.Ephemeral, (j, v) => j with { Ephemeral = v })
+        .Add("history", HistoryFormat, j => j.History, (j, v) => j with { History = v })
+        .Add("copyOutput", OutputCopiesFormat, j => j.CopyOutput, (j, v) => j with { CopyOutput = v })
+        .Add("priority", Integer(-100, 100, 10), j => j.Priority, (j, v) => j with { Priority = v })
+        .Add("expect", ExpectFormat, j => j.Expect, (j, v) => j with { Expect = v })
+        .Check(CheckRunLengths)
+        .Add("alerts", AlertsFormat, j => j.Alerts, (j, v) => j with { Alerts = v })
+        .Add(
+            "foreign",
+            Map(20, ForeignValueRule, """{"dkron": "{}"}""", WhyInvalidLabelName),
+            j => j.Foreign,
+            (j, v) => j with { Foreign = v }
+        )
+        .Add("crontab", CrontabFormat, j => j.Crontab, WithCrontab)
+        .Check(CheckCrontab)
+        // Dependent fields follow those that they need. The rest preserves the released order of problems.
+        .SetReadOrder(
+            first: ["name", "startsAt", "expiresAt", "after", "schedule", "work", "crontab", "inputs"],
+            last: ["calendars", "onExcluded", "ignoreBlackouts", "jitter", "jitterPerNode"]
+        )
+        .Check(CheckCooldown)
+        .Check(CheckAlertThreshold);
+
+    public static readonly ImmutableArray<string> Members = All.Names;
+
+    /// <summary>Reads a job, which is incomplete if there are problems.</summary>
+    public static JobDefinition Read(JsonObjectReader document, JobId? nameFromUrl)
+    {
+        var job = All.Read(document, Defaults with { Name = nameFromUrl ?? default });
+        document.ReportUnknownMembers(HintForUnknownField);
+        return job;
     }
 
-    public static void Write(Utf8JsonWriter writer, JobDefinition job)
+    // The job arrives with the name from the URL, if there is one.
+    private static JobDefinition ReadName(JsonObjectReader document, JobDefinition job)
     {
-        writer.WriteString("name", job.Name.Value);
-        WriteText(writer, "description", job.Description, "");
-        WriteMap(writer, "labels", job.Labels);
-        WriteOwner(writer, job.Owner);
-        WriteText(writer, "runbook", job.Runbook, "");
-        if (job.Schedule is AfterSchedule after)
-            JobDocumentAfter.Write(writer, after);
-        else
-            writer.WriteString("schedule", job.Schedule.Text);
-        WriteText(writer, "timezone", job.Schedule.TimeZone);
-        WriteTexts(writer, "calendars", job.Calendars.Select(name => name.Value));
-        if (job.OnExcluded != OnExcluded.Skip)
-            writer.WriteString("onExcluded", JobDocumentWords.OnExcluded.Format(job.OnExcluded));
-        if (job.IgnoreBlackouts)
-            writer.WriteBoolean("ignoreBlackouts", true);
-        WriteDuration(writer, "jitter", job.Jitter, TimeSpan.Zero);
-        if (job.JitterPerNode)
-            writer.WriteBoolean("jitterPerNode", true);
-        JobDocumentWork.Write(writer, job.Work);
-        JobDocumentInputs.Write(writer, job.Inputs);
-        WriteTarget(writer, job.Target);
-        if (job.Overlap != OverlapPolicy.Allow)
-            writer.WriteString("overlap", JobDocumentWords.Overlap.Format(job.Overlap));
-        WriteDuration(writer, "cooldown", job.Cooldown, TimeSpan.Zero);
-        WriteMisfire(writer, job.Misfire);
-        WriteRetry(writer, job.Retry);
-        if (job.Timeout is { } timeout)
-            writer.WriteString("timeout", DurationText.Format(timeout));
-        WriteDuration(writer, "killGrace", job.KillGrace, JobDefinition.DefaultKillGrace);
-        if (job.OnLost != OnLost.Mark)
-            writer.WriteString("onLost", JobDocumentWords.OnLost.Format(job.OnLost));
-        if (job.PauseAfterFailures > 0)
-            writer.WriteNumber("pauseAfterFailures", job.PauseAfterFailures);
-        if (job.StartsAt is { } starts)
-            writer.WriteString("startsAt", Instants.ExactText(starts));
-        if (job.ExpiresAt is { } expires)
-            writer.WriteString("expiresAt", Instants.ExactText(expires));
-        if (job.Ephemeral)
-            writer.WriteBoolean("ephemeral", true);
-        WriteHistory(writer, job.History);
-        JobDocumentOutput.Write(writer, job.CopyOutput);
-        if (job.Priority != 0)
-            writer.WriteNumber("priority", job.Priority);
-        JobDocumentExpect.Write(writer, job.Expect);
-        JobDocumentAlerts.Write(writer, job.Alerts);
-        WriteMap(writer, "foreign", job.Foreign);
-        JobDocumentCrontab.Write(writer, job.Crontab);
+        if (job.Name == default)
+            document.ReportIfMissing("name", JobNameRule.Example);
+        return document.Has("name") ? job with { Name = ParseName(document, job.Name) ?? default } : job;
     }
 
-    private static JobId? ReadName(JsonObjectReader document, JobId? nameFromUrl)
+    private static JobId? ParseName(JsonObjectReader document, JobId urlName)
     {
-        if (!document.Has("name"))
-        {
-            if (nameFromUrl is null)
-                document.AddProblem("name", "is missing", "nightly-backup");
-            return nameFromUrl;
-        }
-
-        if (document.ReadString("name", new TextRule(4 * JobId.MaxLength, "nightly-backup")) is not { } text)
+        if (document.ReadString("name", JobNameRule) is not { } text)
             return null;
         if (!JobId.TryOf(text, out var name))
             document.AddProblem(
                 "name",
                 $"is not a valid job name: expected {JobId.WhyInvalid(text)}",
-                "nightly-backup"
+                JobNameRule.Example
             );
-        else if (nameFromUrl is { } url && url != name)
+        else if (urlName != default && urlName != name)
             document.AddProblem(
                 "name",
-                $"does not match the name in the URL, '{url}'; omit it or use the same name",
-                url.Value
+                $"does not match the name in the URL, '{urlName}'; omit it or use the same name",
+                urlName.Value
             );
         else
             return name;
         return null;
     }
 
-    private static Schedule? ReadSchedule(JsonObjectReader document, JobId? name)
+    private static JobDefinition ReadSchedule(JsonObjectReader document, JobDefinition job)
     {
-        var hasZone = document.Has("timezone");
+        if (document.Has("after"))
+            return job;
         var zone = document.ReadString("timezone", ZoneRule);
         document.ReportIfMissing("schedule", ScheduleRule.Example);
         if (document.ReadString("schedule", ScheduleRule) is not { } text)
-            return null;
+            return job;
 
         // An invalid name has already been reported. Validate the schedule anyway, with a placeholder name.
-        var read = ScheduleParser.TryParse(text, zone, name ?? JobId.Of("job"), out var schedule, out var wrong);
-        foreach (var problem in wrong)
+        var name = job.Name == default ? JobId.Of("job") : job.Name;
+        var isValid = ScheduleParser.TryParse(text, zone, name, out var schedule, out var problems);
+        foreach (var problem in problems)
             document.AddProblem(problem.Field, problem.Message, problem.Example);
-        return read && hasZone == zone is not null ? schedule : null;
+        var hasInvalidZone = zone is null && document.Has("timezone");
+        return isValid && !hasInvalidZone ? job with { Schedule = schedule! } : job;
     }
 
-    private static (DateTimeOffset? Starts, DateTimeOffset? Expires) ReadStartAndExpiry(JsonObjectReader document)
+    private static void WriteSchedule(Utf8JsonWriter writer, JobDefinition job)
     {
-        var starts = document.ReadInstant("startsAt");
-        var expires = document.ReadInstant("expiresAt");
-        if (starts >= expires)
-            document.AddProblem("expiresAt", "must be later than startsAt; otherwise the job would never run");
-        return (starts, expires);
+        if (job.Schedule is not AfterSchedule)
+            writer.WriteString("schedule", job.Schedule.Text);
     }
 
-    private static void CheckCooldown(JsonObjectReader document, JobDefinition job, Schedule? schedule)
+    private static ImmutableArray<CalendarId>? ReadCalendars(JsonObjectReader document, string member)
+    {
+        const string example = """["holidays"]""";
+        if (document.ReadStrings(member, MaxCalendars, CalendarNameRule, example) is not { } texts)
+            return null;
+        var names = ImmutableArray.CreateBuilder<CalendarId>();
+        foreach (var text in texts)
+        {
+            if (!CalendarId.TryOf(text, out var name))
+                document.AddProblem(
+                    member,
+                    $"contains '{TextRule.ToPrintable(text)}', which is not a valid calendar name: "
+                        + $"expected {CalendarId.WhyNot(text)}",
+                    example
+                );
+            else if (names.Contains(name))
+                document.AddProblem(member, $"lists '{name}' twice; remove one");
+            else
+                names.Add(name);
+        }
+
+        return names.ToImmutable();
+    }
+
+    private static void WriteCalendar(Utf8JsonWriter writer, CalendarId name) => writer.WriteStringValue(name.Value);
+
+    private static TimeSpan? ReadJitter(JsonObjectReader document, string name)
+    {
+        var jitter = document.ReadDuration(name, 2 * Second, Day, "5m");
+        if (jitter?.Ticks % TimeSpan.TicksPerSecond > 0)
+            document.AddProblem(name, "must be a whole number of seconds", "5m");
+        return jitter;
+    }
+
+    private static JobDefinition WithCrontab(JobDefinition job, CrontabSource source) =>
+        job with
+        {
+            Crontab = source,
+            Schedule = job.Schedule?.WithCronDaylightSaving()!,
+        };
+
+    private static void CheckCrontab(JsonObjectReader document, JobDefinition job)
+    {
+        if (job.Crontab is { File: "" } or { Key: "" } or { Digest: "" } or { Nodes.IsEmpty: true })
+            document.AddProblem("crontab", "is set only by the node that watches a crontab; remove it");
+    }
+
+    private static void CheckExpiry(JsonObjectReader document, JobDefinition job)
+    {
+        if (job.StartsAt >= job.ExpiresAt)
+            document.AddProblem("expiresAt", "must be later than startsAt; otherwise the job would never run");
+    }
+
+    // The delay would silently be cut to maxDelay.
+    private static void CheckRetryDelay(JsonObjectReader document, JobDefinition job)
+    {
+        if (job.Retry.Delay <= job.Retry.MaxDelay)
+            return;
+        var delay = DurationText.Format(job.Retry.Delay);
+        var maxDelay = DurationText.Format(job.Retry.MaxDelay);
+        document.AddProblem("retry.maxDelay", $"is {maxDelay}, shorter than the delay of {delay}", delay);
+    }
+
+    private static void CheckRunLengths(JsonObjectReader document, JobDefinition job)
+    {
+        if (job.Expect.RunsAtLeast?.Fixed > job.Expect.RunsAtMost?.Fixed)
+            document.AddProblem("expect.runsAtLeast", "must not be longer than runsAtMost; no run could meet both");
+    }
+
+    private static void CheckCooldown(JsonObjectReader document, JobDefinition job)
     {
         if (job.Cooldown == TimeSpan.Zero)
             return;
-        if (schedule is AfterSchedule or ManualSchedule or ClusterStartSchedule)
+        if (job.Schedule is AfterSchedule or ManualSchedule or ClusterStartSchedule)
             document.AddProblem(
                 "cooldown",
                 "applies only to timed schedules, not to 'after', '@manually' or '@reboot'; remove it"
@@ -231,35 +239,59 @@ internal static class JobDocumentFields
             );
     }
 
-    private static ImmutableArray<CalendarId> ReadCalendars(JsonObjectReader document)
+    private static void CheckAlertThreshold(JsonObjectReader document, JobDefinition job)
     {
-        var names = ImmutableArray.CreateBuilder<CalendarId>();
-        foreach (
-            var text in document.ReadStrings("calendars", MaxCalendars, CalendarNameRule, """["holidays"]""") ?? []
+        if (job.PauseAfterFailures > 0 && job.Alerts.AfterFailures > job.PauseAfterFailures)
+            document.AddProblem(
+                "pauseAfterFailures",
+                $"is less than alerts.afterFailures ({job.Alerts.AfterFailures}), so the job would pause without an "
+                    + "alert; raise it, or lower alerts.afterFailures"
+            );
+    }
+
+    private static string? WhyInvalidLabelName(string name) => new TextRule(128).Validate(name);
+
+    // The text becomes a link in pages and notifications, so it must be valid as written. Uri alone would trim and
+    // escape it.
+    private static string? WhyInvalidRunbook(string text)
+    {
+        if (text.Length == 0)
+            return null;
+        if (
+            !Uri.TryCreate(text, UriKind.Absolute, out var url)
+            || url is not { Scheme: "http" or "https", Host.Length: > 0 }
+            || !text.StartsWith($"{url.Scheme}://", StringComparison.OrdinalIgnoreCase)
         )
+            return "must be an absolute http or https URL";
+        if (text.Any(c => char.IsWhiteSpace(c) || c is '<' or '>' or '"' or '|' or '\\'))
+            return "must not contain spaces, '<', '>', '\"', '|' or '\\'; percent-encode them";
+        return url.UserInfo.Length > 0
+            ? "must not contain a user name or password, because everyone who can see the job can see it"
+            : null;
+    }
+
+    private static string? HintForUnknownField(string name) =>
+        name switch
         {
-            if (!CalendarId.TryOf(text, out var name))
-                document.AddProblem(
-                    "calendars",
-                    $"contains '{TextRule.ToPrintable(text)}', which is not a valid calendar name: expected {CalendarId.WhyNot(text)}",
-                    """["holidays"]"""
-                );
-            else if (names.Contains(name))
-                document.AddProblem("calendars", $"lists '{name}' twice; remove one");
-            else
-                names.Add(name);
-        }
-
-        return names.ToImmutable();
-    }
-
-    public static TimeSpan ReadJitter(JsonObjectReader document)
-    {
-        var jitter = document.ReadDuration("jitter", 2 * Second, Day, "5m") ?? TimeSpan.Zero;
-        if (jitter.Ticks % TimeSpan.TicksPerSecond != 0)
-            document.AddProblem("jitter", "must be a whole number of seconds", "5m");
-        return jitter;
-    }
-
-    public static string? WhyInvalidLabelName(string name) => new TextRule(128).Validate(name);
+            "enabled" or "disabled" or "paused" => "use the pause and resume operations instead of the job document",
+            "revision"
+            or "createdAt"
+            or "updatedAt"
+            or "state"
+            or "next"
+            or "open"
+            or "last"
+            or "recent"
+            or "change"
+            or "unreached"
+            or "followers"
+            or "waiting"
+            or "backfill"
+            or "warnings"
+            or "fault" => "it is read-only and set by the server, so omit it",
+            // The names that Kubernetes and Dkron use.
+            "retries" or "backoffLimit" => "did you mean 'retry'? Its 'attempts' includes the first attempt",
+            "concurrencyPolicy" or "concurrency" => "did you mean 'overlap'?",
+            _ => null,
+        };
 }

@@ -1,63 +1,61 @@
 using System.Text.Json;
 using Dcron.Core.Work;
 using static Dcron.Core.Documents.JobDocumentWork;
-using static Dcron.Core.Documents.JobDocumentWriter;
+using static Dcron.Core.Documents.ValueFormats;
 
 namespace Dcron.Core.Documents;
 
-/// <summary>Reads and writes work of the kind <c>http</c>.</summary>
+/// <summary>The fields of work of the kind <c>http</c>.</summary>
 internal static class JobDocumentHttp
 {
+    private const string TlsExample = """{"caFile": "/etc/ssl/ours.pem"}""";
+
     private static readonly TextRule UrlRule = new(8192, "https://example.org/refresh");
+    private static readonly TextRule MethodRule = NameRule with { Example = "POST" };
     private static readonly TextRule HeaderValueRule = new(8192, "application/json", Empty: true);
     private static readonly TextRule PatternRule = new(4096, "^ok");
-    private static readonly TextRule RemarkRule = new(1024);
+    private static readonly TextRule PemFileRule = FilePathRule with { Example = "/etc/ssl/ours.pem" };
 
-    public static HttpWork ReadHttp(JsonObjectReader work)
+    private static readonly DocumentFields<HttpTls> TlsFields = new DocumentFields<HttpTls>(HttpTls.Default)
+        .Add("skipVerify", Flag, t => t.SkipVerify, (t, v) => t with { SkipVerify = v })
+        .Add("caFile", Text(PemFileRule), t => t.CaFile, (t, v) => t with { CaFile = v })
+        .Add("certificateFile", Text(PemFileRule), t => t.CertificateFile, (t, v) => t with { CertificateFile = v })
+        .Add("keyFile", Text(PemFileRule), t => t.KeyFile, (t, v) => t with { KeyFile = v });
+
+    public static readonly DocumentFields<HttpWork> Fields = new DocumentFields<HttpWork>(new HttpWork { Url = "" })
+        .Add("method", Text(MethodRule, WhyInvalidMethod), h => h.Method, (h, v) => h with { Method = v })
+        .Add("url", Text(UrlRule, WhyInvalidUrl), h => h.Url, (h, v) => h with { Url = v })
+        .Require(UrlRule.Example)
+        .Add(
+            "headers",
+            Map(100, HeaderValueRule, """{"Accept": "application/json"}""", WhyInvalidHeaderName),
+            h => h.Headers,
+            (h, v) => h with { Headers = v }
+        )
+        .Check(CheckHeaders)
+        .Add("body", Text(ContentRule), h => h.Body, (h, v) => h with { Body = v })
+        .AddCustom("expectedStatus", ReadExpectedStatus, WriteExpectedStatus)
+        .Add(
+            "expectedBody",
+            Text(PatternRule, WhyInvalidPattern),
+            h => h.ExpectedBody,
+            (h, v) => h with { ExpectedBody = v }
+        )
+        .Add("verbose", Flag, h => h.Verbose, (h, v) => h with { Verbose = v })
+        .Add("remark", Text(new TextRule(1024)), h => h.Remark, (h, v) => h with { Remark = v })
+        .Add("newConnection", Flag, h => h.NewConnection, (h, v) => h with { NewConnection = v })
+        .AddWithReader("tls", TlsFields.AsObject(TlsExample), h => h.Tls, ReadTls)
+        .SetReadOrder(first: ["url"]);
+
+    private static HttpWork ReadExpectedStatus(JsonObjectReader work, HttpWork http)
     {
-        work.ReportIfMissing("url", UrlRule.Example);
-        var url = work.ReadString("url", UrlRule);
-        if (url is not null && WhyInvalidUrl(url) is { } wrong)
-            work.AddProblem("url", wrong, UrlRule.Example);
-        var method = work.ReadString("method", NameRule with { Example = "POST" }) ?? "GET";
-        if (!method.All(char.IsAsciiLetterUpper) || method is "CONNECT")
-            work.AddProblem(
-                "method",
-                "is not a valid HTTP method: use upper-case letters (CONNECT is not allowed)",
-                "POST"
-            );
-
-        return new HttpWork
-        {
-            Url = url ?? "",
-            Method = method,
-            Headers = work.ReadMap(
-                "headers",
-                100,
-                HeaderValueRule,
-                """{"Accept": "application/json"}""",
-                WhyInvalidHeaderName
-            )
-                is { } headers
-                ? CheckHeaders(work, headers)
-                : ImmutableSortedDictionary<string, string>.Empty,
-            Body = work.ReadString("body", ContentRule),
-            ExpectedStatus = IsAnyStatus(work) ? [] : work.ReadIntegers("expectedStatus", 50, 100, 599, 200) ?? [],
-            AnyStatus = IsAnyStatus(work),
-            ExpectedBody = ReadPattern(work),
-            Verbose = work.ReadBoolean("verbose") ?? false,
-            Remark = work.ReadString("remark", RemarkRule),
-            NewConnection = work.ReadBoolean("newConnection") ?? false,
-            Tls = ReadTls(work, url),
-        };
+        if (work.HasKeyword("expectedStatus", JobDocumentWords.AnyStatus))
+            return http with { AnyStatus = true };
+        return http with { ExpectedStatus = work.ReadIntegers("expectedStatus", 50, 100, 599, 200) ?? [] };
     }
 
-    public static void WriteHttp(Utf8JsonWriter writer, HttpWork http)
+    private static void WriteExpectedStatus(Utf8JsonWriter writer, HttpWork http)
     {
-        WriteText(writer, "method", http.Method, "GET");
-        writer.WriteString("url", http.Url);
-        WriteMap(writer, "headers", http.Headers);
-        WriteText(writer, "body", http.Body);
         if (http.AnyStatus)
         {
             writer.WriteString("expectedStatus", JobDocumentWords.AnyStatus);
@@ -73,96 +71,57 @@ internal static class JobDocumentHttp
                 writer.WriteNumberValue(status);
             writer.WriteEndArray();
         }
-
-        WriteText(writer, "expectedBody", http.ExpectedBody);
-        if (http.Verbose)
-            writer.WriteBoolean("verbose", true);
-        WriteText(writer, "remark", http.Remark);
-        if (http.NewConnection)
-            writer.WriteBoolean("newConnection", true);
-        if (http.Tls == HttpTls.Default)
-            return;
-        writer.WriteStartObject("tls");
-        if (http.Tls.SkipVerify)
-            writer.WriteBoolean("skipVerify", true);
-        WriteText(writer, "caFile", http.Tls.CaFile);
-        WriteText(writer, "certificateFile", http.Tls.CertificateFile);
-        WriteText(writer, "keyFile", http.Tls.KeyFile);
-        writer.WriteEndObject();
     }
 
-    private static bool IsAnyStatus(JsonObjectReader work) =>
-        work.HasKeyword("expectedStatus", JobDocumentWords.AnyStatus);
-
-    private static string? ReadPattern(JsonObjectReader work)
+    private static HttpWork ReadTls(JsonObjectReader work, HttpWork http)
     {
-        var pattern = work.ReadString("expectedBody", PatternRule);
-        if (pattern is null)
-            return null;
+        if (work.ReadObject("tls", TlsExample) is not { } json)
+            return http;
+        var tls = TlsFields.Read(json);
+        if (tls is { SkipVerify: true, CaFile: not null })
+            json.AddProblem("caFile", "cannot be combined with skipVerify: true; remove one");
+        if (tls.KeyFile is not null)
+            json.ReportIfMissing("certificateFile", PemFileRule.Example, "is required when keyFile is set");
+        if (tls != HttpTls.Default && http.Url.StartsWith("http:", StringComparison.OrdinalIgnoreCase))
+            json.AddProblem("", "applies only to an https URL; omit it");
+        json.ReportUnknownMembers();
+        return http with { Tls = tls };
+    }
+
+    private static void CheckHeaders(JsonObjectReader work, HttpWork http)
+    {
+        foreach (var spellings in http.Headers.Keys.GroupBy(name => name, StringComparer.OrdinalIgnoreCase))
+            if (spellings.Count() > 1)
+                work.AddProblem(
+                    $"headers.{spellings.Last()}",
+                    "is specified twice (header names are case-insensitive); remove one"
+                );
+        foreach (var (name, value) in http.Headers)
+            if (!value.All(char.IsAscii))
+                work.AddProblem($"headers.{name}", "must be ASCII", HeaderValueRule.Example);
+    }
+
+    private static string? WhyInvalidMethod(string method) =>
+        !method.All(char.IsAsciiLetterUpper) || method is "CONNECT"
+            ? "is not a valid HTTP method: use upper-case letters (CONNECT is not allowed)"
+            : null;
+
+    private static string? WhyInvalidPattern(string pattern)
+    {
         try
         {
             HttpWork.CompileBodyPattern(pattern);
+            return null;
         }
         catch (ArgumentException e)
         {
-            work.AddProblem(
-                "expectedBody",
-                $"is not a valid regular expression: {TextRule.ToPrintable(e.Message)}",
-                PatternRule.Example
-            );
+            return $"is not a valid regular expression: {TextRule.ToPrintable(e.Message)}";
         }
         catch (NotSupportedException)
         {
-            work.AddProblem(
-                "expectedBody",
-                "must not use lookarounds, backreferences or very large repeat counts, because matching must take linear time",
-                PatternRule.Example
-            );
+            return "must not use lookarounds, backreferences or very large repeat counts, "
+                + "because matching must take linear time";
         }
-
-        return pattern;
-    }
-
-    private static HttpTls ReadTls(JsonObjectReader work, string? url)
-    {
-        if (work.ReadObject("tls", """{"caFile": "/etc/ssl/ours.pem"}""") is not { } tls)
-            return HttpTls.Default;
-        var pem = FilePathRule with { Example = "/etc/ssl/ours.pem" };
-        var read = new HttpTls(
-            tls.ReadBoolean("skipVerify") ?? false,
-            tls.ReadString("caFile", pem),
-            tls.ReadString("certificateFile", pem),
-            tls.ReadString("keyFile", pem)
-        );
-        if (read is { SkipVerify: true, CaFile: not null })
-            tls.AddProblem("caFile", "cannot be combined with skipVerify: true; remove one");
-        if (read is { KeyFile: not null, CertificateFile: null } && !tls.Has("certificateFile"))
-            tls.AddProblem("certificateFile", "is required when keyFile is set", pem.Example);
-        if (url is not null && read != HttpTls.Default && url.StartsWith("http:", StringComparison.OrdinalIgnoreCase))
-            tls.AddProblem("", "applies only to an https URL; omit it");
-        tls.ReportUnknownMembers();
-        return read;
-    }
-
-    private static ImmutableSortedDictionary<string, string> CheckHeaders(
-        JsonObjectReader work,
-        ImmutableSortedDictionary<string, string> headers
-    )
-    {
-        foreach (
-            var twice in headers
-                .Keys.GroupBy(name => name, StringComparer.OrdinalIgnoreCase)
-                .Where(group => group.Count() > 1)
-        )
-            work.AddProblem(
-                $"headers.{twice.Last()}",
-                "is specified twice (header names are case-insensitive); remove one"
-            );
-        foreach (var (name, value) in headers)
-            if (!value.All(char.IsAscii))
-                work.AddProblem($"headers.{name}", "must be ASCII", HeaderValueRule.Example);
-
-        return headers;
     }
 
     private static string? WhyInvalidUrl(string url)

@@ -2,14 +2,16 @@ using System.Text.Json;
 using Dcron.Core.Definitions;
 using Dcron.Core.Schedules;
 using Dcron.Core.Work;
+using static Dcron.Core.Documents.ValueFormats;
 
 namespace Dcron.Core.Documents;
 
-/// <summary>Reads and writes the <c>inputs</c> member: the values that a manual run prompts for.</summary>
+/// <summary>The <c>inputs</c> member: the values that a manual run prompts for.</summary>
 internal static class JobDocumentInputs
 {
     public const int MaxInputs = 20;
 
+    private const string Example = """[{"name": "region", "default": "eu"}]""";
     private const string ChoicesExample = """["eu", "us"]""";
 
     private static readonly JobDocumentWords<InputKind> Kinds = new(
@@ -21,75 +23,68 @@ internal static class JobDocumentInputs
         ("secret", InputKind.Secret)
     );
 
-    public static ImmutableArray<JobInput> Read(JsonObjectReader document, Schedule? schedule, WorkSpec? work)
+    private static readonly DocumentFields<JobInput> Fields = new DocumentFields<JobInput>(
+        new JobInput("", InputKind.Text)
+    )
+        .Add("name", Text(ReadName), i => i.Name, (i, v) => i with { Name = v })
+        .Require("region")
+        .Add("kind", OneOf(Kinds), i => i.Kind, (i, v) => i with { Kind = v })
+        .Add(
+            "choices",
+            Strings(100, new TextRule(256, "eu"), ChoicesExample),
+            i => i.Choices,
+            (i, v) => i with { Choices = v }
+        )
+        .Add("default", Text(ReadDefault), i => i.Default, (i, v) => i with { Default = v })
+        .Add(
+            "description",
+            Text(new TextRule(512, Empty: true)),
+            i => i.Description,
+            (i, v) => i with { Description = v }
+        )
+        .Check(CheckValues);
+
+    public static readonly ValueFormat<ImmutableArray<JobInput>?> Format = Fields.AsArray(MaxInputs, Example);
+
+    public static JobDefinition Read(JsonObjectReader document, JobDefinition job)
     {
         var inputs = new List<JobInput>();
-        foreach (var item in document.ReadObjects("inputs", MaxInputs, """[{"name": "region", "default": "eu"}]"""))
+        foreach (var item in document.ReadObjects("inputs", MaxInputs, Example))
         {
-            var input = ReadInput(item);
+            var input = Fields.Read(item, new JobInput("", item.Has("choices") ? InputKind.Choice : InputKind.Text));
+            item.ReportUnknownMembers();
             if (input.Name.Length > 0 && inputs.Exists(other => other.Name == input.Name))
                 item.AddProblem("name", "is already used by another input; names must be unique");
-            if (!item.Has("default") && schedule is not (null or ManualSchedule))
+            if (!item.Has("default") && job.Schedule is not (null or ManualSchedule))
                 item.AddProblem(
                     "default",
-                    "is required because automatic runs cannot prompt for a value; set a default, or use the schedule @manually"
+                    "is required because automatic runs cannot prompt for a value; "
+                        + "set a default, or use the schedule @manually"
                 );
             inputs.Add(input);
         }
 
-        if (inputs.Count > 0 && work is not (null or ShellWork))
+        if (inputs.Count > 0 && job.Work is { } work and not ShellWork)
             document.AddProblem("inputs", $"are passed as environment variables, which {work.Kind} jobs do not have");
-        return [.. inputs];
+        return job with { Inputs = [.. inputs] };
     }
 
-    public static void Write(Utf8JsonWriter writer, ImmutableArray<JobInput> inputs)
+    private static string? ReadName(JsonObjectReader item, string member)
     {
-        if (inputs.IsEmpty)
-            return;
-        writer.WriteStartArray("inputs");
-        foreach (var input in inputs)
-        {
-            writer.WriteStartObject();
-            writer.WriteString("name", input.Name);
-            if (input.Kind != InputKind.Text)
-                writer.WriteString("kind", Kinds.Format(input.Kind));
-            if (!input.Choices.IsEmpty)
-            {
-                writer.WriteStartArray("choices");
-                foreach (var choice in input.Choices)
-                    writer.WriteStringValue(choice);
-                writer.WriteEndArray();
-            }
-
-            if (input.Default is { } value)
-                writer.WriteString("default", value);
-            if (input.Description.Length > 0)
-                writer.WriteString("description", input.Description);
-            writer.WriteEndObject();
-        }
-
-        writer.WriteEndArray();
+        var name = item.ReadString(member, new TextRule(256, "region"));
+        if (name is not null && JobInput.WhyInvalidName(name) is { } error)
+            item.AddProblem(member, error, "dry_run");
+        return name;
     }
 
-    private static JobInput ReadInput(JsonObjectReader item)
+    // Accept numbers and booleans, because YAML authors rarely quote them.
+    private static string? ReadDefault(JsonObjectReader item, string name) =>
+        item.ReadRaw(name) is { ValueKind: JsonValueKind.Number or JsonValueKind.True or JsonValueKind.False } scalar
+            ? scalar.GetRawText()
+            : item.ReadString(name, JobInput.ValueRule);
+
+    private static void CheckValues(JsonObjectReader item, JobInput input)
     {
-        item.ReportIfMissing("name", "region");
-        var name = item.ReadString("name", new TextRule(256, "region"));
-        if (name is not null && JobInput.WhyInvalidName(name) is { } wrongName)
-            item.AddProblem("name", wrongName, "dry_run");
-        var input = new JobInput(
-            name ?? "",
-            item.ReadEnum("kind", Kinds) ?? (item.Has("choices") ? InputKind.Choice : InputKind.Text)
-        )
-        {
-            Choices = item.ReadStrings("choices", 100, new TextRule(256, "eu"), ChoicesExample) ?? [],
-            // Accept numbers and booleans, because YAML authors rarely quote them.
-            Default = item.ReadRaw("default")
-                is { ValueKind: JsonValueKind.Number or JsonValueKind.True or JsonValueKind.False } plain
-                ? plain.GetRawText()
-                : item.ReadString("default", JobInput.ValueRule),
-            Description = item.ReadString("description", new TextRule(512, Empty: true)) ?? "",
-        };
         if (input.Kind == InputKind.Choice && !item.Has("choices"))
             item.AddProblem("choices", "is required when kind is choice", ChoicesExample);
         else if (input.Kind != InputKind.Choice && item.Has("choices"))
@@ -103,7 +98,5 @@ internal static class JobDocumentInputs
             );
         else if (input.Default is { } value && input.WhyInvalid(value) is { } wrong)
             item.AddProblem("default", wrong);
-        item.ReportUnknownMembers();
-        return input;
     }
 }

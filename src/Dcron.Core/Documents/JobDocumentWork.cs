@@ -1,16 +1,15 @@
 using System.Text.Json;
 using Dcron.Core.Connectors;
 using Dcron.Core.Work;
-using static Dcron.Core.Documents.JobDocumentWriter;
+using static Dcron.Core.Documents.ValueFormats;
 
 namespace Dcron.Core.Documents;
 
-/// <summary>Reads and writes the work of a document.</summary>
+/// <summary>The <c>work</c> member of a job document, whose fields depend on its <c>kind</c>.</summary>
 internal static class JobDocumentWork
 {
     internal const int MaxVariables = 200;
-
-    private const string Example = """{"kind": "shell", "command": "backup.sh"}""";
+    internal const string Example = """{"kind": "shell", "command": "backup.sh"}""";
 
     private static readonly TextRule CommandRule = new(64 * 1024, "backup.sh", Lines: true);
     internal static readonly TextRule ArgumentRule = new(64 * 1024, "--verbose", Lines: true, Empty: true);
@@ -18,6 +17,8 @@ internal static class JobDocumentWork
     internal static readonly TextRule VariableValueRule = new(32 * 1024, Lines: true, Empty: true);
     internal static readonly TextRule FilePathRule = new(4096, "/srv/backup");
     internal static readonly TextRule NameRule = new(64);
+    private static readonly TextRule UserRule = NameRule with { Example = "www-data" };
+    private static readonly TextRule EncodingRule = NameRule with { Example = "windows-1252" };
 
     // A lower limit would kill a shell at startup.
     private const long MinMemory = 1L << 20;
@@ -34,10 +35,62 @@ internal static class JobDocumentWork
         "DCRON_NODE",
     ];
 
-    public static WorkSpec? Read(JsonObjectReader document)
+    public static readonly ValueFormat<WorkSpec> Format = new(Read, Write);
+    private static readonly ValueFormat<string> EncodingFormat = Text(EncodingRule, WhyInvalidEncoding);
+    private static readonly ValueFormat<long?> MemoryFormat = Formatted(ReadMemoryLimit, ByteSizeText.Format);
+
+    private static readonly DocumentFields<ShellWork> ShellFields = new DocumentFields<ShellWork>(new ShellWork())
+        .Add("command", Text(ReadCommand), s => s.Command, (s, v) => s with { Command = v })
+        .Add(
+            "arguments",
+            Strings(1000, ArgumentRule, """["/usr/bin/backup", "--verbose"]"""),
+            s => s.Arguments,
+            (s, v) => s with { Arguments = v }
+        )
+        .Check(CheckProgram)
+        .Add("shell", Text(FilePathRule with { Example = "/bin/bash" }), s => s.Shell, (s, v) => s with { Shell = v })
+        .Add("workingDirectory", Text(FilePathRule), s => s.WorkingDirectory, (s, v) => s with { WorkingDirectory = v })
+        .Add(
+            "environment",
+            Map(MaxVariables, VariableValueRule, """{"LANG": "C"}""", WhyInvalidVariableName),
+            s => s.Environment,
+            (s, v) => s with { Environment = v }
+        )
+        .Add("user", Text(UserRule, WhyInvalidUser), s => s.User, (s, v) => s with { User = v })
+        .Add("stdin", Text(ContentRule), s => s.Stdin, (s, v) => s with { Stdin = v })
+        .Add("memoryLimit", MemoryFormat, s => s.MemoryLimit, (s, v) => s with { MemoryLimit = v })
+        .Add("outputEncoding", EncodingFormat, s => s.OutputEncoding, (s, v) => s with { OutputEncoding = v })
+        .Add("markStderr", Flag, s => s.MarkStderr, (s, v) => s with { MarkStderr = v })
+        .Add("pam", Flag, s => s.Pam, (s, v) => s with { Pam = v })
+        .Add("successExitCodes", ExitCodes(min: 0), s => s.SuccessExitCodes, (s, v) => s with { SuccessExitCodes = v })
+        .Add("noRetryExitCodes", ExitCodes(min: 1), s => s.NoRetryExitCodes, (s, v) => s with { NoRetryExitCodes = v })
+        .Check(CheckExitCodes)
+        .SetReadOrder(first: ["arguments", "successExitCodes", "noRetryExitCodes"]);
+
+    private static readonly DocumentFields<ForeignWork> ForeignFields = new DocumentFields<ForeignWork>(
+        new ForeignWork()
+    )
+        .Add("executor", Text(ReadExecutor), f => f.Executor, (f, v) => f with { Executor = v })
+        .Add(
+            "config",
+            Map(200, ContentRule, """{"topic": "orders"}""", new TextRule(256).Validate),
+            f => f.Config,
+            (f, v) => f with { Config = v }
+        )
+        .Add("reason", Text(ArgumentRule), f => f.Reason, (f, v) => f with { Reason = v });
+
+    internal static string? WhyInvalidVariableName(string name)
     {
-        document.ReportIfMissing("work", Example);
-        if (document.ReadObject("work", Example) is not { } work)
+        if (name.Length is 0 or > 256 || name.Any(c => c is '=' || char.IsControl(c)))
+            return "is not a valid variable name: it must not be empty or contain '=' or control characters";
+        return ReservedVariables.Contains(name)
+            ? "is reserved: Dcron sets it for every job; choose another name"
+            : null;
+    }
+
+    private static WorkSpec? Read(JsonObjectReader document, string name)
+    {
+        if (document.ReadObject(name, Example) is not { } work)
             return null;
 
         string[] kinds =
@@ -48,43 +101,39 @@ internal static class JobDocumentWork
             ForeignWork.KindName,
             .. ConnectorKind.Names,
         ];
-        if (!work.Has("kind"))
-            work.AddProblem("kind", $"is missing; expected one of {string.Join(", ", kinds)}", ShellWork.KindName);
-        switch (work.ReadString("kind", NameRule with { Example = ShellWork.KindName }))
+        work.ReportIfMissing("kind", ShellWork.KindName, $"is missing; expected one of {string.Join(", ", kinds)}");
+        if (work.ReadString("kind", NameRule with { Example = ShellWork.KindName }) is not { } kind)
+            return null;
+        WorkSpec? spec = kind switch
         {
-            case ShellWork.KindName:
-                return FinishReading(work, ReadShell(work));
-            case HttpWork.KindName:
-                return FinishReading(work, JobDocumentHttp.ReadHttp(work));
-            case NoopWork.KindName:
-                return FinishReading(work, new NoopWork());
-            case ForeignWork.KindName:
-                return FinishReading(work, ReadForeign(work));
-            case { } name when ConnectorKind.Find(name) is { } kind:
-                return FinishReading(work, JobDocumentConnectors.Read(work, kind));
-            case { } other:
-                work.AddProblem(
-                    "kind",
-                    $"must be one of {string.Join(", ", kinds)}, not '{TextRule.ToPrintable(other)}'",
-                    NearestWord.Find(other, kinds) ?? kinds[0]
-                );
-                return null;
-            case null:
-                return null;
-        }
+            ShellWork.KindName => ReadShell(work),
+            HttpWork.KindName => JobDocumentHttp.Fields.Read(work),
+            NoopWork.KindName => new NoopWork(),
+            ForeignWork.KindName => ForeignFields.Read(work),
+            _ => ConnectorKind.Find(kind) is { } connector ? JobDocumentConnectors.Read(work, connector) : null,
+        };
+        if (spec is null)
+            work.AddProblem(
+                "kind",
+                $"must be one of {string.Join(", ", kinds)}, not '{TextRule.ToPrintable(kind)}'",
+                NearestWord.Find(kind, kinds) ?? kinds[0]
+            );
+        else
+            work.ReportUnknownMembers();
+        return spec;
     }
 
-    public static void Write(Utf8JsonWriter writer, WorkSpec work)
+    private static void Write(Utf8JsonWriter writer, WorkSpec work)
     {
-        writer.WriteStartObject("work");
+        writer.WriteStartObject();
         writer.WriteString("kind", work.Kind);
         switch (work)
         {
             case ShellWork shell:
-                WriteShell(writer, shell);
+                ShellFields.Write(writer, shell);
                 break;
             case HttpWork http:
-                JobDocumentHttp.WriteHttp(writer, http);
+                JobDocumentHttp.Fields.Write(writer, http);
                 break;
             case ConnectorWork connector:
                 JobDocumentConnectors.Write(writer, connector);
@@ -92,7 +141,7 @@ internal static class JobDocumentWork
             case NoopWork:
                 break;
             case ForeignWork foreign:
-                WriteForeign(writer, foreign);
+                ForeignFields.Write(writer, foreign);
                 break;
             default:
                 throw new ArgumentOutOfRangeException(
@@ -105,107 +154,51 @@ internal static class JobDocumentWork
         writer.WriteEndObject();
     }
 
-    private static WorkSpec? FinishReading(JsonObjectReader work, WorkSpec? read)
-    {
-        work.ReportUnknownMembers();
-        return read;
-    }
-
     private static ShellWork ReadShell(JsonObjectReader work)
     {
-        var command = work.Has("command");
-        var arguments = work.Has("arguments");
-        if (command && arguments)
+        var hasCommand = work.Has("command");
+        var hasArguments = work.Has("arguments");
+        if (hasCommand && hasArguments)
             work.AddProblem("arguments", "cannot be combined with command; remove one");
-        if (!command && !arguments)
+        if (!hasCommand && !hasArguments)
             work.AddProblem(
                 "command",
                 "is missing; a shell job needs either command or arguments",
                 CommandRule.Example
             );
-        if (work.Has("shell") && arguments && !command)
+        if (work.Has("shell") && hasArguments && !hasCommand)
             work.AddProblem(
                 "shell",
                 "cannot be combined with arguments, which run without a shell; omit it, or use command"
             );
-
-        var list = work.ReadStrings("arguments", 1000, ArgumentRule, """["/usr/bin/backup", "--verbose"]""") ?? [];
-        if (list is ["", ..])
-            work.AddProblem("arguments[0]", "must name a program", "/usr/bin/backup");
-        var (success, noRetry) = JobDocumentExitCodes.Read(work);
-        return new ShellWork
-        {
-            Command = ReadCommand(work),
-            Arguments = list,
-            Shell = work.ReadString("shell", FilePathRule with { Example = "/bin/bash" }),
-            WorkingDirectory = work.ReadString("workingDirectory", FilePathRule),
-            Environment = work.ReadMap(
-                "environment",
-                MaxVariables,
-                VariableValueRule,
-                """{"LANG": "C"}""",
-                WhyInvalidVariableName
-            ) ?? ImmutableSortedDictionary<string, string>.Empty,
-            User = ReadUser(work),
-            Stdin = work.ReadString("stdin", ContentRule),
-            MemoryLimit = ReadMemoryLimit(work),
-            OutputEncoding = ReadEncoding(work),
-            MarkStderr = work.ReadBoolean("markStderr") ?? false,
-            Pam = work.ReadBoolean("pam") ?? false,
-            SuccessExitCodes = success,
-            NoRetryExitCodes = noRetry,
-        };
+        return ShellFields.Read(work);
     }
 
-    private static void WriteShell(Utf8JsonWriter writer, ShellWork shell)
+    private static void CheckProgram(JsonObjectReader work, ShellWork shell)
     {
-        WriteText(writer, "command", shell.Command);
-        if (!shell.Arguments.IsDefault)
-            WriteTexts(writer, "arguments", shell.Arguments);
-        WriteText(writer, "shell", shell.Shell);
-        WriteText(writer, "workingDirectory", shell.WorkingDirectory);
-        WriteMap(writer, "environment", shell.Environment);
-        WriteText(writer, "user", shell.User);
-        WriteText(writer, "stdin", shell.Stdin);
-        if (shell.MemoryLimit is { } limit)
-            writer.WriteString("memoryLimit", ByteSizeText.Format(limit));
-        WriteText(writer, "outputEncoding", shell.OutputEncoding);
-        if (shell.MarkStderr)
-            writer.WriteBoolean("markStderr", true);
-        if (shell.Pam)
-            writer.WriteBoolean("pam", true);
-        JobDocumentExitCodes.Write(writer, shell);
+        if (shell.Arguments is ["", ..])
+            work.AddProblem("arguments[0]", "must name a program", "/usr/bin/backup");
     }
 
     // Remove the CRs of Windows line endings, which a shell treats as part of the last word. Scripts that read Windows
     // files can leave a trailing one.
-    private static string? ReadCommand(JsonObjectReader work)
+    private static string? ReadCommand(JsonObjectReader work, string name)
     {
-        var command = work.ReadString("command", CommandRule)
-            ?.Replace("\r\n", "\n", StringComparison.Ordinal)
-            .TrimEnd('\r');
+        var command = work.ReadString(name, CommandRule)?.Replace("\r\n", "\n", StringComparison.Ordinal).TrimEnd('\r');
         if (command is "")
-            work.AddProblem("command", "must not be empty", CommandRule.Example);
+            work.AddProblem(name, "must not be empty", CommandRule.Example);
         return command;
     }
 
-    private static string? ReadEncoding(JsonObjectReader work)
+    private static long? ReadMemoryLimit(JsonObjectReader work, string name)
     {
-        var name = work.ReadString("outputEncoding", NameRule with { Example = "windows-1252" });
-        if (name is not null && TextEncodings.Find(name) is null)
-            work.AddProblem("outputEncoding", "is not a known character encoding", "windows-1252");
-        return name;
-    }
-
-    private static long? ReadMemoryLimit(JsonObjectReader work)
-    {
-        if (work.ReadString("memoryLimit", NameRule with { Example = "512MiB" }) is not { } text)
+        if (work.ReadString(name, NameRule with { Example = "512MiB" }) is not { } text)
             return null;
         if (!ByteSizeText.TryParse(text, out var bytes))
-            work.AddProblem("memoryLimit", $"is not a valid size: expected {ByteSizeText.Rule}", "512MiB");
+            work.AddProblem(name, $"is not a valid size: expected {ByteSizeText.Rule}", "512MiB");
         else if (bytes is < MinMemory or > MaxMemory)
             work.AddProblem(
-                "memoryLimit",
+                name,
                 $"must be from {ByteSizeText.Format(MinMemory)} to {ByteSizeText.Format(MaxMemory)}",
                 "512MiB"
             );
@@ -214,49 +207,47 @@ internal static class JobDocumentWork
         return null;
     }
 
-    private static ForeignWork ReadForeign(JsonObjectReader work) =>
-        new()
+    private static ValueFormat<ImmutableArray<int>?> ExitCodes(int min)
+    {
+        return ArrayOf(ReadCodes, (writer, code) => writer.WriteNumberValue(code));
+
+        ImmutableArray<int>? ReadCodes(JsonObjectReader work, string name)
         {
-            Executor = ReadExecutor(work),
-            Config = work.ReadMap("config", 200, ContentRule, """{"topic": "orders"}""", WhyInvalidKey)
-                ?? ImmutableSortedDictionary<string, string>.Empty,
-            Reason = work.ReadString("reason", ArgumentRule) ?? "",
-        };
-
-    private static void WriteForeign(Utf8JsonWriter writer, ForeignWork foreign)
-    {
-        WriteText(writer, "executor", foreign.Executor, "");
-        WriteMap(writer, "config", foreign.Config);
-        WriteText(writer, "reason", foreign.Reason, "");
+            // Unix stops at 255. Windows programs also return system error codes, such as 3010 for "restart required".
+            var codes = work.ReadIntegers(name, maxCount: 255, min, max: 65_535, example: 2);
+            if (codes?.GroupBy(code => code).FirstOrDefault(group => group.Count() > 1) is { } repeated)
+                work.AddProblem(name, $"lists {repeated.Key} twice; remove one");
+            return codes;
+        }
     }
 
-    private static string ReadExecutor(JsonObjectReader work)
+    private static void CheckExitCodes(JsonObjectReader work, ShellWork shell)
     {
-        var name = work.ReadString("executor", NameRule with { Example = "gcppubsub", Empty = true }) ?? "";
-        if (name.StartsWith(ConnectorWork.ExecutorPrefix, StringComparison.Ordinal))
+        if (shell.NoRetryExitCodes.Intersect(shell.SuccessExitCodes).ToList() is { Count: > 0 } shared)
             work.AddProblem(
-                "executor",
-                "is a placeholder from a node that is too old for this job type; export the job from a node that supports the type"
+                "noRetryExitCodes",
+                $"shares {string.Join(", ", shared)} with successExitCodes; an exit code is either a success or a "
+                    + "failure, so remove it from one list"
             );
-        return name;
     }
 
-    private static string? ReadUser(JsonObjectReader work)
+    private static string? ReadExecutor(JsonObjectReader work, string name)
     {
-        var user = work.ReadString("user", NameRule with { Example = "www-data" });
-        if (user is not null && (user.StartsWith('-') || user.Any(c => char.IsWhiteSpace(c) || c is ':' or '/')))
-            work.AddProblem("user", "is not a valid user name", "www-data");
-        return user;
+        var executor = work.ReadString(name, NameRule with { Example = "gcppubsub", Empty = true });
+        if (executor?.StartsWith(ConnectorWork.ExecutorPrefix, StringComparison.Ordinal) == true)
+            work.AddProblem(
+                name,
+                "is a placeholder from a node that is too old for this job type; "
+                    + "export the job from a node that supports the type"
+            );
+        return executor;
     }
 
-    private static string? WhyInvalidKey(string name) => new TextRule(256).Validate(name);
+    private static string? WhyInvalidEncoding(string name) =>
+        TextEncodings.Find(name) is null ? "is not a known character encoding" : null;
 
-    internal static string? WhyInvalidVariableName(string name)
-    {
-        if (name.Length is 0 or > 256 || name.Any(c => c is '=' || char.IsControl(c)))
-            return "is not a valid variable name: it must not be empty or contain '=' or control characters";
-        return ReservedVariables.Contains(name)
-            ? "is reserved: Dcron sets it for every job; choose another name"
+    private static string? WhyInvalidUser(string user) =>
+        user.StartsWith('-') || user.Any(c => char.IsWhiteSpace(c) || c is ':' or '/')
+            ? "is not a valid user name"
             : null;
-    }
 }

@@ -8,6 +8,7 @@ namespace Dcron.Core.Documents;
 /// <summary>A bulk edit of jobs. Null or empty properties leave each job's value unchanged.</summary>
 public sealed record JobEdit
 {
+    internal const string Example = """{"timeout": "10m", "labels": {"team": "billing"}}""";
     internal const int MaxLabels = 200;
     internal const int MaxTags = 50;
 
@@ -61,12 +62,7 @@ public sealed record JobEdit
         out IReadOnlyList<Problem> problems
     )
     {
-        var read = JsonObjectReader.ReadDocument(
-            root,
-            JobDocumentReader.EditExample,
-            JobDocumentReader.ReadEdit,
-            out problems
-        );
+        var read = JsonObjectReader.ReadDocument(root, Example, Read, out problems);
         edit = problems.Count == 0 ? read : null;
         return edit is not null;
     }
@@ -90,6 +86,42 @@ public sealed record JobEdit
         if (edited.Target.Tags.Count > MaxTags)
             whyNot = $"it would have more than {MaxTags} tags";
         return whyNot is null;
+    }
+
+    // A bulk edit accepts the same values as a job document.
+    internal static JobEdit Read(JsonObjectReader document)
+    {
+        var emptyMap = ImmutableSortedDictionary<string, string>.Empty;
+        var nameRule = new TextRule(128);
+        var edit = new JobEdit
+        {
+            Tags = JobDocumentParts.TagsFormat.Read(document, "tags") ?? emptyMap,
+            RemoveTags = ReadNames("removeTags", MaxTags),
+            Labels = JobDocumentFields.LabelsFormat.Read(document, "labels") ?? emptyMap,
+            RemoveLabels = ReadNames("removeLabels", MaxLabels),
+            Zone = document.ReadString("timezone", JobDocumentFields.ZoneRule),
+            Minute = document.ReadRaw("minute") is { ValueKind: JsonValueKind.Number } number
+                ? number.GetRawText()
+                : document.ReadString("minute", nameRule),
+            Timeout = ReadDurationOrNone("timeout", JobDocumentFields.TimeoutFormat),
+            Jitter = ReadDurationOrNone("jitter", JobDocumentFields.JitterFormat),
+            Retries = document.ReadInteger("retries", 0, 99, 2),
+            Owner = JobDocumentParts.OwnerFormat.Read(document, "owner"),
+        };
+        if (edit.Minute is { } minute && !CronMinute.IsSingleMinute(minute))
+            document.AddProblem("minute", "must be from 0 to 59, or H to derive the minute from each job's name", "15");
+        var zoneProblems = new List<Problem>();
+        ZoneClock.Resolve(edit.Zone, zoneProblems);
+        foreach (var problem in zoneProblems)
+            document.AddProblem("timezone", problem.Message, problem.Example);
+        document.ReportUnknownMembers();
+        return edit;
+
+        ImmutableArray<string> ReadNames(string name, int maxCount) =>
+            document.HasEmptyArray(name) ? [] : document.ReadStrings(name, maxCount, nameRule, """["old"]""") ?? [];
+
+        TimeSpan? ReadDurationOrNone(string name, ValueFormat<TimeSpan?> format) =>
+            document.HasKeyword(name, JobDocumentWords.NoLimit) ? TimeSpan.Zero : format.Read(document, name);
     }
 
     private string? ApplyZoneAndMinute(JobDefinition job, out Schedule? schedule)
