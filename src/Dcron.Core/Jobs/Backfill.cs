@@ -34,4 +34,22 @@ public sealed record Backfill(
     public DateTimeOffset? EndedAt { get; init; }
 
     public int Running => Total - Left.Length - Succeeded - Failed - Cancelled;
+
+    internal Backfill RecordPlanned(ExecutionId execution) =>
+        Id == execution.Suffix ? this with { Left = Left.Remove(execution.Due) } : this;
+
+    internal Backfill RecordResult(JobEvent.ExecutionEnded e)
+    {
+        if (EndedAt is not null || Id != e.Execution.Suffix)
+            return this;
+        if (e.Outcome == Outcome.Succeeded)
+            return (this with { Succeeded = Succeeded + 1 }).EndIfComplete(e.At);
+        return (this with { Failed = Failed + 1 }).EndIfComplete(e.At);
+    }
+
+    internal Backfill Cancel(DateTimeOffset at) =>
+        EndedAt is null ? (this with { Cancelled = Cancelled + Left.Length, Left = [] }).EndIfComplete(at) : this;
+
+    private Backfill EndIfComplete(DateTimeOffset at) =>
+        Left.IsEmpty && Running == 0 ? this with { EndedAt = at } : this;
 }

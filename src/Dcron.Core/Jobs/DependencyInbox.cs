@@ -1,4 +1,5 @@
 using Dcron.Core.Executions;
+using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Jobs;
 
@@ -20,6 +21,9 @@ public sealed record DependencyInbox(
 
     /// <summary>The maximum number of skipped due times that can be revived. The oldest is evicted first.</summary>
     public const int MaxMissed = 50;
+
+    // Includes the upstream jobs of earlier definitions, so that adding one back does not replay its results.
+    private const int MaxUpstreamOffsets = 5 * AfterSchedule.MaxJobs;
 
     public static readonly DependencyInbox None = new([], [], DateTimeOffset.MinValue, DateTimeOffset.MinValue);
 
@@ -50,10 +54,116 @@ public sealed record DependencyInbox(
     /// <summary>Whether the upstream result with this number was already received.</summary>
     public bool HasReceived(JobId parent, long epoch, long number)
     {
-        foreach (var heard in UpstreamOffsets)
-            if (heard.Parent == parent)
-                return heard.Epoch == epoch && heard.Number >= number;
+        foreach (var offset in UpstreamOffsets)
+            if (offset.Parent == parent)
+                return offset.Epoch == epoch && offset.Number >= number;
         return false;
+    }
+
+    internal DependencyInbox RecordUpstreamResult(JobEvent.ParentEnded e, ImmutableArray<JobId> parents)
+    {
+        var due = e.Parent.Due;
+        var suffix = e.Parent.Suffix ?? "";
+        var inbox = e.Epoch == 0 ? this : WithUpstreamOffset(new ParentOffset(e.Parent.Job, e.Epoch, e.Number));
+        if (FindMissed(due, suffix) is { } missed)
+        {
+            inbox = inbox with { Missed = Missed.Remove(missed) };
+            return e.Revives
+                ? inbox
+                    .WithJoin(missed.WithResult(e) with { Settled = false, Again = true }, parents)
+                    .EvictOldestJoins()
+                : inbox.WithMissed(missed.WithResult(e), parents);
+        }
+
+        var join = Find(due, suffix);
+        // Ignore a repeated result for a due time without a join: the job has already run for it, or it is too old.
+        if (join is null && (e.Again || due <= Floor))
+            return inbox;
+        join ??= new Join(due, suffix, e.At, Settled: false, []);
+        return inbox.WithJoin(join.WithResult(e), parents).EvictOldestJoins();
+    }
+
+    /// <summary>Settles the join for which this execution was planned.</summary>
+    internal DependencyInbox RecordPlanned(ExecutionId id, ImmutableArray<JobId> parents)
+    {
+        var inbox = Find(id.Due, id.Suffix) is { } join ? WithJoin(join with { Settled = true }, parents) : this;
+        return id.Due > PlannedThrough ? inbox with { PlannedThrough = id.Due } : inbox;
+    }
+
+    internal DependencyInbox RecordSkipped(Join join, bool runsOnFailure, ImmutableArray<JobId> parents)
+    {
+        var inbox = this with { Joins = Joins.Remove(join) };
+        // An on-failure job whose upstream jobs all succeeded had nothing to do, so there is nothing to revive.
+        var hadNothingToDo = runsOnFailure && join.Ends.All(end => end.Outcome == Outcome.Succeeded);
+        return hadNothingToDo && join.HasAllResults(parents)
+            ? inbox
+            : inbox.WithMissed(join with { Settled = true }, parents);
+    }
+
+    /// <summary>
+    /// Settles a due time that was run manually, so that later upstream results for it start nothing.
+    /// </summary>
+    internal DependencyInbox SettleManually(
+        DateTimeOffset due,
+        string suffix,
+        DateTimeOffset at,
+        ImmutableArray<JobId> parents
+    )
+    {
+        var join = FindMissed(due, suffix) ?? Find(due, suffix);
+        if (parents.IsEmpty || (join is null && due <= Floor))
+            return this;
+        join ??= new Join(due, suffix, at, Settled: true, []);
+        var inbox = this with { Missed = Missed.RemoveAll(missed => missed.Matches(due, suffix)) };
+        return inbox.WithJoin(join with { Settled = true }, parents).EvictOldestJoins();
+    }
+
+    // Due times that ran or waited under the previous upstream jobs must not run again under the new ones.
+    internal DependencyInbox ClearJoins()
+    {
+        var floor = Joins.Concat(Missed).Select(join => join.Due).Append(PlannedThrough).Append(Floor).Max();
+        return this with { Joins = [], Missed = [], Floor = floor };
+    }
+
+    private DependencyInbox WithJoin(Join join, ImmutableArray<JobId> parents)
+    {
+        var others = Joins.RemoveAll(other => other.Matches(join.Due, join.Suffix));
+        var isObsolete = join.Settled && join.HasAllResults(parents);
+        return this with { Joins = isObsolete ? others : InsertInOrder(others, join) };
+    }
+
+    private DependencyInbox WithMissed(Join join, ImmutableArray<JobId> parents)
+    {
+        var missed = InsertInOrder(Missed, join);
+        if (missed.Length <= MaxMissed)
+            return this with { Missed = missed };
+        // Raise the floor, so that an outstanding upstream result does not recreate the evicted join.
+        var floor = missed[0].HasAllResults(parents) ? Floor : Instants.Later(Floor, missed[0].Due);
+        return this with { Missed = missed.RemoveAt(0), Floor = floor };
+    }
+
+    private static ImmutableArray<Join> InsertInOrder(ImmutableArray<Join> joins, Join join)
+    {
+        var index = 0;
+        foreach (var other in joins)
+            if (other.IsBefore(join.Due, join.Suffix))
+                index++;
+        return joins.Insert(index, join);
+    }
+
+    private DependencyInbox EvictOldestJoins()
+    {
+        var inbox = this;
+        while (inbox.Joins is { Length: > MaxJoins } joins)
+            inbox = inbox with { Joins = joins.RemoveAt(0), Floor = Instants.Later(inbox.Floor, joins[0].Due) };
+        return inbox;
+    }
+
+    private DependencyInbox WithUpstreamOffset(ParentOffset offset)
+    {
+        var others = UpstreamOffsets.RemoveAll(other => other.Parent == offset.Parent);
+        var kept = others.Length < MaxUpstreamOffsets ? others : others.RemoveAt(0);
+        return this with { UpstreamOffsets = kept.Add(offset) };
     }
 }
 
@@ -84,6 +194,16 @@ public sealed record Join(
             At = at,
             Ends = Ends.RemoveAll(e => e.Parent == end.Parent).Add(end),
         };
+
+    internal Join WithResult(JobEvent.ParentEnded e) =>
+        WithResult(new ParentEnd(e.Parent.Job, e.Outcome) { Cause = e.Cause, Silent = e.Epoch == 0 }, e.At) with
+        {
+            Inputs = InputInheritance.Merge(Inputs, e.Inputs),
+        };
+
+    // A join can be dropped only when this is true, because a result for an unknown due time would create a new join.
+    internal bool HasAllResults(ImmutableArray<JobId> parents) =>
+        parents.All(parent => Ends.Any(end => end.Parent == parent && !end.Silent));
 
     /// <summary>The earliest start: the time of the latest result, but not before the due time.</summary>
     public DateTimeOffset ReadyAt => Instants.Later(At, Due);

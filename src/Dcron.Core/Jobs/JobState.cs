@@ -1,11 +1,15 @@
 using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
 using Dcron.Core.Nodes;
+using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Jobs;
 
-/// <summary>The scheduler's persisted state of a job: its definition and its progress.</summary>
-public sealed partial record JobState
+/// <summary>
+/// The scheduler's persisted state of a job: its definition and its progress. <see cref="Apply"/> derives the next
+/// state from an event.
+/// </summary>
+public sealed record JobState
 {
     /// <summary>How many last outcomes are kept for display.</summary>
     public const int MaxLastOutcomes = 5;
@@ -66,7 +70,34 @@ public sealed partial record JobState
     /// <summary>The node of the last attempt. Kept only for round-robin placement.</summary>
     public string LastNode { get; init; } = "";
 
+    /// <summary>The results received from upstream jobs.</summary>
+    public DependencyInbox DependentInbox { get; init; } = DependencyInbox.None;
+
+    /// <summary>The results to deliver to dependent jobs.</summary>
+    public ParentOutbox ParentOutbox { get; init; } = ParentOutbox.None;
+
+    /// <summary>The latest backfill, running or finished. Null if there has been none.</summary>
+    public Backfill? Backfill { get; init; }
+
+    /// <summary>
+    /// When the latest attempt ended, if any. Kept only for jobs with a cooldown, so that the stored state of other
+    /// jobs is unchanged.
+    /// </summary>
+    public DateTimeOffset? LastRunEnd { get; init; }
+
+    /// <summary>
+    /// Due times before this are skipped. It is rounded up to a whole second, like due times. Null without a cooldown
+    /// or a previous run.
+    /// </summary>
+    public DateTimeOffset? CooldownUntil =>
+        LastRunEnd is { } end
+            ? TruncateToSecond((end + Definition.Cooldown).AddTicks(TimeSpan.TicksPerSecond - 1))
+            : null;
+
     public JobId Name => Definition.Name;
+
+    /// <summary>The upstream jobs. Empty if the job has its own schedule.</summary>
+    public ImmutableArray<JobId> Parents => Definition.Schedule is AfterSchedule after ? after.Jobs : [];
 
     /// <summary>Returns the state with its definition bound to these calendars.</summary>
     public JobState BindCalendars(CalendarCatalogue calendars)
@@ -139,96 +170,400 @@ public sealed partial record JobState
                 return true;
         return EndedAhead.Contains(due);
     }
+
+    /// <summary>
+    /// Applies an event, identically in recovery and live operation. Returns null if the job no longer exists.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">The event is invalid for this state, so the journal does not match
+    /// the job.</exception>
+    public static JobState? Apply(JobState? state, JobEvent e)
+    {
+        if (e is JobEvent.Put put)
+            return ApplyPut(state, put).SyncCooldownState(put.At);
+        if (state is null)
+            throw new InvalidOperationException($"{e.GetType().Name} for job '{e.Job}', which does not exist.");
+        var next = state.ApplyToExistingJob(e);
+        var isDrained = next is { Deleted: true, Open.IsEmpty: true, ParentOutbox.Undelivered.IsEmpty: true };
+        // Keep a deleted job while it has runs that started ahead of the clock, so that a new job with its name knows
+        // of them.
+        return isDrained && next.StartedThrough <= e.At ? null : next;
+    }
+
+    private JobState ApplyToExistingJob(JobEvent e) =>
+        e switch
+        {
+            JobEvent.CalendarsChanged x => ApplyCalendarsChanged(x),
+            JobEvent.Deleted x => WithdrawRunsAfter(GetRewoundCursor(x.At), x.At) with { Deleted = true, Pause = null },
+            JobEvent.Paused x => ApplyPaused(x),
+            JobEvent.Resumed => ApplyResumed(),
+            JobEvent.ExecutionPlanned x => ApplyExecutionPlanned(x),
+            JobEvent.AttemptPlanned x => ApplyAttemptPlanned(x),
+            JobEvent.AttemptMoved x => WithExecution(GetExecution(x.From.Execution).WithAttemptMoved(x))
+                .RecordLastNode(x.To),
+            JobEvent.DueTimesSkipped x => AdvanceCursor(x.Through, x.At).WithOutbox(ParentOutbox.EnqueueSkips(x)),
+            JobEvent.AttemptsRevoked x => x.Attempts.Aggregate(this, (state, id) =>
+                state.WithPhase(id, AttemptPhase.Revoking)
+            ),
+            JobEvent.AttemptDisarmed x => WithPhase(x.Attempt, AttemptPhase.Disarmed)
+                .DropIfRevokedAfterCursor(x.Attempt.Execution, x.At),
+            JobEvent.RevocationRefused x => WithPhase(x.Attempt, AttemptPhase.Armed) with
+            {
+                StartedThrough = GetStartedThroughIncluding(GetExecution(x.Attempt.Execution)),
+            },
+            JobEvent.ExecutionKilled x => WithExecution(GetExecution(x.Execution) with { KillReason = x.Reason }),
+            JobEvent.AttemptFinished x => ApplyAttemptFinished(x),
+            JobEvent.ExecutionEnded x => ApplyExecutionEnded(x),
+            JobEvent.ParentEnded x => this with { DependentInbox = DependentInbox.RecordUpstreamResult(x, Parents) },
+            JobEvent.DependentNotified x => WithOutbox(ParentOutbox.RecordDelivery(x.Dependent, x.Number)),
+            JobEvent.JoinSkipped x => ApplyJoinSkipped(x),
+            JobEvent.MarkedSucceeded x => ApplyMarkedSucceeded(x),
+            JobEvent.BackfillBegan x => this with { Backfill = x.Backfill },
+            JobEvent.BackfillCancelled x => WithBackfill(Backfill?.Cancel(x.At)),
+            JobEvent.CountersReset => this with { Counters = Counters.None },
+            _ => throw new InvalidOperationException($"Unknown job event {e.GetType().Name}."),
+        };
+
+    private static JobState ApplyPut(JobState? state, JobEvent.Put e)
+    {
+        if (e.Saved is { } saved)
+            return saved;
+        if (state is null or { Deleted: true })
+        {
+            // Open executions of a deleted job with this name finish on their own, and do not belong to the new job.
+            var created = new JobState
+            {
+                Definition = e.Definition,
+                Revision = e.Revision,
+                CreatedAt = e.At,
+                UpdatedAt = e.At,
+                Cursor = state?.GetRewoundCursor(e.At) ?? TruncateToSecond(e.At),
+                StartedThrough = state?.StartedThrough ?? DateTimeOffset.MinValue,
+                EndedAhead = state?.EndedAhead ?? [],
+                Open = state is null ? [] : [.. state.Open.Select(o => o with { Withdrawn = true })],
+                ParentOutbox = state?.ParentOutbox ?? ParentOutbox.None,
+                EarlierDefinitions = e.Earlier,
+                Counters = e.Record?.Counters ?? Counters.None,
+                Last = e.Record?.Last ?? [],
+                Recent = e.Record?.Recent ?? RecentOutcomes.None,
+                ConsecutiveFailures = e.Record?.ConsecutiveFailures ?? 0,
+            };
+            return created.AdvanceCursor(created.Cursor, e.At);
+        }
+
+        var edited = state with
+        {
+            Definition = e.Definition,
+            Revision = e.Revision,
+            UpdatedAt = e.At,
+            EarlierDefinitions = EarlierDefinition.AfterEdit(state, e),
+        };
+        if (
+            !state.DependentInbox.Equals(DependencyInbox.None)
+            && !state.Definition.Schedule.Equals(e.Definition.Schedule)
+        )
+            edited = edited with { DependentInbox = state.DependentInbox.ClearJoins() };
+        // If the edit does not affect launches, armed attempts and the cursor stay unchanged.
+        return state.Definition.HasSameLaunches(e.Definition)
+            ? edited
+            : edited.WithdrawRunsAfter(state.GetRewoundCursor(e.At), e.At);
+    }
+
+    private JobState ApplyCalendarsChanged(JobEvent.CalendarsChanged e)
+    {
+        var cursor = Pause is null ? GetRewoundCursor(e.At) : Instants.Earlier(Cursor, GetRewoundCursor(e.At));
+        return WithdrawRunsAfter(cursor, e.At) with { UpdatedAt = e.At };
+    }
+
+    // A changed pause keeps its original start time.
+    private JobState ApplyPaused(JobEvent.Paused e)
+    {
+        var pause = new Pause(Pause?.At ?? e.At, e.Reason)
+        {
+            By = e.By,
+            Until = e.Until,
+            Rule = e.Rule,
+            ByAdministrator = e.ByAdministrator,
+        };
+        var next = Pause is null ? WithdrawRunsAfter(Instants.Earlier(Cursor, GetRewoundCursor(e.At)), e.At) : this;
+        return next with { Pause = pause };
+    }
+
+    // Any resume of the job's own pause resets the failure count, because an operator may have replaced the guard's
+    // pause. Lifting a pause rule does not.
+    private JobState ApplyResumed() =>
+        this with
+        {
+            Pause = null,
+            Rate = JobRate.None,
+            ConsecutiveFailures =
+                Definition.PauseAfterFailures > 0 && Pause is { Rule: null } ? 0 : ConsecutiveFailures,
+        };
+
+    private JobState ApplyExecutionPlanned(JobEvent.ExecutionPlanned e)
+    {
+        var attempts = ImmutableArray.CreateBuilder<OpenAttempt>(e.Attempts.Length);
+        foreach (var attempt in e.Attempts)
+            attempts.Add(OpenAttempt.CreateArmed(e.Execution, attempt, e.At));
+        var open = new OpenExecution(e.Execution, e.Trigger, Revision, attempts.MoveToImmutable())
+        {
+            Forced = e.Forced,
+            Overrides = e.Overrides,
+            By = e.By,
+            InPlaceOf = e.InPlaceOf,
+            ChainInputs =
+                e.Trigger == Trigger.After ? DependentInbox.Find(e.Execution.Due, e.Execution.Suffix)?.Inputs : null,
+        };
+        var (cursor, endedAhead) = open.IsScheduled ? ComputeAdvancedCursor(open.Due, e.At) : (Cursor, EndedAhead);
+        var next = this with
+        {
+            Open = Open.Add(open),
+            Rate = Rate.Adjust(open, e.At, 1),
+            Cursor = cursor,
+            EndedAhead = endedAhead,
+            RecentRuns = open.IsManual ? PrependRecentRun(e) : RecentRuns,
+            Backfill = e.Trigger == Trigger.Backfill ? Backfill?.RecordPlanned(open.Id) : Backfill,
+            DependentInbox = open switch
+            {
+                { IsManual: true, InPlaceOf: { } suffix } => DependentInbox.SettleManually(
+                    open.Due,
+                    suffix,
+                    e.At,
+                    Parents
+                ),
+                { Trigger: Trigger.After } => DependentInbox.RecordPlanned(open.Id, Parents),
+                _ => DependentInbox,
+            },
+        };
+        return next.RecordLastNode(e.Attempts.LastOrDefault());
+    }
+
+    private ImmutableArray<RecentRun> PrependRecentRun(JobEvent.ExecutionPlanned e)
+    {
+        var fingerprint = RecentRun.ComputeFingerprint(e.Forced, e.Overrides ?? RunOverrides.None, e.InPlaceOf);
+        return RecentRun.Prepend(RecentRuns, new RecentRun(e.Execution, fingerprint) { At = e.At }, e.At);
+    }
+
+    // An attempt that is planned again after a revocation replaces its old entry.
+    private JobState ApplyAttemptPlanned(JobEvent.AttemptPlanned e)
+    {
+        var attempt = OpenAttempt.CreateArmed(e.Execution, e.Attempt, e.At);
+        return WithExecution(GetExecution(e.Execution).WithAttempt(attempt)).RecordLastNode(e.Attempt);
+    }
+
+    private JobState ApplyAttemptFinished(JobEvent.AttemptFinished e)
+    {
+        var open = GetExecution(e.Attempt.Execution);
+        var isOrphan = IsOrphan(open);
+        var mayHaveStarted = e.Result is { StartedAt: not null } or { Outcome: Outcome.Lost };
+        var attempt = GetAttempt(e.Attempt) with { Phase = AttemptPhase.Ended, Result = e.Result };
+        var next = this with
+        {
+            Open = ReplaceAttemptInOpen(attempt),
+            Counters = isOrphan ? Counters : Counters.Add(e.Result),
+            StartedThrough = mayHaveStarted ? GetStartedThroughIncluding(open) : StartedThrough,
+        };
+        return isOrphan ? next : next.RecordRunEnd(e.Result, e.At);
+    }
+
+    private JobState ApplyExecutionEnded(JobEvent.ExecutionEnded e)
+    {
+        // Remember an execution that was killed before its due time, because a pause or an edit may move the cursor
+        // back before it.
+        var open = Find(e.Execution);
+        var endedAhead =
+            open is { IsScheduled: true } && (open.Due > Cursor || open.Due > e.At)
+                ? EndedAhead.Add(open.Due)
+                : EndedAhead;
+        var remaining = open is null ? Open : Open.RemoveAt(GetOpenIndex(open.Id));
+        var next = IsOrphan(e.Execution)
+            ? this with
+            {
+                Open = remaining,
+                EndedAhead = endedAhead,
+            }
+            : RecordOutcome(new LastOutcome(e.Execution, e.Outcome, e.Reason, e.At), remaining, endedAhead);
+        return next.WithOutbox(ParentOutbox.EnqueueResult(e, open)).WithBackfill(Backfill?.RecordResult(e));
+    }
+
+    private JobState ApplyJoinSkipped(JobEvent.JoinSkipped e)
+    {
+        var join = DependentInbox.Find(e.Due, e.Suffix);
+        var result = new UndeliveredEnd(0, e.Due, e.Suffix, Outcome.Skipped, e.At, e.Dependents)
+        {
+            Cause = e.Cause,
+            Again = e.Again,
+            Inputs = join?.Inputs,
+        };
+        var runsOnFailure = Definition.Schedule is AfterSchedule { On: AfterOn.Failure };
+        var next = this with
+        {
+            DependentInbox = join is null ? DependentInbox : DependentInbox.RecordSkipped(join, runsOnFailure, Parents),
+            ParentOutbox = ParentOutbox.Enqueue(result),
+        };
+        return e is { IsExecution: true, Again: false }
+            ? next.RecordOutcome(new LastOutcome(e.Execution, Outcome.Skipped, e.Reason, e.At), Open, EndedAhead)
+            : next;
+    }
+
+    // Alerts, health and deadlines read Last, so they treat a mark like a successful rerun. Counters and Recent are
+    // statistics and do not change.
+    private JobState ApplyMarkedSucceeded(JobEvent.MarkedSucceeded e)
+    {
+        var due = e.Execution.Due;
+        var suffix = e.BackfillId.Length > 0 ? e.BackfillId : e.InPlaceOf;
+        var result = new UndeliveredEnd(0, due, suffix, Outcome.Succeeded, e.At, e.Dependents) { Again = true };
+        return RecordOutcome(new LastOutcome(e.Execution, Outcome.Succeeded, e.Reason, e.At), Open, EndedAhead) with
+        {
+            Recent = this.Recent,
+            DependentInbox = DependentInbox.SettleManually(due, suffix, e.At, Parents),
+            ParentOutbox = ParentOutbox.Enqueue(result),
+        };
+    }
+
+    // Updates all affected fields at once, because each extra copy of the state is paid on every run.
+    private JobState RecordOutcome(
+        LastOutcome last,
+        ImmutableArray<OpenExecution> open,
+        ImmutableArray<DateTimeOffset> endedAhead
+    ) =>
+        this with
+        {
+            Open = open,
+            EndedAhead = endedAhead,
+            Last = [last, .. Last.AsSpan(0, Math.Min(Last.Length, MaxLastOutcomes - 1))],
+            Recent = Recent.With(last.Outcome),
+            ConsecutiveFailures = FailureStreak.Advance(ConsecutiveFailures, last.Outcome),
+        };
+
+    // The end is capped at the time of its report, so that a node whose clock is far ahead cannot block the job.
+    private JobState RecordRunEnd(AttemptResult result, DateTimeOffset at) =>
+        Definition.Cooldown == TimeSpan.Zero
+        || result is { Outcome: Outcome.Skipped or Outcome.Cancelled, StartedAt: null }
+            ? this
+            : this with
+            {
+                LastRunEnd = Instants.Latest(LastRunEnd, Instants.Earlier(result.FinishedAt, at)),
+            };
+
+    // After an edit that adds a cooldown, or a restore from the trash, the cooldown counts from the last success or
+    // failure.
+    private JobState SyncCooldownState(DateTimeOffset at)
+    {
+        if (Definition.Cooldown == TimeSpan.Zero)
+            return LastRunEnd is null ? this : this with { LastRunEnd = null };
+        return LastRunEnd is null && Instants.Latest(Counters.LastSuccess, Counters.LastFailure) is { } end
+            ? this with
+            {
+                LastRunEnd = Instants.Earlier(end, at),
+            }
+            : this;
+    }
+
+    private JobState WithOutbox(ParentOutbox outbox) =>
+        ReferenceEquals(outbox, ParentOutbox) ? this : this with { ParentOutbox = outbox };
+
+    private JobState WithBackfill(Backfill? backfill) =>
+        ReferenceEquals(backfill, Backfill) ? this : this with { Backfill = backfill };
+
+    private int GetOpenIndex(ExecutionId id)
+    {
+        for (var i = 0; i < Open.Length; i++)
+            if (Open[i].Id == id)
+                return i;
+        throw new InvalidOperationException($"Execution {id} is not running or queued.");
+    }
+
+    private OpenExecution GetExecution(ExecutionId id) => Open[GetOpenIndex(id)];
+
+    private OpenAttempt GetAttempt(AttemptId id) =>
+        GetExecution(id.Execution).Find(id)
+        ?? throw new InvalidOperationException($"Attempt {id} is not running or queued.");
+
+    private JobState WithExecution(OpenExecution changed) =>
+        this with
+        {
+            Open = Open.SetItem(GetOpenIndex(changed.Id), changed),
+        };
+
+    private JobState WithPhase(AttemptId id, AttemptPhase phase) =>
+        this with
+        {
+            Open = ReplaceAttemptInOpen(GetAttempt(id) with { Phase = phase }),
+        };
+
+    private ImmutableArray<OpenExecution> ReplaceAttemptInOpen(OpenAttempt changed)
+    {
+        var index = GetOpenIndex(changed.Id.Execution);
+        return Open.SetItem(index, Open[index].WithAttempt(changed));
+    }
+
+    private JobState AdvanceCursor(DateTimeOffset due, DateTimeOffset at)
+    {
+        var (cursor, endedAhead) = ComputeAdvancedCursor(due, at);
+        return this with { Cursor = cursor, EndedAhead = endedAhead };
+    }
+
+    private (DateTimeOffset Cursor, ImmutableArray<DateTimeOffset> EndedAhead) ComputeAdvancedCursor(
+        DateTimeOffset due,
+        DateTimeOffset at
+    )
+    {
+        var cursor = Instants.Later(Cursor, due);
+        return (cursor, EndedAhead.IsEmpty ? [] : GetEndedAfter(Instants.Earlier(cursor, at)));
+    }
+
+    // A separate method, so that its closure is not allocated when the list is empty.
+    private ImmutableArray<DateTimeOffset> GetEndedAfter(DateTimeOffset instant) =>
+        EndedAhead.RemoveAll(due => due <= instant);
+
+    /// <summary>
+    /// The cursor after an edit or a pause at <paramref name="at"/>. It never moves back before a due time that has
+    /// started.
+    /// </summary>
+    private DateTimeOffset GetRewoundCursor(DateTimeOffset at)
+    {
+        var second = TruncateToSecond(at);
+        return second >= Cursor ? second : Instants.Earlier(Cursor, Instants.Later(second, StartedThrough));
+    }
+
+    private JobState WithdrawRunsAfter(DateTimeOffset cursor, DateTimeOffset at)
+    {
+        var open = Open.Any(o => o.IsScheduled && o.Due > cursor)
+            ? [.. Open.Select(o => o.IsScheduled && o.Due > cursor ? o with { Withdrawn = true } : o)]
+            : Open;
+        return (this with { Cursor = cursor, Open = open }).AdvanceCursor(cursor, at);
+    }
+
+    // A revoked execution after the cursor is dropped without a record. The schedule yields its due time again if it
+    // still applies.
+    private JobState DropIfRevokedAfterCursor(ExecutionId id, DateTimeOffset at)
+    {
+        var open = Find(id)!;
+        return
+            open.IsScheduled && open.Due > Cursor && open.KillReason is null && open.Attempts.All(a => a.NeverStarted)
+            ? this with
+            {
+                Open = Open.Remove(open),
+                Rate = Rate.Adjust(open, at, -1),
+            }
+            : this;
+    }
+
+    private JobState RecordLastNode(PlannedAttempt? placed) =>
+        placed is { Node.Length: > 0 }
+        && Definition.Target.Place == PlacementPolicy.RoundRobin
+        && LastNode != placed.Node
+            ? this with
+            {
+                LastNode = placed.Node,
+            }
+            : this;
+
+    private DateTimeOffset GetStartedThroughIncluding(OpenExecution started) =>
+        started.IsScheduled ? Instants.Later(StartedThrough, started.Due) : StartedThrough;
+
+    internal static DateTimeOffset TruncateToSecond(DateTimeOffset at) =>
+        new(at.UtcTicks - at.UtcTicks % TimeSpan.TicksPerSecond, TimeSpan.Zero);
 }
 
 public sealed record LastOutcome(ExecutionId Execution, Outcome Outcome, string Reason, DateTimeOffset At);
-
-/// <summary>An execution with at least one attempt that has not ended.</summary>
-/// <param name="Revision">The revision of the definition that it was planned with.</param>
-public sealed record OpenExecution(ExecutionId Id, Trigger Trigger, long Revision, ImmutableArray<OpenAttempt> Attempts)
-{
-    /// <summary>
-    /// Whether an edit, pause or deletion moved the cursor back before its due time. Its pending attempts never start,
-    /// and if none has started, it is dropped without a record.
-    /// </summary>
-    public bool Withdrawn { get; init; }
-
-    /// <summary>Whether the run ignores the overlap policy.</summary>
-    public bool Forced { get; init; }
-
-    /// <summary>Null if the run has no overrides.</summary>
-    public RunOverrides? Overrides { get; init; }
-
-    /// <summary>
-    /// Inputs from upstream jobs, if any. They are kept for dependent jobs, whether or not this job declares them.
-    /// </summary>
-    public RunOverrides? ChainInputs { get; init; }
-
-    /// <summary>The requester of a manual run, or empty if unknown.</summary>
-    public string By { get; init; } = "";
-
-    /// <summary>
-    /// The suffix of the execution with the same due time that this one replaces for dependent jobs. Set for a rerun
-    /// and the runs that it triggers. Null for the first execution of a due time.
-    /// </summary>
-    public string? InPlaceOf { get; init; }
-
-    /// <summary>
-    /// Why the execution was killed, or null if it was not. A killed execution starts no further attempts.
-    /// </summary>
-    public string? KillReason { get; init; }
-
-    public DateTimeOffset Due => Id.Due;
-
-    public bool IsScheduled => Trigger is Trigger.Schedule or Trigger.CatchUp;
-
-    /// <summary>Whether a user requested this run, for now or for a past due time.</summary>
-    public bool IsManual => Trigger == Trigger.Manual || (Trigger == Trigger.Backfill && InPlaceOf is not null);
-
-    /// <summary>Whether a pause cancels its pending attempts. Manual runs are exempt.</summary>
-    public bool StopsWithPause => !IsManual;
-
-    public OpenAttempt? Find(AttemptId id)
-    {
-        foreach (var attempt in Attempts)
-            if (attempt.Id == id)
-                return attempt;
-        return null;
-    }
-}
-
-public enum AttemptPhase
-{
-    /// <summary>Sent, or about to be sent, to its executor.</summary>
-    Armed = 1,
-
-    /// <summary>A revocation was sent, and the executor has not replied.</summary>
-    Revoking = 2,
-
-    /// <summary>It has no node, because its node was lost before the start or it is waiting for its turn.</summary>
-    Unplaced = 3,
-
-    /// <summary>Revoked before it started.</summary>
-    Disarmed = 4,
-
-    Ended = 5,
-}
-
-/// <param name="On">The process it is armed on.</param>
-/// <param name="Result">Null until the attempt has ended.</param>
-public sealed record OpenAttempt(
-    AttemptId Id,
-    Incarnation On,
-    DateTimeOffset StartAt,
-    AttemptPhase Phase,
-    AttemptResult? Result
-)
-{
-    /// <summary>When its node was chosen, or null if unknown.</summary>
-    public DateTimeOffset? PlannedAt { get; init; }
-
-    public bool IsFinished => Phase is AttemptPhase.Disarmed or AttemptPhase.Ended;
-
-    /// <summary>Whether the attempt is finished and is known not to have started.</summary>
-    public bool NeverStarted => Phase == AttemptPhase.Disarmed || Result is { Outcome: Outcome.Skipped };
-}

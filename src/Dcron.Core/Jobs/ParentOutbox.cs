@@ -19,6 +19,55 @@ public sealed record ParentOutbox(long Epoch, long Number, ImmutableArray<Undeli
     /// <summary>The results that would be evicted by adding this many new ones.</summary>
     public ImmutableArray<UndeliveredEnd> GetEvictedBy(int ends) =>
         Undelivered[..Math.Clamp(Undelivered.Length + ends - MaxUndelivered, 0, Undelivered.Length)];
+
+    /// <summary>Adds a result under the next sequence number, unless it has no dependent jobs.</summary>
+    internal ParentOutbox Enqueue(UndeliveredEnd result)
+    {
+        if (result.Dependents.IsEmpty)
+            return this;
+        var epoch = Epoch == 0 ? result.At.UtcTicks : Epoch;
+        var kept = Undelivered.RemoveRange(0, GetEvictedBy(1).Length);
+        return new ParentOutbox(epoch, Number + 1, kept.Add(result with { Number = Number + 1 }));
+    }
+
+    /// <param name="open">The execution before it ended, or null if it was never open.</param>
+    internal ParentOutbox EnqueueResult(JobEvent.ExecutionEnded e, OpenExecution? open)
+    {
+        if (e.Dependents.IsEmpty)
+            return this;
+        var inputs = InputInheritance.Merge(open?.ChainInputs, open?.Overrides);
+        var upstreamRan = open?.Trigger == Trigger.After;
+        var suffix = open?.InPlaceOf ?? e.Execution.Suffix ?? "";
+        return Enqueue(
+            new UndeliveredEnd(0, e.Execution.Due, suffix, e.Outcome, e.At, e.Dependents)
+            {
+                Cause =
+                    e.Outcome == Outcome.Skipped ? Cause.FromSkip(e.Job, e.Reason) with { Ran = upstreamRan } : null,
+                Again = open?.InPlaceOf is not null,
+                // The dependent jobs of a reused name may belong to another team, so mask the values.
+                Inputs = e.IsOrphan ? InputInheritance.MaskAllValues(inputs) : inputs,
+            }
+        );
+    }
+
+    internal ParentOutbox EnqueueSkips(JobEvent.DueTimesSkipped e)
+    {
+        if (e.NotifiedDueTimes.IsEmpty)
+            return this;
+        var cause = Cause.FromSkip(e.Job, e.Reason) with { Expected = !e.Unintended };
+        return e.NotifiedDueTimes.Aggregate(this, (outbox, due) =>
+            outbox.Enqueue(new UndeliveredEnd(0, due, "", Outcome.Skipped, e.At, e.Dependents) { Cause = cause })
+        );
+    }
+
+    /// <summary>Records that a dependent job has acknowledged all results up to a sequence number.</summary>
+    internal ParentOutbox RecordDelivery(JobId dependent, long number)
+    {
+        var results = Undelivered.Select(result =>
+            result.Number <= number ? result with { Dependents = result.Dependents.Remove(dependent) } : result
+        );
+        return this with { Undelivered = [.. results.Where(result => !result.Dependents.IsEmpty)] };
+    }
 }
 
 /// <summary>

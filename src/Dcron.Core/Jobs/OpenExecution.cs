@@ -1,0 +1,128 @@
+using Dcron.Core.Executions;
+using Dcron.Core.Nodes;
+
+namespace Dcron.Core.Jobs;
+
+/// <summary>An execution with at least one attempt that has not ended.</summary>
+/// <param name="Revision">The revision of the definition that it was planned with.</param>
+public sealed record OpenExecution(ExecutionId Id, Trigger Trigger, long Revision, ImmutableArray<OpenAttempt> Attempts)
+{
+    /// <summary>
+    /// Whether an edit, pause or deletion moved the cursor back before its due time. Its pending attempts never start,
+    /// and if none has started, it is dropped without a record.
+    /// </summary>
+    public bool Withdrawn { get; init; }
+
+    /// <summary>Whether the run ignores the overlap policy.</summary>
+    public bool Forced { get; init; }
+
+    /// <summary>Null if the run has no overrides.</summary>
+    public RunOverrides? Overrides { get; init; }
+
+    /// <summary>
+    /// Inputs from upstream jobs, if any. They are kept for dependent jobs, whether or not this job declares them.
+    /// </summary>
+    public RunOverrides? ChainInputs { get; init; }
+
+    /// <summary>The requester of a manual run, or empty if unknown.</summary>
+    public string By { get; init; } = "";
+
+    /// <summary>
+    /// The suffix of the execution with the same due time that this one replaces for dependent jobs. Set for a rerun
+    /// and the runs that it triggers. Null for the first execution of a due time.
+    /// </summary>
+    public string? InPlaceOf { get; init; }
+
+    /// <summary>
+    /// Why the execution was killed, or null if it was not. A killed execution starts no further attempts.
+    /// </summary>
+    public string? KillReason { get; init; }
+
+    public DateTimeOffset Due => Id.Due;
+
+    public bool IsScheduled => Trigger is Trigger.Schedule or Trigger.CatchUp;
+
+    /// <summary>Whether a user requested this run, for now or for a past due time.</summary>
+    public bool IsManual => Trigger == Trigger.Manual || (Trigger == Trigger.Backfill && InPlaceOf is not null);
+
+    /// <summary>Whether a pause cancels its pending attempts. Manual runs are exempt.</summary>
+    public bool StopsWithPause => !IsManual;
+
+    public OpenAttempt? Find(AttemptId id)
+    {
+        foreach (var attempt in Attempts)
+            if (attempt.Id == id)
+                return attempt;
+        return null;
+    }
+
+    /// <summary>Adds an attempt, or replaces the one with the same ID.</summary>
+    internal OpenExecution WithAttempt(OpenAttempt attempt)
+    {
+        for (var i = 0; i < Attempts.Length; i++)
+            if (Attempts[i].Id == attempt.Id)
+                return this with { Attempts = Attempts.SetItem(i, attempt) };
+        return this with { Attempts = Attempts.Add(attempt) };
+    }
+
+    internal OpenExecution WithAttemptMoved(JobEvent.AttemptMoved e)
+    {
+        var attempts = ImmutableArray.CreateBuilder<OpenAttempt>(Attempts.Length);
+        foreach (var attempt in Attempts)
+        {
+            if (attempt.Id != e.From)
+                attempts.Add(attempt);
+            else if (e.To is { } target)
+                attempts.Add(OpenAttempt.CreateArmed(Id, target, e.At));
+            else
+                attempts.Add(attempt with { Phase = AttemptPhase.Unplaced });
+        }
+
+        return this with
+        {
+            Attempts = attempts.MoveToImmutable(),
+        };
+    }
+}
+
+public enum AttemptPhase
+{
+    /// <summary>Sent, or about to be sent, to its executor.</summary>
+    Armed = 1,
+
+    /// <summary>A revocation was sent, and the executor has not replied.</summary>
+    Revoking = 2,
+
+    /// <summary>It has no node, because its node was lost before the start or it is waiting for its turn.</summary>
+    Unplaced = 3,
+
+    /// <summary>Revoked before it started.</summary>
+    Disarmed = 4,
+
+    Ended = 5,
+}
+
+/// <param name="On">The process it is armed on.</param>
+/// <param name="Result">Null until the attempt has ended.</param>
+public sealed record OpenAttempt(
+    AttemptId Id,
+    Incarnation On,
+    DateTimeOffset StartAt,
+    AttemptPhase Phase,
+    AttemptResult? Result
+)
+{
+    /// <summary>When its node was chosen, or null if unknown.</summary>
+    public DateTimeOffset? PlannedAt { get; init; }
+
+    public bool IsFinished => Phase is AttemptPhase.Disarmed or AttemptPhase.Ended;
+
+    /// <summary>Whether the attempt is finished and is known not to have started.</summary>
+    public bool NeverStarted => Phase == AttemptPhase.Disarmed || Result is { Outcome: Outcome.Skipped };
+
+    internal static OpenAttempt CreateArmed(ExecutionId execution, PlannedAttempt plan, DateTimeOffset at) =>
+        new(new AttemptId(execution, plan.Node, plan.Number), plan.On, plan.StartAt, AttemptPhase.Armed, null)
+        {
+            PlannedAt = at,
+        };
+}
