@@ -1,3 +1,5 @@
+using Dcron.Core.Calendars;
+using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Schedules;
 
@@ -7,17 +9,19 @@ namespace Dcron.Core.Rules;
 /// The rules for client commands on a job. They are deterministic: the same state, command and context give the same
 /// decision.
 /// </summary>
-public static partial class JobDecisions
+public static class JobDecisions
 {
+    private const string CalendarChangedReason = "a calendar of the job was changed";
+
     public static Decision Decide(JobState? state, JobCommand command, PlanningContext context)
     {
         var decision = new Decision(state, context);
-        if (command is JobCommand.Put { Saved: { } saved } back)
-            return SavedJobs.Restore(decision, saved.BindCalendars(context.Calendars), back.CatchesUp);
+        if (command is JobCommand.Put { Saved: { } saved } restore)
+            return SavedJobs.Restore(decision, saved.BindCalendars(context.Calendars), restore.CatchesUp);
         if (command is JobCommand.Put put)
             return Put(decision, put with { Definition = put.Definition.BindCalendars(context.Calendars) });
         if (command is JobCommand.Kill kill)
-            return Kill(decision, kill);
+            return Kills.HandleCommand(decision, kill);
         if (state is null or { Deleted: true })
             return decision.WithReply(new JobReply.NotFound(command.Job));
         return command switch
@@ -27,8 +31,8 @@ public static partial class JobDecisions
             JobCommand.Delete => Delete(decision),
             JobCommand.Pause x => Pauses.Pause(decision, x),
             JobCommand.Resume x => Pauses.Resume(decision, x.SkipsMissed),
-            JobCommand.Run x => Run(decision, x, x.InPlaceOf?.Due ?? JobState.TruncateToSecond(context.Now)),
-            JobCommand.MarkSucceeded x => MarkSucceeded(decision, x),
+            JobCommand.Run x => ManualRuns.Run(decision, x, x.InPlaceOf?.Due ?? JobState.TruncateToSecond(context.Now)),
+            JobCommand.MarkSucceeded x => SuccessMarks.MarkSucceeded(decision, x),
             JobCommand.Backfill x => Backfills.Begin(decision, x),
             JobCommand.CancelBackfill => Backfills.Cancel(decision),
             JobCommand.ResetCounters => ResetCounters(decision),
@@ -72,6 +76,27 @@ public static partial class JobDecisions
         return decision;
     }
 
+    /// <summary>
+    /// Handles a calendar change. If it affects the job, it is treated like a schedule edit. Otherwise the decision is
+    /// empty.
+    /// </summary>
+    /// <param name="state">The job, bound to the old calendars.</param>
+    /// <param name="context">The context with the new calendars.</param>
+    public static Decision CalendarsChanged(JobState state, PlanningContext context)
+    {
+        var decision = new Decision(state, context);
+        var bound = state.BindCalendars(context.Calendars);
+        if (state.Deleted || ReferenceEquals(bound, state))
+            return decision;
+        // A changed description does not affect any execution.
+        if (AreEqualIgnoringDescription(state.Definition.AppliedCalendars, bound.Definition.AppliedCalendars))
+            decision.Bind(context.Calendars);
+        else
+            ChangeCalendars(decision);
+        Planning.Plan(decision);
+        return decision;
+    }
+
     private static Decision Put(Decision decision, JobCommand.Put put)
     {
         var definition = put.Definition;
@@ -110,22 +135,53 @@ public static partial class JobDecisions
             );
         }
 
-        var launchesLike = job.Definition.HasSameLaunches(definition);
+        var hasSameLaunches = job.Definition.HasSameLaunches(definition);
         // New labels may subject the job to another blackout.
-        var relabelled = launchesLike && !job.Definition.AppliedCalendars.SequenceEqual(definition.AppliedCalendars);
-        if (relabelled)
+        if (hasSameLaunches && !job.Definition.AppliedCalendars.SequenceEqual(definition.AppliedCalendars))
             ChangeCalendars(decision);
-        if (!launchesLike)
+        if (!hasSameLaunches)
             SettleOldSchedule(decision, "the job was edited before it could start");
         if (!job.Definition.Schedule.Equals(definition.Schedule))
             Joins.SkipAll(decision, "the job was edited while it waited for its parents");
         decision.Emit(new JobEvent.Put(job.Name, decision.Now, definition, job.Revision + 1));
-        if (!launchesLike)
+        if (!hasSameLaunches)
             Revoke(decision, _ => true, "the job was edited");
         Pauses.ApplyRequestedPause(decision, put.Paused);
         Pauses.ApplyPauseRules(decision);
         Planning.Plan(decision);
         return decision.WithReply(new JobReply.Accepted(JobChange.Updated, job.Revision + 1, []));
+    }
+
+    // The old calendars apply up to now. Due times held by a pause are settled on resume, with the calendars in effect
+    // then.
+    private static void ChangeCalendars(Decision decision)
+    {
+        if (decision.Job.Pause is null)
+            SettleOldSchedule(decision, CalendarChangedReason + " before it could start");
+        decision.Emit(new JobEvent.CalendarsChanged(decision.Job.Name, decision.Now));
+        decision.Bind(decision.Context.Calendars);
+        var job = decision.Job;
+        Revoke(
+            decision,
+            o => o.IsScheduled && (o.Due > job.Cursor || Results.IsLostAndExcluded(job, o)),
+            CalendarChangedReason
+        );
+    }
+
+    private static bool AreEqualIgnoringDescription(
+        ImmutableArray<CalendarDefinition> before,
+        ImmutableArray<CalendarDefinition> after
+    ) => before.Select(c => c with { Description = "" }).SequenceEqual(after.Select(c => c with { Description = "" }));
+
+    private static string? DescribeMissingCalendars(JobDefinition definition, CalendarCatalogue known)
+    {
+        var missing = known.FindMissing(definition).ToList();
+        if (missing.Count == 0)
+            return null;
+        var names = string.Join(", ", missing.Select(name => $"'{name}'"));
+        return missing.Count == 1
+            ? $"job '{definition.Name}' names the calendar {names}, which does not exist; put the calendar first"
+            : $"job '{definition.Name}' names the calendars {names}, which do not exist; put the calendars first";
     }
 
     // Due times up to now belong to the old definition. Plan them with it if possible, and skip the rest with the
@@ -190,14 +246,14 @@ public static partial class JobDecisions
             Revoke(decision, _ => true, "the job was deleted");
     }
 
-    internal static void Revoke(Decision decision, Func<OpenExecution, bool> which, string reason)
+    internal static void Revoke(Decision decision, Func<OpenExecution, bool> shouldRevoke, string reason)
     {
         var job = decision.Job;
         if (job.Definition.IsLocal)
             return;
         var armed = ImmutableArray.CreateBuilder<AttemptId>();
         var unplaced = new List<AttemptId>();
-        foreach (var attempt in job.Open.Where(which).SelectMany(o => o.Attempts))
+        foreach (var attempt in job.Open.Where(shouldRevoke).SelectMany(o => o.Attempts))
         {
             if (attempt.Phase == AttemptPhase.Armed && !decision.Context.HasStarted(attempt.Id))
                 armed.Add(attempt.Id);

@@ -9,6 +9,23 @@ namespace Dcron.Core.Rules;
 /// </summary>
 internal static class Kills
 {
+    public static Decision HandleCommand(Decision decision, JobCommand.Kill kill)
+    {
+        if (decision.State?.Find(kill.Execution) is not { } open)
+            return decision.WithReply(new JobReply.NotFound(kill.Job));
+        // The caller's labels were checked against the current job of this name, not the deleted one that started this
+        // execution.
+        if (kill.Caller is { IsLimitedToLabels: true } && decision.Job.IsOrphan(open))
+            return decision.WithReply(new JobReply.NotFound(kill.Job));
+        Kill(decision, kill.Execution, kill.Reason);
+        var nodes = open
+            .Attempts.Where(a => a.Phase is AttemptPhase.Armed or AttemptPhase.Revoking)
+            .Select(a => a.Id.Node);
+        decision.WithReply(new JobReply.KillAccepted(kill.Execution, [.. nodes.Distinct(StringComparer.Ordinal)]));
+        Planning.Plan(decision);
+        return decision;
+    }
+
     public static void Kill(Decision decision, ExecutionId id, string reason)
     {
         if (decision.State?.Find(id) is not { KillReason: null } open)

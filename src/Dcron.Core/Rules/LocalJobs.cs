@@ -98,7 +98,7 @@ public static class LocalJobs
             && !job.RecentRuns.Any(run => run.Execution == id)
         )
         {
-            JobDecisions.Run(
+            ManualRuns.Run(
                 decision,
                 new JobCommand.Run(id.Job, id.Suffix) { Force = wanted.Forced, By = wanted.By },
                 id.Due

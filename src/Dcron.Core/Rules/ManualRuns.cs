@@ -4,10 +4,10 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Rules;
 
-// Manual runs and kills.
-public static partial class JobDecisions
+/// <summary>The rules for a run that a user requests, including a rerun of a past due time.</summary>
+internal static class ManualRuns
 {
-    internal static Decision Run(Decision decision, JobCommand.Run run, DateTimeOffset due)
+    public static Decision Run(Decision decision, JobCommand.Run run, DateTimeOffset due)
     {
         var job = decision.Job;
         if (GetReplyForRepeatedRun(job, run) is { } known)
@@ -45,7 +45,7 @@ public static partial class JobDecisions
         // The run has to wait, and attempts armed for later would overlap it. Revoke them, so that they queue behind
         // it.
         if (nodes is null && !OverlapRules.IsEnforcedByExecutor(job.Definition))
-            Revoke(decision, o => o.Due > decision.Now, "a run by hand comes before it");
+            JobDecisions.Revoke(decision, o => o.Due > decision.Now, "a run by hand comes before it");
         Planning.Plan(decision);
         return decision.WithReply(new JobReply.RunAccepted(id));
     }
@@ -82,7 +82,8 @@ public static partial class JobDecisions
             return recent.Fingerprint == RecentRun.ComputeFingerprint(run.Force, run.Overrides, GetReplacedSuffix(run))
                 ? new JobReply.RunAccepted(recent.Execution)
                 : new JobReply.Refused(
-                    $"this idempotency key was already used for {recent.Execution} with a different request; use another key"
+                    $"this idempotency key was already used for {recent.Execution} with a different request; "
+                        + "use another key"
                 );
         }
 
@@ -108,18 +109,21 @@ public static partial class JobDecisions
         if (run.Force)
             return null;
         if (OverlapRules.IsFull(job))
-            return $"{job.Open.Length} executions of the job are open, and no more may wait; kill some, or force the run";
+            return $"{job.Open.Length} executions of the job are open, and no more may wait; "
+                + "kill some, or force the run";
         if (job.Definition.Overlap != OverlapPolicy.Skip || job.Open.IsEmpty)
             return null;
         if (job.Open.FirstOrDefault(o => o.Due <= context.Now) is { } open)
-            return $"{open.Id} is still running or queued, and the job's overlap policy is skip; wait for it to finish, or force the run";
+            return $"{open.Id} is still running or queued, and the job's overlap policy is skip; "
+                + "wait for it to finish, or force the run";
         // No single executor would see both the run and the armed attempt, so none could prevent their overlap.
         return OverlapRules.IsEnforcedByExecutor(job.Definition) && OverlapRules.IsDecidedWhenDue(job, context)
-            ? $"{job.Open[0].Id} is armed on a node that no longer accepts work, and the job's overlap policy is skip; retry after it, or force the run"
+            ? $"{job.Open[0].Id} is armed on a node that no longer accepts work, and the job's overlap policy is skip; "
+                + "retry after it, or force the run"
             : null;
     }
 
-    private static string? WhyNotReplaceable(JobState job, ExecutionId replaced, PlanningContext context)
+    public static string? WhyNotReplaceable(JobState job, ExecutionId replaced, PlanningContext context)
     {
         if (replaced.Job != job.Name)
             return $"{replaced} is not an execution of job '{job.Name}'";
@@ -130,22 +134,5 @@ public static partial class JobDecisions
                 is { } open
             ? $"{open.Id} is still running or queued; wait for it to finish, or kill it"
             : null;
-    }
-
-    private static Decision Kill(Decision decision, JobCommand.Kill kill)
-    {
-        if (decision.State?.Find(kill.Execution) is not { } open)
-            return decision.WithReply(new JobReply.NotFound(kill.Job));
-        // The caller's labels were checked against the current job of this name, not the deleted one that started this
-        // execution.
-        if (kill.Caller is { IsLimitedToLabels: true } && decision.Job.IsOrphan(open))
-            return decision.WithReply(new JobReply.NotFound(kill.Job));
-        Kills.Kill(decision, kill.Execution, kill.Reason);
-        var nodes = open
-            .Attempts.Where(a => a.Phase is AttemptPhase.Armed or AttemptPhase.Revoking)
-            .Select(a => a.Id.Node);
-        decision.WithReply(new JobReply.KillAccepted(kill.Execution, [.. nodes.Distinct(StringComparer.Ordinal)]));
-        Planning.Plan(decision);
-        return decision;
     }
 }

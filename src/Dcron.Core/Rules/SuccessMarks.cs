@@ -1,18 +1,18 @@
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Rules;
 
-// Marking a due time as succeeded.
-public static partial class JobDecisions
+/// <summary>The rules for marking a due time as succeeded without running it.</summary>
+internal static class SuccessMarks
 {
-    private static Decision MarkSucceeded(Decision decision, JobCommand.MarkSucceeded mark)
+    public static Decision MarkSucceeded(Decision decision, JobCommand.MarkSucceeded mark)
     {
         var job = decision.Job;
         var id = mark.InPlaceOf with { Suffix = mark.Suffix };
         if (job.Last.Any(last => last.Execution == id))
             return decision.WithReply(new JobReply.Accepted(JobChange.None, job.Revision, []));
-        if ((WhyNotReplaceable(job, mark.InPlaceOf, decision.Context) ?? WhyOutdated(job, mark)) is { } reason)
+        var reason = ManualRuns.WhyNotReplaceable(job, mark.InPlaceOf, decision.Context) ?? WhyOutdated(job, mark);
+        if (reason is not null)
             return decision.WithReply(new JobReply.Refused(reason));
 
         decision.Emit(
@@ -42,12 +42,9 @@ public static partial class JobDecisions
         )
             return $"a rerun or backfill of {mark.InPlaceOf} is running or queued; wait for it to finish, or cancel it";
 
-        return
-            job.Last.FirstOrDefault(last =>
-                last.Execution.Due == due && last.At.ToUnixTimeMilliseconds() > checkedThrough
-            )
-                is { } ended
-            ? $"{ended.Execution} has just finished; check its result, and try again if needed"
-            : null;
+        var ended = job.Last.FirstOrDefault(last =>
+            last.Execution.Due == due && last.At.ToUnixTimeMilliseconds() > checkedThrough
+        );
+        return ended is null ? null : $"{ended.Execution} has just finished; check its result, and try again if needed";
     }
 }
