@@ -174,7 +174,7 @@ internal sealed partial class CrontabComments(WatchedFile? file, Action<int, Cro
         var any = JobId.Of("job");
         return entry.Fields is null
             ? ScheduleParser.TryParse(entry.Schedule, null, any, out _, out _)
-            : CrontabTimes.TranslateWatched(entry.Fields, any, file is not { IsStandalone: true }, (_, _) => { })
+            : WatchedCrontabTimes.Translate(entry.Fields, any, file is not { IsStandalone: true }, (_, _) => { })
                 is not null;
     }
 

@@ -7,7 +7,7 @@ namespace Dcron.Core.Crontabs;
 /// <summary>Translates between the five time fields of a crontab line and Dcron's schedule syntax.</summary>
 internal static partial class CrontabTimes
 {
-    private static readonly (string Name, int Low, int High)[] Fields =
+    public static readonly (string Name, int Low, int High)[] Fields =
     [
         ("minute", 0, 59),
         ("hour", 0, 23),
@@ -16,21 +16,7 @@ internal static partial class CrontabTimes
         ("day of week", 0, 7),
     ];
 
-    private static readonly string[] Months =
-    [
-        "jan",
-        "feb",
-        "mar",
-        "apr",
-        "may",
-        "jun",
-        "jul",
-        "aug",
-        "sep",
-        "oct",
-        "nov",
-        "dec",
-    ];
+    private static readonly string[] Months = "jan feb mar apr may jun jul aug sep oct nov dec".Split(' ');
     private static readonly string[] Days = ["sun", "mon", "tue", "wed", "thu", "fri", "sat"];
 
     /// <summary>Maps the macros of other crons to their Dcron equivalents.</summary>
@@ -64,17 +50,17 @@ internal static partial class CrontabTimes
             translated[i] = string.Join(',', items);
         }
 
-        // A star with a step counts as a star, as in cron.
-        var eitherDay = fields[2][0] is not ('*' or '?') && fields[4][0] is not ('*' or '?');
-        if (!eitherDay)
+        if (!RestrictsBothDayFields(fields))
             return string.Join(' ', translated);
+        var byMonthDay = $"{string.Join(' ', translated[..4])} *";
+        var byWeekday = $"{translated[0]} {translated[1]} * {translated[3]} {translated[4]}";
         if (DayOccursInMonth(translated[2], translated[3]))
-            return JoinEitherDay(translated);
+            return $"{byMonthDay} {UnionSchedule.Separator} {byWeekday}";
         notes(
             CrontabSeverity.Warning,
             $"day '{fields[2]}' never occurs in month '{fields[3]}', so only the day-of-week field applies"
         );
-        return $"{translated[0]} {translated[1]} * {translated[3]} {translated[4]}";
+        return byWeekday;
     }
 
     /// <summary>The schedule as five fields that every cron accepts, or null if there is no equivalent.</summary>
@@ -93,21 +79,15 @@ internal static partial class CrontabTimes
         return same ? fields : null;
     }
 
-    private static bool DayOccursInMonth(string day, string month) =>
+    // A star with a step counts as a star, as in cron.
+    public static bool RestrictsBothDayFields(string[] fields) =>
+        fields[2][0] is not ('*' or '?') && fields[4][0] is not ('*' or '?');
+
+    public static bool DayOccursInMonth(string day, string month) =>
         !CronValues.TryRead(day, 1, 31, out var days)
         || !CronValues.TryRead(month, 1, 12, out var months)
         || months.Any(m => m is < 1 or > 12)
         || days[0] <= months.Max(m => DateTime.DaysInMonth(2000, m));
-
-    private static string JoinEitherDay(string[] fields)
-    {
-        var minute = fields[0];
-        var hour = fields[1];
-        var day = fields[2];
-        var month = fields[3];
-        var weekday = fields[4];
-        return $"{minute} {hour} {day} {month} * {UnionSchedule.Separator} {minute} {hour} * {month} {weekday}";
-    }
 
     private static string? TranslateItem(string item, int index, JobId job, Action<CrontabSeverity, string> notes)
     {
@@ -126,7 +106,8 @@ internal static partial class CrontabTimes
         if (shape.Groups["from"].Success && shape.Groups["to"].Success && from > to)
             notes(
                 CrontabSeverity.Warning,
-                $"the range {item} is reversed; Dcron wraps it around, but some cron implementations never run such a line"
+                $"the range {item} is reversed; Dcron wraps it around, "
+                    + "but some cron implementations never run such a line"
             );
 
         if (!shape.Groups["step"].Success)
@@ -135,7 +116,8 @@ internal static partial class CrontabTimes
         {
             notes(
                 CrontabSeverity.Error,
-                $"'{item}' is not a valid {name}: cron allows a step only after * or a range; write {from}-{high}/{shape.Groups["step"].Value}"
+                $"'{item}' is not a valid {name}: cron allows a step only after * or a range; "
+                    + $"write {from}-{high}/{shape.Groups["step"].Value}"
             );
             return null;
         }
@@ -179,7 +161,7 @@ internal static partial class CrontabTimes
         return slot.ToString(CultureInfo.InvariantCulture);
     }
 
-    private static int? ParseValue(string text, int index)
+    public static int? ParseValue(string text, int index)
     {
         if (int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number))
             return number;

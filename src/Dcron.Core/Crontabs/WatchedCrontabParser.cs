@@ -179,7 +179,7 @@ internal sealed class WatchedCrontabParser(WatchedFile file, WatchedFileState me
         if (entry.Schedule.Length > ScheduleParser.MaxLength)
             return Skip($"the schedule is longer than {ScheduleParser.MaxLength} characters");
         if (entry.Fields is { } fields)
-            return CrontabTimes.TranslateWatched(fields, AnyName, IsStrict, Report, AddScheduleHint) is not null;
+            return WatchedCrontabTimes.Translate(fields, AnyName, IsStrict, Report, AddScheduleHint) is not null;
         var word = entry.Schedule.Split(' ')[0];
         var isCronSpelling = !word.Any(char.IsAsciiLetterUpper) && !word.Contains(UnionSchedule.Separator);
         return ((isCronSpelling || !IsStrict) && ScheduleParser.TryParse(entry.Schedule, zone, AnyName, out _, out _))

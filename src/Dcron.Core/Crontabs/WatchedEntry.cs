@@ -63,7 +63,7 @@ internal sealed record WatchedEntry(
             .Select(entry =>
                 entry.Fields is null
                     ? entry.Schedule
-                    : CrontabTimes.TranslateWatched(entry.Fields, name, !file.IsStandalone, (_, _) => { })
+                    : WatchedCrontabTimes.Translate(entry.Fields, name, !file.IsStandalone, (_, _) => { })
             )
             .Where(part => part != ManualSchedule.Keyword)
             .DefaultIfEmpty(ManualSchedule.Keyword);

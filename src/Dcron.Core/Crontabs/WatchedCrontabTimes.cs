@@ -4,17 +4,16 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Crontabs;
 
-// An import translates what the author probably meant. A watched line must keep the times at which Debian's cron ran
-// it.
-internal static partial class CrontabTimes
+/// <summary>
+/// Translates the time fields of a watched line, which must keep the times at which Debian's cron ran it. An import
+/// uses <see cref="CrontabTimes"/> directly, which translates what the author probably meant.
+/// </summary>
+internal static partial class WatchedCrontabTimes
 {
-    /// <summary>
-    /// Like <see cref="Translate"/>. A line that cron accepts but never runs becomes <c>@manually</c>. No note quotes
-    /// the line.
-    /// </summary>
+    /// <summary>A line that cron accepts but never runs becomes <c>@manually</c>. No note quotes the line.</summary>
     /// <param name="isStrict">False if no cron has read this file, so that <c>L</c>, <c>W</c>, <c>#</c> and <c>?</c>
     /// have Dcron's meaning.</param>
-    public static string? TranslateWatched(
+    public static string? Translate(
         string[] fields,
         JobId job,
         bool isStrict,
@@ -22,7 +21,7 @@ internal static partial class CrontabTimes
         Action<string>? hints = null
     )
     {
-        var plain = new string[5];
+        var normalized = new string[5];
         for (var i = 0; i < 5; i++)
         {
             var isExtension =
@@ -31,29 +30,30 @@ internal static partial class CrontabTimes
                 && IsValidField(fields[i], i, job);
             if ((isExtension ? fields[i] : NormalizeLikeCron(fields[i], i, notes)) is not { } field)
             {
-                var (name, low, high) = Fields[i];
+                var (name, low, high) = CrontabTimes.Fields[i];
                 notes(
                     CrontabSeverity.Error,
-                    $"bad {name.Replace(' ', '-')}: expected *, numbers from {low} to {high}, ranges, or a step after * or a range"
+                    $"bad {name.Replace(' ', '-')}: expected *, numbers from {low} to {high}, "
+                        + "ranges, or a step after * or a range"
                 );
                 return null;
             }
 
-            plain[i] = field;
+            normalized[i] = field;
         }
 
-        if (plain[2].Length > 0 && plain[3].Length > 0 && !DayOccursInMonth(plain[2], plain[3]))
-            plain[2] = "";
-        // When both day fields are restricted, either may match. If one matches nothing, only the other applies.
         if (
-            fields[2][0] is not ('*' or '?')
-            && fields[4][0] is not ('*' or '?')
-            && (plain[2].Length == 0) != (plain[4].Length == 0)
+            normalized[2].Length > 0
+            && normalized[3].Length > 0
+            && !CrontabTimes.DayOccursInMonth(normalized[2], normalized[3])
         )
-            plain[plain[2].Length == 0 ? 2 : 4] = "*";
-        return plain.Contains("")
+            normalized[2] = "";
+        // When both day fields are restricted, either may match. If one matches nothing, only the other applies.
+        if (CrontabTimes.RestrictsBothDayFields(fields) && (normalized[2].Length == 0) != (normalized[4].Length == 0))
+            normalized[normalized[2].Length == 0 ? 2 : 4] = "*";
+        return normalized.Contains("")
             ? ManualSchedule.Keyword
-            : Translate(plain, job, (_, warning) => hints?.Invoke(warning));
+            : CrontabTimes.Translate(normalized, job, (_, warning) => hints?.Invoke(warning));
     }
 
     private static bool IsValidField(string field, int index, JobId job)
@@ -61,7 +61,7 @@ internal static partial class CrontabTimes
         string[] alone = ["*", "*", "*", "*", "*"];
         alone[index] = field;
         return !field.Contains(UnionSchedule.Separator)
-            && ScheduleParser.TryParse(Translate(alone, job, (_, _) => { }), null, job, out _, out _);
+            && ScheduleParser.TryParse(CrontabTimes.Translate(alone, job, (_, _) => { }), null, job, out _, out _);
     }
 
     /// <summary>
@@ -69,7 +69,7 @@ internal static partial class CrontabTimes
     /// </summary>
     private static string? NormalizeLikeCron(string field, int index, Action<CrontabSeverity, string> notes)
     {
-        var (name, low, high) = Fields[index];
+        var (name, low, high) = CrontabTimes.Fields[index];
         var items = new List<string>();
         foreach (var item in field.Split(','))
         {
@@ -78,9 +78,9 @@ internal static partial class CrontabTimes
             var first = shape.Groups["from"];
             var last = shape.Groups["to"];
             var step = shape.Groups["step"];
-            var from = first.Success ? ParseValue(first.Value, index) : low;
+            var from = first.Success ? CrontabTimes.ParseValue(first.Value, index) : low;
             var to =
-                last.Success ? ParseValue(last.Value, index)
+                last.Success ? CrontabTimes.ParseValue(last.Value, index)
                 : first.Success ? from
                 : high;
             if (!(from >= low && from <= high && to >= low && to <= high))
@@ -101,7 +101,8 @@ internal static partial class CrontabTimes
             else
                 notes(
                     CrontabSeverity.Warning,
-                    $"the {name} range {from}-{to} is reversed and matches nothing, as in cron; write {from}-{high},{low}-{to}"
+                    $"the {name} range {from}-{to} is reversed and matches nothing, as in cron; "
+                        + $"write {from}-{high},{low}-{to}"
                 );
 
             if (shape.Length == item.Length)
