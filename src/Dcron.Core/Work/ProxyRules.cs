@@ -37,18 +37,9 @@ public sealed class ProxyRules(IWebProxy inner, string noProxy) : IWebProxy
         if (entry == "*")
             return true;
         if (IPAddress.TryParse(host, out var address))
-            return ParseNetwork(entry) is { } network && network.Contains(address);
+            return NetworkText.Parse(entry) is { } network && network.Contains(address);
         var domain = entry.Trim('.');
         return host.Equals(domain, StringComparison.OrdinalIgnoreCase)
             || host.EndsWith($".{domain}", StringComparison.OrdinalIgnoreCase);
-    }
-
-    private static IPNetwork? ParseNetwork(string entry)
-    {
-        if (IPNetwork.TryParse(entry, out var network))
-            return network;
-        if (!IPAddress.TryParse(entry, out var address))
-            return null;
-        return new IPNetwork(address, 8 * address.GetAddressBytes().Length);
     }
 }

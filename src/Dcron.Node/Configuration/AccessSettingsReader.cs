@@ -1,4 +1,3 @@
-using System.Net;
 using Dcron.Application.Access;
 using Dcron.Core.Access;
 using Dcron.Node.Hocon;
@@ -13,7 +12,7 @@ internal static class AccessSettingsReader
     private static readonly Expected Networks = new(
         "IP addresses or networks",
         "[\"10.0.0.5\", \"10.1.0.0/16\"]",
-        text => ParseNetwork(text) is not null
+        text => NetworkText.Parse(text) is not null
     );
 
     /// <param name="secured">Whether the node has a cluster certificate.</param>
@@ -36,7 +35,8 @@ internal static class AccessSettingsReader
             OpenMetrics = keys.IsOn("open-metrics"),
             Proxies =
             [
-                .. root.ReadValidatedList("dcron.http.proxies", Networks).Select(text => ParseNetwork(text)!.Value),
+                .. root.ReadValidatedList("dcron.http.proxies", Networks)
+                    .Select(text => NetworkText.Parse(text)!.Value),
             ],
             Restrictions = new Restrictions
             {
@@ -47,14 +47,5 @@ internal static class AccessSettingsReader
                 OwnerEmailDomains = keys.ReadValidatedList("limited.owner-email-domains", Domains),
             },
         };
-    }
-
-    private static IPNetwork? ParseNetwork(string text)
-    {
-        if (IPNetwork.TryParse(text, out var network))
-            return network;
-        if (!IPAddress.TryParse(text, out var address))
-            return null;
-        return new IPNetwork(address, 8 * address.GetAddressBytes().Length);
     }
 }
