@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Akka.Actor;
 using Dcron.Actors.Executor;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Protocol;
@@ -65,17 +64,11 @@ internal sealed class AttemptOutput(
         }
     }
 
-    private async Task<OutputRead> AskNodeAsync(AskOutput asked, CancellationToken cancel)
-    {
-        if (peers.OutputReader(asked.Attempt.Node) is not { } service)
-            return OutputRead.Nothing;
-        try
-        {
-            return await service.Ask<OutputRead>(asked, ReplyTimeout, cancel);
-        }
-        catch (AskTimeoutException)
-        {
-            return OutputRead.Nothing;
-        }
-    }
+    private async Task<OutputRead> AskNodeAsync(AskOutput query, CancellationToken cancel) =>
+        await ClusterRequests.TryAskAsync<OutputRead>(
+            peers.OutputReader(query.Attempt.Node),
+            query,
+            ReplyTimeout,
+            cancel
+        ) ?? OutputRead.Nothing;
 }

@@ -10,45 +10,40 @@ namespace Dcron.Actors.Client;
 /// The cluster's <see cref="IDcronClient"/>. It reaches the scheduler through its singleton proxy, and the history
 /// through any scheduler node that responds.
 /// </summary>
-public sealed partial class DcronClient : IDcronClient
+/// <param name="scheduler">The singleton's proxy.</param>
+/// <param name="directory">This node's node directory.</param>
+/// <param name="projection">The read model, which identifies unfinished executions and is refreshed after changes.
+/// Null if this node has none.</param>
+public sealed class DcronClient(
+    IActorRef scheduler,
+    IActorRef directory,
+    IPeers peers,
+    TimeSpan timeout,
+    TimeProvider clock,
+    JobProjection? projection = null
+) : IDcronClient
 {
     /// <summary>Queue positions beyond this limit are not reported.</summary>
     private const int MaxQueued = 1000;
 
-    private static readonly TimeSpan DirectoryTimeout = TimeSpan.FromSeconds(2);
+    /// <summary>A node's attempts beyond this limit are counted but not listed.</summary>
+    private const int MaxListedAttempts = 1000;
+
+    private static readonly TimeSpan NodeTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan HealthTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RecordTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan RecordPollInterval = TimeSpan.FromMilliseconds(50);
 
-    private readonly IActorRef scheduler;
-    private readonly IActorRef directory;
-    private readonly IPeers peers;
-    private readonly TimeSpan timeout;
-    private readonly TimeProvider clock;
-    private readonly JobProjection? projection;
-    private readonly AttemptOutput output;
+    // Short, so that lists stay available during a failover.
+    private static readonly TimeSpan SchedulerLookupTimeout = TimeSpan.FromSeconds(1);
 
-    /// <param name="scheduler">The singleton's proxy.</param>
-    /// <param name="directory">This node's node directory.</param>
-    /// <param name="projection">The read model, which identifies unfinished executions and is refreshed after changes.
-    /// Null if this node has none.</param>
-    public DcronClient(
-        IActorRef scheduler,
-        IActorRef directory,
-        IPeers peers,
-        TimeSpan timeout,
-        TimeProvider clock,
-        JobProjection? projection = null
-    )
-    {
-        this.scheduler = scheduler;
-        this.directory = directory;
-        this.peers = peers;
-        this.timeout = timeout;
-        this.clock = clock;
-        this.projection = projection;
-        output = new AttemptOutput(peers, FindExecutionAsync, clock);
-    }
+    private readonly ClusterRequests requests = new(scheduler, peers, timeout);
+
+    private AttemptOutput OutputReader => new(peers, FindExecutionAsync, clock);
 
     private bool HasOlderScheduler => peers.MemberRoles().Any(NodeRoles.IsOlderScheduler);
+
+    // Jobs, pauses and calendars
 
     public Task<JobReply> SendAsync(JobCommand command, CancellationToken cancel)
     {
@@ -103,16 +98,16 @@ public sealed partial class DcronClient : IDcronClient
                 JobFormats.FindFormat3Feature(put.Definition)
             ),
             JobCommand.MarkSucceeded
-                when FormatGate.FindBlockingNodes(peers.MemberRoles(), StoreFormat.V3) is { Count: > 0 } holders =>
-                FormatGate.ExplainMarkRefusal(holders),
+                when FormatGate.FindBlockingNodes(peers.MemberRoles(), StoreFormat.V3)
+                    is { Count: > 0 } blockingNodes => FormatGate.ExplainMarkRefusal(blockingNodes),
             _ => null,
         };
 
     // The scheduler checks this too, except in release 0.2.0, which would drop unknown fields and accept the rest.
     private string? WhyFeatureNeedsUpgrade(string kind, string name, string? feature) =>
         feature is not null
-        && FormatGate.FindBlockingNodes(peers.MemberRoles(), StoreFormat.V3) is { Count: > 0 } holders
-            ? FormatGate.ExplainRefusal(kind, name, feature, holders)
+        && FormatGate.FindBlockingNodes(peers.MemberRoles(), StoreFormat.V3) is { Count: > 0 } blockingNodes
+            ? FormatGate.ExplainRefusal(kind, name, feature, blockingNodes)
             : null;
 
     public Task<PauseAnswer> PauseJobsAsync(SetPause pause, CancellationToken cancel) =>
@@ -122,13 +117,13 @@ public sealed partial class DcronClient : IDcronClient
         SendChangeAsync<PauseAnswer>(new LiftPause(id), cancel);
 
     public async Task<ImmutableArray<PauseRule>> ListPausesAsync(CancellationToken cancel) =>
-        (await AskSchedulerAsync<SchedulerShown>(new ShowScheduler(), cancel)).Pauses;
+        (await requests.AskSchedulerAsync<SchedulerShown>(new ShowScheduler(), cancel)).Pauses;
 
     public Task<QueueShown> ShowQueueAsync(int limit, CancellationToken cancel) =>
-        AskSchedulerAsync<QueueShown>(new AskQueue(limit), cancel);
+        requests.AskSchedulerAsync<QueueShown>(new AskQueue(limit), cancel);
 
     public async Task<JobView?> FindJobAsync(JobId job, CancellationToken cancel) =>
-        BindCalendars(await AskSchedulerAsync<JobFound>(new FindJob(job), cancel));
+        BindCalendars(await requests.AskSchedulerAsync<JobFound>(new FindJob(job), cancel));
 
     private static JobView? BindCalendars(JobFound found) =>
         found.Job is { } view
@@ -139,19 +134,23 @@ public sealed partial class DcronClient : IDcronClient
             : null;
 
     public async Task<ImmutableArray<EarlierDefinition>?> ListEarlierAsync(JobId job, CancellationToken cancel) =>
-        await AskSchedulerAsync<EarlierFound>(new AskEarlier(job), cancel) is { Found: true, Earlier: var earlier }
+        await requests.AskSchedulerAsync<EarlierFound>(new AskEarlier(job), cancel)
+            is { Found: true, Earlier: var earlier }
             ? earlier
             : null;
 
     public async Task<Page<JobView>> ListJobsAsync(JobId? after, int limit, CancellationToken cancel)
     {
-        var listed = await AskSchedulerAsync<JobsListed>(new ListJobs(after, limit), cancel);
+        var listed = await requests.AskSchedulerAsync<JobsListed>(new ListJobs(after, limit), cancel);
         return new Page<JobView>(listed.Items, listed.More ? listed.Items[^1].Definition.Name.Value : null);
     }
 
     public async Task<Page<DeletedJob>> ListDeletedAsync(JobId? after, int limit, CancellationToken cancel)
     {
-        var listed = await AskSchedulerAsync<JobsListed>(new ListJobs(after, limit) { Deleted = true }, cancel);
+        var listed = await requests.AskSchedulerAsync<JobsListed>(
+            new ListJobs(after, limit) { Deleted = true },
+            cancel
+        );
         return new Page<DeletedJob>(
             listed.Deleted,
             listed.More && !listed.Deleted.IsEmpty ? listed.Deleted[^1].Name.Value : null
@@ -159,22 +158,250 @@ public sealed partial class DcronClient : IDcronClient
     }
 
     public async Task<DeletedJob?> FindDeletedAsync(JobId job, CancellationToken cancel) =>
-        (await AskSchedulerAsync<JobFound>(new FindJob(job) { WithDeleted = true }, cancel)).Deleted;
+        (await requests.AskSchedulerAsync<JobFound>(new FindJob(job) { WithDeleted = true }, cancel)).Deleted;
+
+    public Task<CalendarReply> SendAsync(CalendarCommand command, CancellationToken cancel) =>
+        command is CalendarCommand.Put { Definition: var calendar }
+        && WhyFeatureNeedsUpgrade("calendar", calendar.Name.Value, JobFormats.FindFormat3Feature(calendar))
+            is { } reason
+            ? Task.FromResult<CalendarReply>(new CalendarReply.Refused(reason))
+            : SendChangeAsync<CalendarReply>(command, cancel);
+
+    public async Task<CalendarDefinition?> FindCalendarAsync(CalendarId calendar, CancellationToken cancel) =>
+        (await requests.AskSchedulerAsync<CalendarFound>(new FindCalendar(calendar), cancel)).Calendar;
+
+    public async Task<ImmutableArray<CalendarSummary>> ListCalendarsAsync(CancellationToken cancel) =>
+        (await requests.AskSchedulerAsync<CalendarsListed>(new ListCalendars(), cancel)).Items;
+
+    // Executions. Queries read the history first, then the scheduler, and merge the two with ExecutionFacts.
+
+    public async Task<ExecutionView?> FindExecutionAsync(ExecutionId id, CancellationToken cancel)
+    {
+        for (var since = clock.GetTimestamp(); ; )
+        {
+            var recorded = (await requests.AskHistoryAsync<ExecutionFound>(new FindExecution(id), cancel)).Execution;
+            var known = await requests.AskSchedulerAsync<OpenFound>(new AskOpen(id), cancel);
+            if (known.Execution is { } open)
+                return ExecutionFacts.Merge(recorded, (await AddWaitReasonsAsync([open], cancel))[0], closed: null);
+            // A client that follows an execution asks for its output as soon as it ends, so wait for the record.
+            if (
+                known.Closed is not { } closed
+                || ExecutionFacts.IsRecorded(recorded, closed)
+                || !IsRecordPending(closed)
+                || clock.GetElapsedTime(since) >= RecordTimeout
+            )
+                return ExecutionFacts.Merge(recorded, open: null, known.Closed);
+            await Task.Delay(RecordPollInterval, clock, cancel);
+        }
+    }
+
+    public async Task<Page<ExecutionView>> ListExecutionsAsync(
+        JobId job,
+        string? cursor,
+        int limit,
+        CancellationToken cancel
+    )
+    {
+        var behind = cursor is null ? (ExecutionCursor?)null : ExecutionCursor.Parse(cursor);
+        var recorded = (
+            await requests.AskHistoryAsync<ExecutionsListed>(new ListExecutions(job, cursor, limit), cancel)
+        ).Page;
+        var found = await requests.AskSchedulerAsync<JobFound>(new FindJob(job) { WithRuns = true }, cancel);
+        return ExecutionFacts.BuildPage(recorded, found.Job?.Open ?? found.Left, found.Closed, behind, limit);
+    }
+
+    public async Task<DeletedOutput?> DeleteOutputAsync(JobId job, ExecutionId? execution, CancellationToken cancel)
+    {
+        if (HasOlderScheduler)
+            throw new NotSupportedException(
+                "A scheduler node runs a release that cannot delete output. Upgrade it first."
+            );
+        var found = await requests.AskSchedulerAsync<JobFound>(new FindJob(job) { WithRuns = true }, cancel);
+        var running = (found.Job?.Open ?? found.Left)
+            .Where(open => open.Attempts.Any(attempt => attempt.StartedAt is not null))
+            .Select(open => open.Id)
+            .Where(id => id == (execution ?? id))
+            .ToImmutableArray();
+        // This lookup waits for a record that has not reached the history yet.
+        var latest = execution
+            ?? found.Closed.MaxBy(closed => closed.Attempts.Max(attempt => attempt.Result?.FinishedAt))?.Id;
+        var isKnown =
+            (latest is { } id && await FindExecutionAsync(id, cancel) is not null)
+            || (execution is null && found.Job is not null);
+
+        var count = 0;
+        var step = new OutputDeleted(0, Next: null);
+        do
+        {
+            step = await requests.AskHistoryAsync<OutputDeleted>(new DeleteOutput(job, execution, step.Next), cancel);
+            count += step.Executions;
+        } while (step.Next is not null);
+
+        // Delete from the history first, or a new alert would copy the output again. An alert can outlive its job and
+        // execution.
+        await SendChangeAsync<AlertsShown>(new DeleteAlertOutput(job.Value, execution?.ToString() ?? ""), cancel);
+        isKnown =
+            isKnown
+            || count > 0
+            || !running.IsEmpty
+            || (execution is null && await FindDeletedAsync(job, cancel) is not null);
+        return isKnown ? new DeletedOutput(count, running) : null;
+    }
+
+    public async Task<Page<ExecutionView>> FindExecutionsAsync(
+        ExecutionQuery query,
+        string? cursor,
+        int limit,
+        CancellationToken cancel
+    )
+    {
+        var page = (
+            await requests.AskHistoryAsync<ExecutionsListed>(new SearchExecutions(query, cursor, limit), cancel)
+        ).Page;
+        var shown = await Task.WhenAll(
+            page.Items.Select(recorded =>
+                MayBeIncomplete(recorded)
+                    ? ConfirmWithSchedulerAsync(recorded, cancel)
+                    : Task.FromResult(ExecutionFacts.Merge(recorded, open: null, closed: null, withOutput: false)!)
+            )
+        );
+        // The search matched recorded attempts, but the execution may be unfinished or have another outcome. Drop those
+        // and refill the page.
+        var matching = shown
+            .Where(e => query.Outcomes.IsEmpty || (e.Outcome is { } outcome && query.Outcomes.Contains(outcome)))
+            .ToImmutableArray();
+        if (matching.Length == shown.Length || page.Next is null)
+            return new Page<ExecutionView>(matching, page.Next);
+        var rest = await FindExecutionsAsync(query, page.Next, limit - matching.Length, cancel);
+        return rest with { Items = matching.AddRange(rest.Items) };
+    }
+
+    public async Task<HistoryChart> ChartAsync(
+        DateTimeOffset from,
+        DateTimeOffset to,
+        TimeSpan step,
+        JobId? job,
+        CancellationToken cancel
+    )
+    {
+        // Validates the range locally, before a remote store would reject it.
+        var end = new ChartBuilder(from, to, step).End;
+        var ask = new ReadChart(from, to, step, job);
+        if (projection is not null)
+            ask = ask with
+            {
+                Except = (await projection.LatestAsync(cancel)).FindUnsettled(job, from, end, ReadChart.MaxExcept),
+            };
+        return (await requests.AskHistoryAsync<ChartRead>(ask, cancel)).Chart;
+    }
+
+    public async Task<ImmutableArray<JobSummary>?> SummarizeAsync(
+        DateTimeOffset after,
+        DateTimeOffset through,
+        CancellationToken cancel
+    )
+    {
+        foreach (var history in peers.Histories())
+        {
+            if (
+                await TryAskNodeAsync<HistoryHealth>(history, AskHistoryHealth.Instance, cancel)
+                is not { Summarizes: true }
+            )
+                continue;
+            try
+            {
+                ImmutableArray<JobSummary> jobs = [];
+                var ask = new ReadSummary(after, through, null);
+                while (await history.Ask<object>(ask, timeout, cancel) is SummaryRead read)
+                {
+                    jobs = jobs.AddRange(read.Jobs);
+                    if (read.Next is null)
+                        return jobs;
+                    ask = ask with { Behind = read.Next };
+                }
+            }
+            catch (AskTimeoutException)
+            {
+                // The other nodes read the same store, and would take as long.
+                break;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Whether the execution may have attempts that are not recorded yet.</summary>
+    private bool MayBeIncomplete(RecordedExecution recorded) =>
+        projection?.Current.IsUnsettled(recorded.Id) == true
+        || recorded.Attempts.Any(a => clock.Now() - a.Result.FinishedAt <= ExecutionFacts.RecordingGrace);
+
+    private async Task<ExecutionView> ConfirmWithSchedulerAsync(RecordedExecution recorded, CancellationToken cancel)
+    {
+        try
+        {
+            var known = await requests
+                .AskSchedulerAsync<OpenFound>(new AskOpen(recorded.Id), cancel)
+                .WaitAsync(SchedulerLookupTimeout, clock, cancel);
+            return ExecutionFacts.Merge(recorded, known.Execution, known.Closed, withOutput: false)!;
+        }
+        catch (Exception e) when (e is TimeoutException or SchedulerUnavailableException)
+        {
+            return ExecutionViews.FromRecord(recorded, withOutput: false) with
+            {
+                Outcome = null,
+                Reason = "no scheduler is available to confirm whether it has finished",
+            };
+        }
+    }
+
+    private bool IsRecordPending(ExecutionView closed) =>
+        closed.Attempts.Any(a => clock.Now() - a.Result!.FinishedAt < 2 * RecordTimeout);
+
+    /// <summary>
+    /// Adds to a job's open executions the reasons, from their nodes, why late attempts have not started.
+    /// </summary>
+    private async Task<ImmutableArray<ExecutionView>> AddWaitReasonsAsync(
+        ImmutableArray<ExecutionView> open,
+        CancellationToken cancel
+    )
+    {
+        var now = clock.Now();
+        var late = open.SelectMany(o => o.Attempts)
+            .Where(a => ExecutionViews.IsLate(a, now))
+            .Select(a => a.Id.Node)
+            .ToHashSet(StringComparer.Ordinal);
+        if (late.Count == 0)
+            return open;
+        var nodes = await ListNodesAsync(cancel);
+        var query = new AskAttempts(0) { Job = open[0].Id.Job };
+        var answers = await Task.WhenAll(
+            nodes.Where(n => n.Status == "up" && late.Contains(n.Name)).Select(n => ReadWaitReasonAsync(n.Name))
+        );
+        var reasons = answers
+            .Where(a => a.Reason is not null)
+            .ToDictionary(a => a.Node, a => a.Reason!, StringComparer.Ordinal);
+        return [.. open.Select(o => ExecutionViews.WithWaitReasons(o, nodes, now, reasons))];
+
+        async Task<(string Node, string? Reason)> ReadWaitReasonAsync(string node) =>
+            (node, (await TryAskNodeAsync<NodeAttempts>(peers.Executor(node), query, cancel))?.WaitReason);
+    }
 
     public async Task<bool> DeleteHistoryAsync(JobId job, CancellationToken cancel)
     {
         var reply = await SendAsync(new JobCommand.ResetCounters(job), cancel);
-        await AskHistoryAsync<HistoryDeleted>(new DeleteHistory(job), cancel);
+        await requests.AskHistoryAsync<HistoryDeleted>(new DeleteHistory(job), cancel);
         if (!HasOlderScheduler)
             await SendChangeAsync<AlertsShown>(new DeleteAlertOutput(job.Value, ""), cancel);
         return reply is not JobReply.NotFound;
     }
 
     public IAsyncEnumerable<OutputPart> FollowOutputAsync(AttemptId attempt, long offset, CancellationToken cancel) =>
-        output.ReadAsync(attempt, offset, follow: true, cancel);
+        OutputReader.ReadAsync(attempt, offset, follow: true, cancel);
 
     public IAsyncEnumerable<OutputPart> ReadOutputAsync(AttemptId attempt, long offset, CancellationToken cancel) =>
-        output.ReadAsync(attempt, offset, follow: false, cancel);
+        OutputReader.ReadAsync(attempt, offset, follow: false, cancel);
+
+    // Due times
 
     public async Task<ImmutableArray<AccountingEntry>?> ListDueTimeOutcomesAsync(
         JobId job,
@@ -196,9 +423,9 @@ public sealed partial class DcronClient : IDcronClient
         view = view with { Open = await AddWaitReasonsAsync(view.Open, cancel) };
         var (after, through) = WhyExplainer.GetQueryRange(view, question, now);
         var entries = await BuildAccountingAsync(view, candidates, after, through, cancel);
-        var waits = view.Open.SelectMany(o => o.Attempts).Any(a => a.State == AttemptState.Unplaced);
-        var queue = waits ? (await ShowQueueAsync(MaxQueued, cancel)).Waiting : [];
-        var notNow = WhyExplainer.ExplainBlockers(
+        var isQueued = view.Open.SelectMany(o => o.Attempts).Any(a => a.State == AttemptState.Unplaced);
+        var queue = isQueued ? (await ShowQueueAsync(MaxQueued, cancel)).Waiting : [];
+        var blockers = WhyExplainer.ExplainBlockers(
             view,
             candidates,
             id => queue.FirstOrDefault(q => q.Execution == id)?.Position,
@@ -210,7 +437,7 @@ public sealed partial class DcronClient : IDcronClient
             shown = WhyExplainer.FindNearestEntries(entries, at);
         else if (entries.Length > WhyExplainer.DefaultDueTimeCount && question.From is null)
             shown = entries[^WhyExplainer.DefaultDueTimeCount..];
-        return new WhyAnswer(view, view.Next.IsEmpty ? null : view.Next[0], notNow, entries)
+        return new WhyAnswer(view, view.Next.IsEmpty ? null : view.Next[0], blockers, entries)
         {
             At = question.At,
             Entries = shown,
@@ -234,10 +461,15 @@ public sealed partial class DcronClient : IDcronClient
         CancellationToken cancel
     )
     {
-        var range = (await AskHistoryAsync<RangeRead>(new ReadRange(job.Definition.Name, from, to), cancel)).Range;
+        var range = (
+            await requests.AskHistoryAsync<RangeRead>(new ReadRange(job.Definition.Name, from, to), cancel)
+        ).Range;
         // Read the job again, or executions that started or ended since the first read would be missing from both
         // sources.
-        var found = await AskSchedulerAsync<JobFound>(new FindJob(job.Definition.Name) { WithRuns = true }, cancel);
+        var found = await requests.AskSchedulerAsync<JobFound>(
+            new FindJob(job.Definition.Name) { WithRuns = true },
+            cancel
+        );
         if (BindCalendars(found) is { } current)
             job = current with { Open = await AddWaitReasonsAsync(current.Open, cancel) };
         return Accounting.BuildEntries(
@@ -255,7 +487,7 @@ public sealed partial class DcronClient : IDcronClient
         CancellationToken cancel
     )
     {
-        var found = await AskSchedulerAsync<JobFound>(new FindJob(job) { WithRoster = true }, cancel);
+        var found = await requests.AskSchedulerAsync<JobFound>(new FindJob(job) { WithRoster = true }, cancel);
         if (BindCalendars(found) is not { } view)
             return null;
         var nodes = await ListNodesAsync(cancel);
@@ -269,19 +501,6 @@ public sealed partial class DcronClient : IDcronClient
         );
     }
 
-    public Task<CalendarReply> SendAsync(CalendarCommand command, CancellationToken cancel) =>
-        command is CalendarCommand.Put { Definition: var calendar }
-        && WhyFeatureNeedsUpgrade("calendar", calendar.Name.Value, JobFormats.FindFormat3Feature(calendar))
-            is { } reason
-            ? Task.FromResult<CalendarReply>(new CalendarReply.Refused(reason))
-            : SendChangeAsync<CalendarReply>(command, cancel);
-
-    public async Task<CalendarDefinition?> FindCalendarAsync(CalendarId calendar, CancellationToken cancel) =>
-        (await AskSchedulerAsync<CalendarFound>(new FindCalendar(calendar), cancel)).Calendar;
-
-    public async Task<ImmutableArray<CalendarSummary>> ListCalendarsAsync(CancellationToken cancel) =>
-        (await AskSchedulerAsync<CalendarsListed>(new ListCalendars(), cancel)).Items;
-
     public async Task<BackfillPlan?> PlanBackfillAsync(
         JobId job,
         DateTimeOffset from,
@@ -291,13 +510,17 @@ public sealed partial class DcronClient : IDcronClient
     {
         if (await FindJobAsync(job, cancel) is not { } view)
             return null;
-        var range = (await AskHistoryAsync<RangeRead>(new ReadRange(job, from.AddTicks(-1), to), cancel)).Range;
+        var range = (
+            await requests.AskHistoryAsync<RangeRead>(new ReadRange(job, from.AddTicks(-1), to), cancel)
+        ).Range;
         return BackfillPlan.Create(view, range, from, to, clock.Now());
     }
 
+    // Nodes
+
     public async Task<ClusterView> ShowClusterAsync(CancellationToken cancel)
     {
-        var shown = await AskSchedulerAsync<SchedulerShown>(new ShowScheduler(), cancel);
+        var shown = await requests.AskSchedulerAsync<SchedulerShown>(new ShowScheduler(), cancel);
         return new ClusterView(
             shown.Node,
             shown.Address,
@@ -316,29 +539,64 @@ public sealed partial class DcronClient : IDcronClient
         };
     }
 
+    public async Task<ImmutableArray<HistoryHealth>> CheckHistoryAsync(CancellationToken cancel)
+    {
+        // A node does not answer if it is unreachable, or its release does not support this query.
+        var answers = peers
+            .Histories()
+            .Select(history =>
+                ClusterRequests.TryAskAsync<HistoryHealth>(history, AskHistoryHealth.Instance, HealthTimeout, cancel)
+            );
+        return [.. (await Task.WhenAll(answers)).OfType<HistoryHealth>()];
+    }
+
     public async Task<ImmutableArray<NodeView>> ListNodesAsync(CancellationToken cancel)
     {
         // Only scheduler nodes know the executors' load. Without one, fall back to this node's own view.
-        foreach (var asked in peers.Directories().Take(1).Append(directory))
-        {
-            try
-            {
-                return (await asked.Ask<NodesShown>(new AskNodes(), DirectoryTimeout, cancel)).Nodes;
-            }
-            catch (AskTimeoutException)
-            {
-                // Try the next node directory.
-            }
-        }
-
+        foreach (var recipient in peers.Directories().Take(1).Append(directory))
+            if (await TryAskNodeAsync<NodesShown>(recipient, new AskNodes(), cancel) is { } shown)
+                return shown.Nodes;
         throw new SchedulerUnavailableException("This node's node directory is not responding; check its log.");
+    }
+
+    public Task<NodeAttempts?> ShowAttemptsAsync(string node, CancellationToken cancel) =>
+        TryAskNodeAsync<NodeAttempts>(peers.Executor(node), new AskAttempts(MaxListedAttempts), cancel);
+
+    public Task<DrainAnswer> DrainNodeAsync(DrainNode drain, CancellationToken cancel) =>
+        requests.AskSchedulerAsync<DrainAnswer>(drain, cancel);
+
+    public Task<DrainAnswer> UndrainNodeAsync(string node, CancellationToken cancel) =>
+        requests.AskSchedulerAsync<DrainAnswer>(new UndrainNode(node), cancel);
+
+    public async Task<ImmutableArray<MembersSeen>> CompareMembersAsync(CancellationToken cancel)
+    {
+        var schedulers = (await ListNodesAsync(cancel)).Where(n => n.Roles.Contains(NodeRoles.Scheduler));
+        return [.. await Task.WhenAll(schedulers.Select(n => ReadMembersAsync(n.Name)))];
+
+        async Task<MembersSeen> ReadMembersAsync(string node)
+        {
+            var shown = await TryAskNodeAsync<NodesShown>(peers.Directory(node), new AskNodes(), cancel);
+            var statuses = shown?.Nodes.ToImmutableSortedDictionary(n => n.Name, n => n.Status, StringComparer.Ordinal);
+            return new MembersSeen(node, statuses);
+        }
+    }
+
+    public async Task<bool> LeaveAsync(string node, bool rejoin, string why, CancellationToken cancel) =>
+        await TryAskNodeAsync<Departing>(peers.Directory(node), new LeaveCluster(rejoin, why), cancel) is not null;
+
+    public async Task DownAsync(IReadOnlyCollection<string> nodes, string why, CancellationToken cancel)
+    {
+        var down = new DownNodes(nodes, why);
+        await directory.Ask<Departing>(down, NodeTimeout, cancel);
+        // No answer is awaited: downing has to work without a scheduler, and one of an earlier release ignores this.
+        scheduler.Tell(down, ActorRefs.NoSender);
     }
 
     private async Task<T> SendChangeAsync<T>(object command, CancellationToken cancel)
     {
         try
         {
-            return await AskSchedulerAsync<T>(command, cancel);
+            return await requests.AskSchedulerAsync<T>(command, cancel);
         }
         finally
         {
@@ -346,70 +604,6 @@ public sealed partial class DcronClient : IDcronClient
         }
     }
 
-    private async Task<T> AskSchedulerAsync<T>(object message, CancellationToken cancel)
-    {
-        try
-        {
-            var answer = await scheduler.Ask<object>(message, timeout, cancel);
-            // A query is refused when its answer is too large for a message.
-            return answer is not T && answer is JobReply.Refused refused
-                ? throw new SchedulerUnavailableException(refused.Reason)
-                : (T)answer;
-        }
-        catch (AskTimeoutException e)
-        {
-            throw new SchedulerUnavailableException(
-                $"No scheduler responded within {timeout.TotalSeconds:0} s. A failover may be in progress, the journal may be unavailable, or no scheduler "
-                    + "node is up. The request may or may not have been applied; it is safe to retry.",
-                e
-            );
-        }
-    }
-
-    public async Task<ImmutableArray<HistoryHealth>> CheckHistoryAsync(CancellationToken cancel)
-    {
-        var answers = await Task.WhenAll(peers.Histories().Select(AskAsync));
-        return [.. answers.OfType<HistoryHealth>()];
-
-        async Task<HistoryHealth?> AskAsync(ICanTell history)
-        {
-            try
-            {
-                return await history.Ask<HistoryHealth>(AskHistoryHealth.Instance, HealthTimeout, cancel);
-            }
-            catch (AskTimeoutException)
-            {
-                return null; // The node is unreachable, or its release does not support this query.
-            }
-        }
-    }
-
-    private async Task<T> AskHistoryAsync<T>(object message, CancellationToken cancel)
-    {
-        Exception? last = null;
-        foreach (var history in peers.Histories())
-        {
-            try
-            {
-                var answer = await history.Ask<object>(message, timeout / 2, cancel);
-                if (answer is T expected)
-                    return expected;
-                // Every other node would return the same error.
-                if (answer is HistoryFailed { TooMuch: true } much)
-                    throw new TooManyDueTimesException(much.Reason);
-                last = new SchedulerUnavailableException(
-                    answer is HistoryFailed failed ? failed.Reason : $"unexpected response {answer.GetType().Name}"
-                );
-            }
-            catch (AskTimeoutException e)
-            {
-                last = e;
-            }
-        }
-
-        throw new SchedulerUnavailableException(
-            $"The history did not respond: {last?.Message ?? "no scheduler node is up"}",
-            last
-        );
-    }
+    private static Task<T?> TryAskNodeAsync<T>(ICanTell? recipient, object message, CancellationToken cancel)
+        where T : class => ClusterRequests.TryAskAsync<T>(recipient, message, NodeTimeout, cancel);
 }
