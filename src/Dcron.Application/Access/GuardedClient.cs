@@ -1,19 +1,20 @@
+using System.Runtime.CompilerServices;
 using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
 using Dcron.Actors.Protocol;
 using Dcron.Application.Errors;
+using Dcron.Core.Health;
 
 namespace Dcron.Application.Access;
 
 /// <summary>
 /// The client for one <see cref="CallerContext"/>. Every call checks its permission and may throw
-/// <see cref="RefusalException"/>. Jobs outside the caller's labels appear not to exist. This file contains the write
-/// operations.
+/// <see cref="RefusalException"/>. Jobs outside the caller's labels appear not to exist.
 /// </summary>
 /// <param name="jobs">The jobs that the caller may see.</param>
 /// <param name="allJobs">For dry runs only, because the scheduler's rules consider every job.</param>
 /// <param name="recorder">If null, commands cannot be undone.</param>
-public sealed partial class GuardedClient(
+public sealed class GuardedClient(
     [FromKeyedServices(Unguarded.Key)] IDcronClient unguarded,
     [FromKeyedServices(Unguarded.Key)] IJobProjection allJobs,
     IJobProjection jobs,
@@ -21,6 +22,36 @@ public sealed partial class GuardedClient(
     ChangeRecorder? recorder = null
 ) : IDcronClient
 {
+    // Page size for label-restricted callers, for whom most items may be filtered out.
+    private const int FilteredPageSize = 1000;
+    private const int MaxPagesSearched = 20;
+
+    private readonly RecordingSender sender = new(unguarded, recorder);
+    private SchedulerSimulation? simulation;
+    private JobReadModel? dryRunJobs;
+
+    private ChangeGuard Guard => new(this, unguarded, jobs, access);
+
+    private Caller AuthorizedReader => access.Demand(Right.See);
+
+    /// <summary>Creates a client for one dry run. It changes nothing and writes no audit entries.</summary>
+    /// <param name="known">Jobs that need not be read from the scheduler. If null, every job is read.</param>
+    public GuardedClient DryRun(JobReadModel? known = null) =>
+        new(unguarded, allJobs, jobs, access.Unaudited())
+        {
+            simulation = new SchedulerSimulation(unguarded, allJobs, access.Now),
+            dryRunJobs = known,
+        };
+
+    /// <summary>Returns a client whose commands are undone together.</summary>
+    public GuardedClient AsOneChange() => WithRecorder(recorder?.AsOneChange());
+
+    /// <param name="other">Null disables recording.</param>
+    internal GuardedClient WithRecorder(ChangeRecorder? other) =>
+        new(unguarded, allJobs, jobs, access, other) { simulation = simulation, dryRunJobs = dryRunJobs };
+
+    // Changes
+
     /// <summary>
     /// Reads a job before a change. If it is outside the caller's labels it is not found, and the attempt is audited as
     /// denied.
@@ -30,12 +61,11 @@ public sealed partial class GuardedClient(
     {
         var caller = AuthorizedReader;
         var found = await FindUnfilteredJobAsync(job, cancel);
-        if (
-            found is null
-                ? await HasOnlyTrashOutsideScopeAsync(caller, job, cancel)
-                : !caller.CanAccess(found.Definition)
-        )
-            AuditOutsideLabels(caller, new Change(action, $"job/{job}"));
+        var isOutsideScope = found is null
+            ? await Guard.HasOnlyTrashOutsideScopeAsync(caller, job, cancel)
+            : !caller.CanAccess(found.Definition);
+        if (isOutsideScope)
+            Guard.AuditOutsideLabels(caller, new Change(action, $"job/{job}"));
         return caller.FilterVisible(found);
     }
 
@@ -44,32 +74,19 @@ public sealed partial class GuardedClient(
         var right = RequiredRights.For(command);
         var change = new Change(GetAuditAction(command), $"job/{command.Job}", command);
         var caller = access.Demand(right, change);
-        if (command is JobCommand.Put { Definition: var job })
-        {
-            if (
-                (LabelLimits.WhyNotInScope(caller, job) ?? await WhyUpstreamForbiddenAsync(caller, job, cancel)) is
-                { } why
-            )
-                throw access.RecordDenial(change, why);
-            if (command is JobCommand.Put { Restores: null } && await WhyMaskedAsync(caller, job, cancel) is { } masked)
-                return new JobReply.Refused(masked);
-            if (await WhyUpstreamIsMirrorAsync(job, cancel) is { } mirror)
-                return new JobReply.Refused(mirror);
-        }
-
-        if (await WhyRestrictedAsync(caller, command, cancel) is { } restricted)
-            throw access.RecordDenial(change, restricted);
-        var signed = WithCaller(command, caller);
+        if (await Guard.CheckCommandAsync(caller, command, change, cancel) is { } reason)
+            return new JobReply.Refused(reason);
+        var signed = Guard.WithCaller(command, caller);
         var present =
             caller.IsLimitedToLabels || simulation is not null
                 ? await FindUnfilteredJobAsync(command.Job, cancel)
                 : null;
-        if (await RefuseOutsideLabelsAsync(signed, present, change, cancel) is { } hidden)
+        if (await Guard.RefuseOutsideLabelsAsync(signed, present, change, cancel) is { } hidden)
             return hidden;
         return await ApplyAsync(
             right,
             change,
-            () => SendRecordedAsync(signed, present, cancel),
+            () => sender.SendAsync(signed, present, cancel),
             dry => dry.DecideAsync(signed, present, cancel),
             cancel
         );
@@ -79,7 +96,7 @@ public sealed partial class GuardedClient(
     {
         var change = new Change("job.delete-history", $"job/{job}");
         var caller = access.Demand(Right.Edit, change);
-        if (!await MayDeleteHistoryAsync(caller, job, change, cancel))
+        if (!await Guard.MayDeleteHistoryAsync(caller, job, change, cancel))
             return false;
         return await ApplyAsync(Right.Edit, change, DeleteAsync, simulate: null, cancel);
 
@@ -96,7 +113,8 @@ public sealed partial class GuardedClient(
         // The history has no labels, so ask the partition first. Also check the trash, because the Dkron API deletes
         // the history right after the job.
         async Task<bool> IsOwnAsync(Caller by) =>
-            await unguarded.SendAsync(WithCaller(new JobCommand.ResetCounters(job), by), cancel) is JobReply.Accepted
+            await unguarded.SendAsync(Guard.WithCaller(new JobCommand.ResetCounters(job), by), cancel)
+                is JobReply.Accepted
             || (await FindDeletedAsync(job, cancel) is not null && await unguarded.FindJobAsync(job, cancel) is null);
     }
 
@@ -107,7 +125,10 @@ public sealed partial class GuardedClient(
         // Executions of an earlier job with this name may be another team's.
         if (
             caller.IsLimitedToLabels
-            && !(await MayDeleteHistoryAsync(caller, job, change, cancel) && await HasOwnJobAsync(job, cancel))
+            && !(
+                await Guard.MayDeleteHistoryAsync(caller, job, change, cancel)
+                && await Guard.IsJobOrTrashVisibleAsync(job, cancel)
+            )
         )
             return null;
         return await ApplyAsync(Right.Edit, change, DeleteAsync, simulate: null, cancel);
@@ -130,23 +151,23 @@ public sealed partial class GuardedClient(
         var id = PauseRule.GetId(pause.Label);
         var right = RequiredRights.ForPause(id);
         var change = new Change("pause.set", $"pause/{id}", pause);
-        var caller = await AuthorizePauseAsync(change, id, pause.Label, cancel);
+        var caller = await Guard.AuthorizePauseAsync(change, id, pause.Label, cancel);
         var signed = pause with
         {
             By = access.Sign(new OperatorNote(pause.Reason, pause.By, pause.Until)).By,
             ByAdministrator = caller.Kind != CallerKind.Anonymous && caller.HasRight(Right.Administer),
         };
-        return await ApplyAsync(right, change, () => SendRecordedAsync(signed, cancel), SimulatePause, cancel);
+        return await ApplyAsync(right, change, () => sender.PauseJobsAsync(signed, cancel), SimulatePause, cancel);
     }
 
     public async Task<PauseAnswer> LiftPauseAsync(string id, CancellationToken cancel)
     {
         var change = new Change("pause.lift", $"pause/{id}");
-        await AuthorizePauseAsync(change, id, label: null, cancel);
+        await Guard.AuthorizePauseAsync(change, id, label: null, cancel);
         return await ApplyAsync(
             RequiredRights.ForPause(id),
             change,
-            () => LiftRecordedAsync(id, cancel),
+            () => sender.LiftPauseAsync(id, cancel),
             SimulatePause,
             cancel
         );
@@ -164,7 +185,7 @@ public sealed partial class GuardedClient(
         return ApplyAsync(
             Right.EditAll,
             change,
-            () => SendRecordedAsync(command, cancel),
+            () => sender.SendAsync(command, cancel),
             dry => dry.DecideAsync(command, cancel),
             cancel
         );
@@ -213,7 +234,7 @@ public sealed partial class GuardedClient(
         return await ApplyAsync(
             Right.Administer,
             change,
-            () => SendRecordedAsync(signed, node.Drain, cancel),
+            () => sender.DrainNodeAsync(signed, node.Drain, cancel),
             SimulateDrain,
             cancel
         );
@@ -223,140 +244,10 @@ public sealed partial class GuardedClient(
         ApplyAsync(
             Right.Administer,
             new Change("node.undrain", $"node/{node}"),
-            () => UndrainRecordedAsync(node, cancel),
+            () => sender.UndrainNodeAsync(node, cancel),
             SimulateDrain,
             cancel
         );
-
-    /// <param name="label">Null if the caller gave only the id, or for the cluster-wide pause.</param>
-    private async Task<Caller> AuthorizePauseAsync(Change change, string id, JobLabel? label, CancellationToken cancel)
-    {
-        var caller = access.Demand(RequiredRights.ForPause(id), change);
-        var isOwn = caller.Labels.All(own => label is null ? PauseRule.GetId(own) == id : own == label);
-        if (isOwn && !access.Restrictions.PausesCanRestrict(caller))
-            return caller;
-        var rule = (await unguarded.ListPausesAsync(cancel)).FirstOrDefault(one => one.Id == id);
-        var name = (label ?? rule?.Label) is { } known ? $"the pause of {known}" : "that pause";
-        var why = isOwn
-            ? access.Restrictions.WhyNotChangeRule(caller, rule)
-            : $"'{caller.Name}' has the role {caller.RoleDescription}, and {name} may also affect other jobs. Pause and resume jobs individually.";
-        return why is null ? caller : throw access.RecordDenial(change, why);
-    }
-
-    private async Task<bool> MayDeleteHistoryAsync(Caller caller, JobId job, Change change, CancellationToken cancel)
-    {
-        if (!caller.IsLimitedToLabels)
-            return true;
-        if (await HasTrashOutsideScopeAsync(caller, job, cancel) && await HasOwnJobAsync(job, cancel))
-            throw access.RecordDenial(
-                change,
-                $"The history of '{job}' includes a deleted job outside the label scope of '{caller.Name}'. Ask an editor with access to both jobs."
-            );
-        return await RefuseOutsideLabelsAsync(
-            WithCaller(new JobCommand.ResetCounters(job), caller),
-            await FindUnfilteredJobAsync(job, cancel),
-            change,
-            cancel
-        )
-            is null;
-    }
-
-    private async Task<bool> HasOwnJobAsync(JobId job, CancellationToken cancel) =>
-        await FindJobAsync(job, cancel) is not null || await FindDeletedAsync(job, cancel) is not null;
-
-    // The partition enforces the same rule, but its reply hides the job, so the audit log could not recognize it as a
-    // denial.
-    private async Task<JobReply?> RefuseOutsideLabelsAsync(
-        JobCommand signed,
-        JobView? present,
-        Change change,
-        CancellationToken cancel
-    )
-    {
-        if (signed.Caller is not { IsLimitedToLabels: true } caller)
-            return null;
-        // A deleted job may still be running without being in the trash, so only its partition can authorize a kill.
-        if (
-            present is null
-            && signed is not JobCommand.Put
-            && (signed is JobCommand.Kill || !await HasOnlyTrashOutsideScopeAsync(caller, signed.Job, cancel))
-        )
-            return null;
-        var reply = LabelLimits.CheckScope(
-            signed,
-            present?.Definition,
-            present is null ? await unguarded.FindDeletedAsync(signed.Job, cancel) : null
-        );
-        if (reply is not null)
-            AuditOutsideLabels(caller, change);
-        return reply;
-    }
-
-    private void AuditOutsideLabels(Caller caller, Change change) =>
-        _ = access.RecordDenial(
-            change,
-            $"'{caller.Name}' has the role {caller.RoleDescription}, and the job is outside that label scope."
-        );
-
-    // Anonymous commands carry no caller, so that nodes of every release can read them.
-    private JobCommand WithCaller(JobCommand command, Caller caller) =>
-        command switch
-        {
-            JobCommand.Pause pause => pause with
-            {
-                Caller = caller.Kind == CallerKind.Anonymous ? null : caller,
-                By = access.Sign(new OperatorNote(pause.Reason, pause.By, pause.Until)).By,
-            },
-            _ when caller.Kind == CallerKind.Anonymous => command,
-            JobCommand.Run run => run with { Caller = caller, By = access.FormatAuthor(run.By) },
-            JobCommand.MarkSucceeded mark => mark with { Caller = caller, By = access.FormatAuthor(mark.By) },
-            _ => command with { Caller = caller },
-        };
-
-    private async Task<string?> WhyMaskedAsync(Caller caller, JobDefinition job, CancellationToken cancel) =>
-        Masking.WhyNotSavable(caller, job, stored: null) is null
-            ? null
-            : Masking.WhyNotSavable(caller, job, (await FindJobAsync(job.Name, cancel))?.Definition);
-
-    // A dependent job learns its upstream jobs' results, so new upstream jobs must be in the caller's scope. Existing
-    // dependencies stay allowed.
-    private async Task<string?> WhyUpstreamForbiddenAsync(Caller caller, JobDefinition job, CancellationToken cancel)
-    {
-        if (!caller.IsLimitedToLabels || job.Schedule is not AfterSchedule after)
-            return null;
-        var before = (await FindJobAsync(job.Name, cancel))?.Definition.Schedule as AfterSchedule;
-        foreach (var parent in after.Jobs.Except(before?.Jobs ?? []))
-            if (
-                await FindUnfilteredJobAsync(parent, cancel) is { } found
-                    ? !caller.CanAccess(found.Definition)
-                    : await HasTrashOutsideScopeAsync(caller, parent, cancel)
-            )
-                return $"'{caller.Name}' has the role {caller.RoleDescription}, and '{parent}' is outside that label scope. "
-                    + $"Ask an editor with access to both jobs to make '{job.Name}' depend on it.";
-        return null;
-    }
-
-    private async Task<string?> WhyUpstreamIsMirrorAsync(JobDefinition job, CancellationToken cancel)
-    {
-        foreach (var name in (job.Schedule as AfterSchedule)?.Jobs ?? [])
-        {
-            // Using the read model saves one request per dependency in a bulk apply.
-            var parent = jobs.Current is { Complete: true } known ? known.Find(name) : await FindJobAsync(name, cancel);
-            if (parent is not null && WatchedJobs.WhyNoDependents(parent.Definition) is { } why)
-                return why;
-        }
-
-        return null;
-    }
-
-    private async Task<bool> HasTrashOutsideScopeAsync(Caller caller, JobId job, CancellationToken cancel) =>
-        await unguarded.FindDeletedAsync(job, cancel) is { } deleted
-        && deleted.Entries().Any(one => !caller.Covers(one.Definitions[0]));
-
-    private async Task<bool> HasOnlyTrashOutsideScopeAsync(Caller caller, JobId job, CancellationToken cancel) =>
-        caller.IsLimitedToLabels
-        && await unguarded.FindDeletedAsync(job, cancel) is { } deleted
-        && !deleted.Entries().Any(one => caller.Covers(one.Definitions[0]));
 
     private static string GetAuditAction(JobCommand command) =>
         command switch
@@ -379,4 +270,327 @@ public sealed partial class GuardedClient(
                 "This command has no name."
             ),
         };
+
+    // The scheduler never rejects a pause or a drain.
+    private static Task<PauseAnswer> SimulatePause(SchedulerSimulation _) =>
+        Task.FromResult(new PauseAnswer(JobChange.Updated, null, []));
+
+    private static Task<DrainAnswer> SimulateDrain(SchedulerSimulation _) =>
+        Task.FromResult(new DrainAnswer(JobChange.Updated, null));
+
+    /// <summary>The last step of a change, and the only one that differs in a dry run.</summary>
+    /// <param name="simulate">Null if the change does not support dry runs.</param>
+    private Task<T> ApplyAsync<T>(
+        Right right,
+        Change change,
+        Func<Task<T>> act,
+        Func<SchedulerSimulation, Task<T>>? simulate,
+        CancellationToken cancel
+    ) =>
+        access.ChangeAsync(
+            right,
+            change,
+            simulation is { } dry
+                ? () =>
+                    simulate?.Invoke(dry)
+                    ?? throw new NotSupportedException($"{change.Action} does not support dry runs.")
+                : act,
+            cancel
+        );
+
+    // Reads of jobs, calendars and nodes
+
+    public async Task<JobView?> FindJobAsync(JobId job, CancellationToken cancel) =>
+        AuthorizedReader.FilterVisible(await FindUnfilteredJobAsync(job, cancel));
+
+    internal async Task<JobView?> FindUnfilteredJobAsync(JobId job, CancellationToken cancel) =>
+        dryRunJobs?.Find(job) ?? await unguarded.FindJobAsync(job, cancel);
+
+    public async Task<DeletedJob?> FindDeletedAsync(JobId job, CancellationToken cancel) =>
+        AuthorizedReader.FilterVisible(await unguarded.FindDeletedAsync(job, cancel));
+
+    public async Task<ImmutableArray<EarlierDefinition>?> ListEarlierAsync(JobId job, CancellationToken cancel) =>
+        await MaySeeAsync(job, cancel) && await unguarded.ListEarlierAsync(job, cancel) is { } earlier
+            ? AuthorizedReader.FilterVisible(earlier)
+            : null;
+
+    public Task<Page<JobView>> ListJobsAsync(JobId? after, int limit, CancellationToken cancel) =>
+        ListFilteredAsync(
+            unguarded.ListJobsAsync,
+            Visibility.FilterVisible,
+            job => job.Definition.Name,
+            after,
+            limit,
+            cancel
+        );
+
+    public Task<Page<DeletedJob>> ListDeletedAsync(JobId? after, int limit, CancellationToken cancel) =>
+        ListFilteredAsync(unguarded.ListDeletedAsync, Visibility.FilterVisible, job => job.Name, after, limit, cancel);
+
+    public async Task<QueueShown> ShowQueueAsync(int limit, CancellationToken cancel)
+    {
+        if (!AuthorizedReader.IsLimitedToLabels)
+            return await unguarded.ShowQueueAsync(limit, cancel);
+        var queue = await unguarded.ShowQueueAsync(FilteredPageSize, cancel);
+        var visibleJobs = await jobs.FreshAsync(cancel);
+        return queue with
+        {
+            Waiting = [.. queue.Waiting.Where(one => visibleJobs.Includes(one.Execution)).Take(limit)],
+        };
+    }
+
+    public async Task<NodeAttempts?> ShowAttemptsAsync(string node, CancellationToken cancel)
+    {
+        var caller = AuthorizedReader;
+        var attempts = await unguarded.ShowAttemptsAsync(node, cancel);
+        if (attempts is null || !caller.IsLimitedToLabels)
+            return attempts;
+        var visibleJobs = jobs.Current;
+        return attempts with { Items = [.. attempts.Items.Where(one => visibleJobs.Includes(one.Id.Execution))] };
+    }
+
+    public Task<ImmutableArray<PauseRule>> ListPausesAsync(CancellationToken cancel) =>
+        ReadUnfilteredAsync(unguarded.ListPausesAsync, cancel);
+
+    public Task<CalendarDefinition?> FindCalendarAsync(CalendarId calendar, CancellationToken cancel) =>
+        ReadUnfilteredAsync(stop => unguarded.FindCalendarAsync(calendar, stop), cancel);
+
+    public Task<ImmutableArray<CalendarSummary>> ListCalendarsAsync(CancellationToken cancel) =>
+        ReadUnfilteredAsync(unguarded.ListCalendarsAsync, cancel);
+
+    public async Task<ClusterView> ShowClusterAsync(CancellationToken cancel)
+    {
+        var caller = AuthorizedReader;
+        var cluster = await unguarded.ShowClusterAsync(cancel);
+        if (!caller.IsLimitedToLabels)
+            return cluster;
+        cluster = cluster with { Members = caller.FilterVisible(cluster.Members) };
+        if (cluster.Stalls is not { IsEmpty: false } stalls)
+            return cluster;
+        var visibleJobs = jobs.Current;
+        return cluster with
+        {
+            Stalls =
+            [
+                .. stalls.Select(stall =>
+                    stall with
+                    {
+                        Jobs = stall.Jobs.RemoveAll(job => visibleJobs.Find(job) is null),
+                    }
+                ),
+            ],
+        };
+    }
+
+    public Task<ImmutableArray<HistoryHealth>> CheckHistoryAsync(CancellationToken cancel) =>
+        ReadUnfilteredAsync(unguarded.CheckHistoryAsync, cancel);
+
+    public async Task<ImmutableArray<NodeView>> ListNodesAsync(CancellationToken cancel) =>
+        AuthorizedReader.FilterVisible(await unguarded.ListNodesAsync(cancel));
+
+    public Task<ImmutableArray<MembersSeen>> CompareMembersAsync(CancellationToken cancel) =>
+        ReadUnfilteredAsync(unguarded.CompareMembersAsync, cancel);
+
+    // For data that needs no filtering, only read permission.
+    private async Task<T> ReadUnfilteredAsync<T>(Func<CancellationToken, Task<T>> read, CancellationToken cancel)
+    {
+        access.Demand(Right.See);
+        return await read(cancel);
+    }
+
+    private async Task<bool> MaySeeAsync(JobId job, CancellationToken cancel) =>
+        !AuthorizedReader.IsLimitedToLabels || await FindJobAsync(job, cancel) is not null;
+
+    // Reads until the page is full, because consumers treat an empty page as the end and continue after a page's last
+    // name.
+    private async Task<Page<T>> ListFilteredAsync<T>(
+        Func<JobId?, int, CancellationToken, Task<Page<T>>> list,
+        Func<Caller, T?, T?> filter,
+        Func<T, JobId> name,
+        JobId? after,
+        int limit,
+        CancellationToken cancel
+    )
+        where T : class
+    {
+        var caller = AuthorizedReader;
+        var found = new List<T>();
+        while (true)
+        {
+            var page = await list(after, caller.IsLimitedToLabels ? FilteredPageSize : limit, cancel);
+            found.AddRange(page.Items.Select(one => filter(caller, one)).OfType<T>());
+            if (found.Count > limit)
+                return new Page<T>([.. found.Take(limit)], name(found[limit - 1]).Value);
+            if (page.Next is null || !caller.IsLimitedToLabels)
+                return new Page<T>([.. found], page.Next);
+            after = name(page.Items[^1]);
+        }
+    }
+
+    // Reads of executions. The history has no labels, so the job's current definition decides what is visible.
+
+    public async Task<ExecutionView?> FindExecutionAsync(ExecutionId id, CancellationToken cancel)
+    {
+        var caller = AuthorizedReader;
+        return caller.FilterVisible(
+            await unguarded.FindExecutionAsync(id, cancel),
+            caller.IsLimitedToLabels ? await FindJobAsync(id.Job, cancel) : null
+        );
+    }
+
+    public async Task<Page<ExecutionView>> ListExecutionsAsync(
+        JobId job,
+        string? cursor,
+        int limit,
+        CancellationToken cancel
+    )
+    {
+        var caller = AuthorizedReader;
+        var page = await unguarded.ListExecutionsAsync(job, cursor, limit, cancel);
+        var view = caller.IsLimitedToLabels ? await FindJobAsync(job, cancel) : null;
+        if (caller.IsLimitedToLabels && view is null)
+            return new Page<ExecutionView>([], null);
+        return page with
+        {
+            Items = [.. page.Items.Select(run => caller.FilterVisible(run, view)).OfType<ExecutionView>()],
+        };
+    }
+
+    public async Task<Page<ExecutionView>> FindExecutionsAsync(
+        ExecutionQuery query,
+        string? cursor,
+        int limit,
+        CancellationToken cancel
+    )
+    {
+        var caller = AuthorizedReader;
+        var found = new List<ExecutionView>();
+        if (query.Job is { } job && !await MaySeeAsync(job, cancel))
+            return new Page<ExecutionView>([], null);
+        var visibleJobs = caller.IsLimitedToLabels ? await jobs.FreshAsync(cancel) : null;
+        for (var pages = 1; ; pages++)
+        {
+            var page = await unguarded.FindExecutionsAsync(query, cursor, limit - found.Count, cancel);
+            found.AddRange(
+                page.Items.Select(run => caller.FilterVisible(run, visibleJobs?.Find(run.Id.Job)))
+                    .OfType<ExecutionView>()
+            );
+            cursor = page.Next;
+            if (!caller.IsLimitedToLabels || cursor is null || found.Count >= limit || pages == MaxPagesSearched)
+                return new Page<ExecutionView>([.. found], cursor);
+        }
+    }
+
+    public async Task<HistoryChart> ChartAsync(
+        DateTimeOffset from,
+        DateTimeOffset to,
+        TimeSpan step,
+        JobId? job,
+        CancellationToken cancel
+    )
+    {
+        if (!AuthorizedReader.IsLimitedToLabels)
+            return await unguarded.ChartAsync(from, to, step, job, cancel);
+        var charts = new ScopedChartReader(unguarded, access, from, to, step);
+        if (job is not { } name)
+            return await charts.ReadJobsAsync(jobs, cancel);
+        return await FindJobAsync(name, cancel) is { } view
+            ? await charts.ReadJobAsync(view, cancel)
+            : new ChartBuilder(from, to, step).Build();
+    }
+
+    public IAsyncEnumerable<OutputPart> FollowOutputAsync(AttemptId attempt, long offset, CancellationToken cancel) =>
+        StreamVisibleOutputAsync(attempt, () => unguarded.FollowOutputAsync(attempt, offset, cancel), cancel);
+
+    public IAsyncEnumerable<OutputPart> ReadOutputAsync(AttemptId attempt, long offset, CancellationToken cancel) =>
+        StreamVisibleOutputAsync(attempt, () => unguarded.ReadOutputAsync(attempt, offset, cancel), cancel);
+
+    public async Task<ImmutableArray<AccountingEntry>?> ListDueTimeOutcomesAsync(
+        JobId job,
+        DateTimeOffset from,
+        DateTimeOffset to,
+        CancellationToken cancel
+    )
+    {
+        if (!AuthorizedReader.IsLimitedToLabels)
+            return await unguarded.ListDueTimeOutcomesAsync(job, from, to, cancel);
+        return
+            await FindJobAsync(job, cancel) is { } view
+            && await unguarded.ListDueTimeOutcomesAsync(job, from, to, cancel) is { } all
+            ? AuthorizedReader.FilterVisible(all, view)
+            : null;
+    }
+
+    public async Task<ImmutableArray<JobSummary>?> SummarizeAsync(
+        DateTimeOffset after,
+        DateTimeOffset through,
+        CancellationToken cancel
+    )
+    {
+        if (!AuthorizedReader.IsLimitedToLabels)
+            return await unguarded.SummarizeAsync(after, through, cancel);
+        if (await unguarded.SummarizeAsync(after, through, cancel) is not { } all)
+            return null;
+        var caller = AuthorizedReader;
+        var visibleJobs = await jobs.FreshAsync(cancel);
+        return
+        [
+            .. all.Select(summary => caller.FilterVisible(summary, visibleJobs.Find(summary.Job))).OfType<JobSummary>(),
+        ];
+    }
+
+    public async Task<WhyAnswer?> ExplainRunsAsync(JobId job, WhyQuestion question, CancellationToken cancel) =>
+        await MaySeeAsync(job, cancel)
+        && await unguarded.ExplainRunsAsync(job, question, cancel) is { } answer
+        && AuthorizedReader.FilterVisible(answer.Job) is { } view
+            ? answer with
+            {
+                Job = view,
+                Entries = AuthorizedReader.FilterVisible(answer.Entries, view),
+            }
+            : null;
+
+    public async Task<BackfillPlan?> PlanBackfillAsync(
+        JobId job,
+        DateTimeOffset from,
+        DateTimeOffset to,
+        CancellationToken cancel
+    ) => await MaySeeAsync(job, cancel) ? await unguarded.PlanBackfillAsync(job, from, to, cancel) : null;
+
+    private async IAsyncEnumerable<OutputPart> StreamVisibleOutputAsync(
+        AttemptId attempt,
+        Func<IAsyncEnumerable<OutputPart>> read,
+        [EnumeratorCancellation] CancellationToken cancel
+    )
+    {
+        var job = AuthorizedReader.IsLimitedToLabels ? await FindJobAsync(attempt.Execution.Job, cancel) : null;
+        if (
+            AuthorizedReader.IsLimitedToLabels
+            && (job is null || await FindExecutionAsync(attempt.Execution, cancel) is null)
+        )
+            yield break;
+        await foreach (var part in read().WithCancellation(cancel))
+        {
+            access.Demand(Right.See);
+            if (job is not null && !await IsStillVisibleAsync(job, cancel))
+                throw access.RecordDenial(
+                    new Change("request", "output"),
+                    $"Job '{job.Definition.Name}' is outside the label scope of '{AuthorizedReader.Name}'."
+                );
+            yield return part;
+        }
+    }
+
+    // The read model avoids a scheduler request, but may not have a new job yet. A deleted job's output can be followed
+    // to its end.
+    private async Task<bool> IsStillVisibleAsync(JobView job, CancellationToken cancel)
+    {
+        var name = job.Definition.Name;
+        if (jobs.Current.Find(name)?.CreatedAt == job.CreatedAt)
+            return true;
+        if (await unguarded.FindJobAsync(name, cancel) is { } present)
+            return AuthorizedReader.CanAccess(present.Definition);
+        return await unguarded.FindDeletedAsync(name, cancel) is not { } deleted
+            || AuthorizedReader.Covers(deleted.Definitions[0]);
+    }
 }

@@ -1,19 +1,15 @@
+using Dcron.Actors.Client;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Changes;
 
 namespace Dcron.Application.Access;
 
-// Every interface sends its commands through this client, so this is the one place that records them for undo.
-public sealed partial class GuardedClient
+/// <summary>Sends the commands that <see cref="GuardedClient"/> has authorized, and records them for undo.</summary>
+/// <param name="recorder">If null, commands are only sent.</param>
+internal sealed class RecordingSender(IDcronClient unguarded, ChangeRecorder? recorder)
 {
-    /// <summary>Returns a client whose commands are undone together.</summary>
-    public GuardedClient AsOneChange() => WithRecorder(recorder?.AsOneChange());
-
-    /// <param name="other">Null disables recording.</param>
-    internal GuardedClient WithRecorder(ChangeRecorder? other) =>
-        new(unguarded, allJobs, jobs, access, other) { simulation = simulation, snapshot = snapshot };
-
-    private async Task<JobReply> SendRecordedAsync(JobCommand command, JobView? known, CancellationToken cancel)
+    /// <param name="known">The job, if it has already been read.</param>
+    public async Task<JobReply> SendAsync(JobCommand command, JobView? known, CancellationToken cancel)
     {
         Func<Task<JobReply>> send = () => unguarded.SendAsync(command, cancel);
         if (
@@ -22,7 +18,7 @@ public sealed partial class GuardedClient
         )
             return await send();
         var present = known;
-        var isRead = true;
+        var isReadable = true;
         try
         {
             if (command is not JobCommand.Put { Expected.Revision: 0 })
@@ -31,16 +27,16 @@ public sealed partial class GuardedClient
         catch (SchedulerUnavailableException e) when (e.InnerException is null)
         {
             // Not a timeout: the job is too large for a reply, but it must remain editable.
-            isRead = false;
+            isReadable = false;
         }
 
-        var expected = isRead ? RecordedStep.PredictSteps(command, present) : [];
+        var expected = isReadable ? RecordedStep.PredictSteps(command, present) : [];
         return await recorder.RecordAsync(expected, send, reply =>
             RecordedStep.GetActualSteps(command, present, expected, reply)
         );
     }
 
-    private async Task<CalendarReply> SendRecordedAsync(CalendarCommand command, CancellationToken cancel)
+    public async Task<CalendarReply> SendAsync(CalendarCommand command, CancellationToken cancel)
     {
         if (recorder is null)
             return await unguarded.SendAsync(command, cancel);
@@ -55,7 +51,7 @@ public sealed partial class GuardedClient
         );
     }
 
-    private async Task<PauseAnswer> SendRecordedAsync(SetPause pause, CancellationToken cancel)
+    public async Task<PauseAnswer> PauseJobsAsync(SetPause pause, CancellationToken cancel)
     {
         if (recorder is null)
             return await unguarded.PauseJobsAsync(pause, cancel);
@@ -72,7 +68,7 @@ public sealed partial class GuardedClient
         );
     }
 
-    private async Task<PauseAnswer> LiftRecordedAsync(string id, CancellationToken cancel)
+    public async Task<PauseAnswer> LiftPauseAsync(string id, CancellationToken cancel)
     {
         if (recorder is null)
             return await unguarded.LiftPauseAsync(id, cancel);
@@ -87,7 +83,7 @@ public sealed partial class GuardedClient
             RecordedStep.ForLabelPause(rule?.Label, Holds.FromRule(rule), null);
     }
 
-    private Task<DrainAnswer> SendRecordedAsync(DrainNode drain, Drain? before, CancellationToken cancel)
+    public Task<DrainAnswer> DrainNodeAsync(DrainNode drain, Drain? before, CancellationToken cancel)
     {
         var steps = RecordedStep.ForDrain(
             drain.Node,
@@ -103,7 +99,7 @@ public sealed partial class GuardedClient
     }
 
     // The node list lags behind drains, so only the reply shows the previous state.
-    private Task<DrainAnswer> UndrainRecordedAsync(string node, CancellationToken cancel) =>
+    public Task<DrainAnswer> UndrainNodeAsync(string node, CancellationToken cancel) =>
         recorder?.RecordAsync(
             [],
             () => unguarded.UndrainNodeAsync(node, cancel),

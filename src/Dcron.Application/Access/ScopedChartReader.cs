@@ -1,46 +1,39 @@
+using Dcron.Actors.Client;
+using Dcron.Actors.Projection;
+
 namespace Dcron.Application.Access;
 
-// Run charts. The history counts by job name, so a label-restricted caller's chart is assembled job by job.
-public sealed partial class GuardedClient
+/// <summary>Assembles a label-restricted caller's run chart job by job, because the history has no labels.</summary>
+internal sealed class ScopedChartReader(
+    IDcronClient unguarded,
+    CallerContext access,
+    DateTimeOffset from,
+    DateTimeOffset to,
+    TimeSpan step
+)
 {
     private const int MaxJobsCharted = 200;
     private const int MaxParallelCharts = 4;
     private const int MaxEarlyRunsCharted = 500;
 
-    public async Task<HistoryChart> ChartAsync(
-        DateTimeOffset from,
-        DateTimeOffset to,
-        TimeSpan step,
-        JobId? job,
-        CancellationToken cancel
-    )
+    public async Task<HistoryChart> ReadJobsAsync(IJobProjection visibleJobs, CancellationToken cancel)
     {
-        if (!AuthorizedReader.IsLimitedToLabels)
-            return await unguarded.ChartAsync(from, to, step, job, cancel);
-        if (job is { } name && await FindJobAsync(name, cancel) is { } one)
-            return await ChartOwnRunsAsync(from, to, step, one, cancel);
         var sum = new ChartBuilder(from, to, step).Build();
-        var own = job is null ? (await jobs.FreshAsync(cancel)).Jobs : [];
-        if (own.Count > MaxJobsCharted)
+        var jobs = (await visibleJobs.FreshAsync(cancel)).Jobs;
+        if (jobs.Count > MaxJobsCharted)
             throw access.RecordDenial(
                 new Change("request", "chart"),
                 $"With label-restricted access, a chart can cover at most {MaxJobsCharted} jobs. Specify a job."
             );
-        foreach (var some in own.Chunk(MaxParallelCharts))
-        foreach (var chart in await Task.WhenAll(some.Select(view => ChartOwnRunsAsync(from, to, step, view, cancel))))
+        foreach (var batch in jobs.Chunk(MaxParallelCharts))
+        foreach (var chart in await Task.WhenAll(batch.Select(job => ReadJobAsync(job, cancel))))
             sum = sum with { Steps = [.. sum.Steps.Zip(chart.Steps, AddOutcomes)] };
         return sum;
     }
 
     // Runs that were due no later than the job's creation are either its own backfills or belong to an earlier job with
     // the same name. Each must be checked individually.
-    private async Task<HistoryChart> ChartOwnRunsAsync(
-        DateTimeOffset from,
-        DateTimeOffset to,
-        TimeSpan step,
-        JobView job,
-        CancellationToken cancel
-    )
+    public async Task<HistoryChart> ReadJobAsync(JobView job, CancellationToken cancel)
     {
         var name = job.Definition.Name;
         var created = DateTimeOffset.FromUnixTimeSeconds(job.CreatedAt.ToUnixTimeSeconds());
@@ -58,7 +51,7 @@ public sealed partial class GuardedClient
             To = split.AddSeconds(-1),
         };
         var early = await unguarded.FindExecutionsAsync(query, cursor: null, MaxEarlyRunsCharted, cancel);
-        var own = early.Items.Where(run => AuthorizedReader.FilterVisible(run, job) is not null).ToList();
+        var own = early.Items.Where(run => access.Demand(Right.See).FilterVisible(run, job) is not null).ToList();
         if (early.Next is null && own.Count == early.Items.Length)
             return chart;
 

@@ -1,0 +1,195 @@
+using Dcron.Actors.Client;
+using Dcron.Actors.Projection;
+
+namespace Dcron.Application.Access;
+
+/// <summary>
+/// Checks a change against the caller's label scope and the configured restrictions, and audits each denial.
+/// </summary>
+/// <param name="client">Reads jobs as the caller sees them.</param>
+internal sealed class ChangeGuard(
+    GuardedClient client,
+    IDcronClient unguarded,
+    IJobProjection jobs,
+    CallerContext access
+)
+{
+    /// <summary>Throws if the command is forbidden. Returns why it is invalid, or null if it is valid.</summary>
+    public async Task<string?> CheckCommandAsync(
+        Caller caller,
+        JobCommand command,
+        Change change,
+        CancellationToken cancel
+    )
+    {
+        if (command is JobCommand.Put { Definition: var job } put)
+        {
+            var denial = LabelLimits.WhyNotInScope(caller, job) ?? await WhyUpstreamForbiddenAsync(caller, job, cancel);
+            if (denial is not null)
+                throw access.RecordDenial(change, denial);
+            if (put.Restores is null && await WhyMaskedAsync(caller, job, cancel) is { } masked)
+                return masked;
+            if (await WhyUpstreamIsMirrorAsync(job, cancel) is { } mirror)
+                return mirror;
+        }
+
+        if (await WhyRestrictedAsync(caller, command, cancel) is { } restricted)
+            throw access.RecordDenial(change, restricted);
+        return null;
+    }
+
+    /// <param name="label">Null if the caller gave only the id, or for the cluster-wide pause.</param>
+    public async Task<Caller> AuthorizePauseAsync(Change change, string id, JobLabel? label, CancellationToken cancel)
+    {
+        var caller = access.Demand(RequiredRights.ForPause(id), change);
+        var isOwn = caller.Labels.All(own => label is null ? PauseRule.GetId(own) == id : own == label);
+        if (isOwn && !access.Restrictions.PausesCanRestrict(caller))
+            return caller;
+        var rule = (await unguarded.ListPausesAsync(cancel)).FirstOrDefault(one => one.Id == id);
+        var name = (label ?? rule?.Label) is { } known ? $"the pause of {known}" : "that pause";
+        var why = isOwn
+            ? access.Restrictions.WhyNotChangeRule(caller, rule)
+            : $"'{caller.Name}' has the role {caller.RoleDescription}, and {name} may also affect other jobs. "
+                + "Pause and resume jobs individually.";
+        return why is null ? caller : throw access.RecordDenial(change, why);
+    }
+
+    public async Task<bool> MayDeleteHistoryAsync(Caller caller, JobId job, Change change, CancellationToken cancel)
+    {
+        if (!caller.IsLimitedToLabels)
+            return true;
+        if (await HasTrashOutsideScopeAsync(caller, job, cancel) && await IsJobOrTrashVisibleAsync(job, cancel))
+            throw access.RecordDenial(
+                change,
+                $"The history of '{job}' includes a deleted job outside the label scope of '{caller.Name}'. "
+                    + "Ask an editor with access to both jobs."
+            );
+        var command = WithCaller(new JobCommand.ResetCounters(job), caller);
+        var present = await client.FindUnfilteredJobAsync(job, cancel);
+        return await RefuseOutsideLabelsAsync(command, present, change, cancel) is null;
+    }
+
+    public async Task<bool> IsJobOrTrashVisibleAsync(JobId job, CancellationToken cancel) =>
+        await client.FindJobAsync(job, cancel) is not null || await client.FindDeletedAsync(job, cancel) is not null;
+
+    // The partition enforces the same rule, but its reply hides the job, so the audit log could not recognize it as a
+    // denial.
+    public async Task<JobReply?> RefuseOutsideLabelsAsync(
+        JobCommand signed,
+        JobView? present,
+        Change change,
+        CancellationToken cancel
+    )
+    {
+        if (signed.Caller is not { IsLimitedToLabels: true } caller)
+            return null;
+        // A deleted job may still be running without being in the trash, so only its partition can authorize a kill.
+        if (
+            present is null
+            && signed is not JobCommand.Put
+            && (signed is JobCommand.Kill || !await HasOnlyTrashOutsideScopeAsync(caller, signed.Job, cancel))
+        )
+            return null;
+        var reply = LabelLimits.CheckScope(
+            signed,
+            present?.Definition,
+            present is null ? await unguarded.FindDeletedAsync(signed.Job, cancel) : null
+        );
+        if (reply is not null)
+            AuditOutsideLabels(caller, change);
+        return reply;
+    }
+
+    public void AuditOutsideLabels(Caller caller, Change change) =>
+        _ = access.RecordDenial(
+            change,
+            $"'{caller.Name}' has the role {caller.RoleDescription}, and the job is outside that label scope."
+        );
+
+    // Anonymous commands carry no caller, so that nodes of every release can read them.
+    public JobCommand WithCaller(JobCommand command, Caller caller) =>
+        command switch
+        {
+            JobCommand.Pause pause => pause with
+            {
+                Caller = caller.Kind == CallerKind.Anonymous ? null : caller,
+                By = access.Sign(new OperatorNote(pause.Reason, pause.By, pause.Until)).By,
+            },
+            _ when caller.Kind == CallerKind.Anonymous => command,
+            JobCommand.Run run => run with { Caller = caller, By = access.FormatAuthor(run.By) },
+            JobCommand.MarkSucceeded mark => mark with { Caller = caller, By = access.FormatAuthor(mark.By) },
+            _ => command with { Caller = caller },
+        };
+
+    // With the default settings, this sends no requests.
+    private async Task<string?> WhyRestrictedAsync(Caller caller, JobCommand command, CancellationToken cancel)
+    {
+        var rules = access.Restrictions;
+        return command switch
+        {
+            // A job is restored from the trash unchanged, so restores are exempt.
+            JobCommand.Put { Restores: null } put
+                when rules.WhyNotPut(caller, put.Definition, stored: null) is not null => rules.WhyNotPut(
+                caller,
+                put.Definition,
+                (await client.FindJobAsync(put.Job, cancel))?.Definition
+            ),
+            JobCommand.Pause or JobCommand.Resume when rules.PausesCanRestrict(caller) => rules.WhyNotChangePause(
+                caller,
+                (await client.FindJobAsync(command.Job, cancel))?.Pause
+            ),
+            JobCommand.Run
+            or JobCommand.MarkSucceeded
+                when rules.PausesCanRestrict(caller) && await client.FindJobAsync(command.Job, cancel) is { } job =>
+                rules.WhyNotRun(caller, job, await unguarded.ListPausesAsync(cancel)),
+            _ => null,
+        };
+    }
+
+    private async Task<string?> WhyMaskedAsync(Caller caller, JobDefinition job, CancellationToken cancel) =>
+        Masking.WhyNotSavable(caller, job, stored: null) is null
+            ? null
+            : Masking.WhyNotSavable(caller, job, (await client.FindJobAsync(job.Name, cancel))?.Definition);
+
+    // A dependent job learns its upstream jobs' results, so new upstream jobs must be in the caller's scope. Existing
+    // dependencies stay allowed.
+    private async Task<string?> WhyUpstreamForbiddenAsync(Caller caller, JobDefinition job, CancellationToken cancel)
+    {
+        if (!caller.IsLimitedToLabels || job.Schedule is not AfterSchedule after)
+            return null;
+        var before = (await client.FindJobAsync(job.Name, cancel))?.Definition.Schedule as AfterSchedule;
+        foreach (var parent in after.Jobs.Except(before?.Jobs ?? []))
+            if (
+                await client.FindUnfilteredJobAsync(parent, cancel) is { } found
+                    ? !caller.CanAccess(found.Definition)
+                    : await HasTrashOutsideScopeAsync(caller, parent, cancel)
+            )
+                return $"'{caller.Name}' has the role {caller.RoleDescription}, and '{parent}' is outside that "
+                    + $"label scope. Ask an editor with access to both jobs to make '{job.Name}' depend on it.";
+        return null;
+    }
+
+    private async Task<string?> WhyUpstreamIsMirrorAsync(JobDefinition job, CancellationToken cancel)
+    {
+        foreach (var name in (job.Schedule as AfterSchedule)?.Jobs ?? [])
+        {
+            // Using the read model saves one request per dependency in a bulk apply.
+            var parent = jobs.Current is { Complete: true } known
+                ? known.Find(name)
+                : await client.FindJobAsync(name, cancel);
+            if (parent is not null && WatchedJobs.WhyNoDependents(parent.Definition) is { } why)
+                return why;
+        }
+
+        return null;
+    }
+
+    private async Task<bool> HasTrashOutsideScopeAsync(Caller caller, JobId job, CancellationToken cancel) =>
+        await unguarded.FindDeletedAsync(job, cancel) is { } deleted
+        && deleted.Entries().Any(one => !caller.Covers(one.Definitions[0]));
+
+    public async Task<bool> HasOnlyTrashOutsideScopeAsync(Caller caller, JobId job, CancellationToken cancel) =>
+        caller.IsLimitedToLabels
+        && await unguarded.FindDeletedAsync(job, cancel) is { } deleted
+        && !deleted.Entries().Any(one => caller.Covers(one.Definitions[0]));
+}
