@@ -8,7 +8,7 @@ namespace Dcron.Contracts.Client;
 /// failed request throws <see cref="DcronApiException"/> and is never retried.
 /// </summary>
 /// <param name="connection">Disposed with the client.</param>
-public sealed partial class DcronApiClient(ApiConnection connection) : IDisposable
+public sealed class DcronApiClient(ApiConnection connection) : IDisposable
 {
     /// <summary>Connects to one node, with a timeout of 30 seconds.</summary>
     /// <param name="address">For example, <c>http://127.0.0.1:8080</c>.</param>
@@ -20,6 +20,8 @@ public sealed partial class DcronApiClient(ApiConnection connection) : IDisposab
     public ApiConnection Connection => connection;
 
     public void Dispose() => connection.Dispose();
+
+    // Health, tokens, the audit log and backups
 
     /// <summary>Returns the readiness checks, even if some fail.</summary>
     public Task<Response<HealthResponse>> GetHealthAsync(CancellationToken cancel = default) =>
@@ -77,35 +79,6 @@ public sealed partial class DcronApiClient(ApiConnection connection) : IDisposab
             cancel
         );
 
-    public Task<Response<AlertStatusResponse>> GetAlertStatusAsync(CancellationToken cancel = default) =>
-        GetAsync<AlertStatusResponse>("api/alerts/status", cancel);
-
-    /// <summary>The status with only the firing alerts of one job. Releases before 0.3.0 reject it.</summary>
-    public Task<Response<AlertStatusResponse>> GetJobAlertStatusAsync(string job, CancellationToken cancel = default) =>
-        GetAsync<AlertStatusResponse>("api/alerts/status" + Query.Build(("job", job)), cancel);
-
-    public Task<IReadOnlyList<Response<AlertResponse>>> ListAlertsAsync(
-        string? job = null,
-        int? limit = null,
-        CancellationToken cancel = default
-    ) => GetItemsAsync<AlertResponse>("api/alerts" + Query.Build(("job", job), ("limit", limit?.ToString())), cancel);
-
-    public Task<IReadOnlyList<Response<DeliveryResponse>>> ListDeliveriesAsync(CancellationToken cancel = default) =>
-        GetItemsAsync<DeliveryResponse>("api/alerts/deliveries", cancel);
-
-    public async Task<IReadOnlyList<Response<DeliveryResponse>>> TestAlertsAsync(
-        string? channel,
-        string? job,
-        CancellationToken cancel = default
-    ) =>
-        connection.GetItems(
-            await PostWithoutTimeoutAsync<DeliveryResponse>(
-                "api/alerts/test" + Query.Build(("channel", channel), ("job", job)),
-                null,
-                cancel
-            )
-        );
-
     /// <summary>Creates a backup, and returns the file with a summary of its contents.</summary>
     public async Task<(JsonElement File, Response<BackupContentsResponse> Contents)> CreateBackupAsync(
         CancellationToken cancel = default
@@ -151,6 +124,700 @@ public sealed partial class DcronApiClient(ApiConnection connection) : IDisposab
             ("thing", filter.Thing)
         );
 
+    // Jobs, calendars and bulk changes
+
+    /// <summary>Lists the matching jobs, fetching pages as needed.</summary>
+    public IAsyncEnumerable<Response<JobResponse>> ListJobsAsync(
+        JobFilter? filter = null,
+        int? limit = null,
+        CancellationToken cancel = default
+    ) => connection.ListAsync<JobResponse>(BuildJobListPath(filter, limit: null), limit, cancel);
+
+    /// <summary>The number of jobs that match.</summary>
+    public async Task<int> CountJobsAsync(JobFilter? filter = null, CancellationToken cancel = default) =>
+        (await GetAsync<JobListResponse>(BuildJobListPath(filter, limit: "1"), cancel))
+            .Json.FindMember("total")
+            ?.GetInt32()
+        ?? throw connection.UnavailableError("returned a job list without a total.");
+
+    /// <summary>
+    /// Creates the job from a JSON document. The request is rejected with status 412 if the job already exists.
+    /// </summary>
+    public Task<Response<JobResponse>> CreateJobAsync(
+        string name,
+        string document,
+        CancellationToken cancel = default
+    ) => PutAsync<JobResponse>(BuildResourcePath("jobs", name), document, cancel, ("If-None-Match", "*"));
+
+    public Task<Response<JobResponse>> GetJobAsync(string name, CancellationToken cancel = default) =>
+        GetAsync<JobResponse>(BuildResourcePath("jobs", name), cancel);
+
+    /// <summary>Creates the job, or replaces its entire definition.</summary>
+    /// <param name="document">The job document, as JSON.</param>
+    /// <param name="ifMatch">The <see cref="Response{T}.ETag"/> of an earlier response: the request is refused if the
+    /// job has changed since.</param>
+    public Task<Response<JobResponse>> PutJobAsync(
+        string name,
+        string document,
+        string? ifMatch = null,
+        CancellationToken cancel = default
+    ) => PutAsync<JobResponse>(BuildResourcePath("jobs", name), document, cancel, ("If-Match", ifMatch));
+
+    /// <summary>Moves the job to the trash. Running executions continue.</summary>
+    public Task<Response<JobDeletedResponse>> DeleteJobAsync(string name, CancellationToken cancel = default) =>
+        DeleteAsync<JobDeletedResponse>(BuildResourcePath("jobs", name), cancel);
+
+    /// <summary>
+    /// Moves the job to the trash, unless it has changed since the response with this <see cref="Response{T}.ETag"/>
+    /// (status 412).
+    /// </summary>
+    public Task<Response<JobDeletedResponse>> DeleteJobIfMatchAsync(
+        string name,
+        string ifMatch,
+        CancellationToken cancel = default
+    ) =>
+        connection.SendAsync<JobDeletedResponse>(
+            HttpMethod.Delete,
+            BuildResourcePath("jobs", name),
+            null,
+            cancel,
+            ("If-Match", ifMatch)
+        );
+
+    /// <summary>Starts a manual run without waiting for it to finish.</summary>
+    public Task<Response<RunStartedResponse>> RunJobAsync(
+        string name,
+        RunRequest? run = null,
+        CancellationToken cancel = default
+    )
+    {
+        run ??= new();
+        var body = RequestBody.FromMembers(
+            ("environment", run.Environment),
+            ("inputs", run.Inputs),
+            ("arguments", run.Arguments),
+            ("force", run.Force ? true : null),
+            ("inPlaceOf", run.InPlaceOf),
+            ("by", run.By)
+        );
+        // HttpClient would report an invalid header as a connection failure, which callers retry.
+        if (run.IdempotencyKey is { } key && key.Any(c => c is < ' ' or > '~'))
+            throw connection.Translate(
+                new(ApiError.Refused, "The idempotency key must consist of printable ASCII characters.")
+            );
+        return connection.SendAsync<RunStartedResponse>(
+            HttpMethod.Post,
+            BuildResourcePath("jobs", name) + "/run",
+            body,
+            cancel,
+            ("Idempotency-Key", run.IdempotencyKey)
+        );
+    }
+
+    public Task<Response<JobResponse>> PauseJobAsync(
+        string name,
+        PauseRequest? pause = null,
+        CancellationToken cancel = default
+    ) => PostAsync<JobResponse>(BuildResourcePath("jobs", name) + "/pause", CreatePauseBody(pause), cancel);
+
+    public Task<Response<JobResponse>> ResumeJobAsync(string name, CancellationToken cancel = default) =>
+        PostAsync<JobResponse>(BuildResourcePath("jobs", name) + "/resume", null, cancel);
+
+    /// <summary>
+    /// Pauses every job with the <paramref name="label"/> (<c>name=value</c>), including jobs that get it later.
+    /// </summary>
+    public Task<Response<PauseResponse>> PauseLabelAsync(
+        string label,
+        PauseRequest? pause = null,
+        CancellationToken cancel = default
+    ) => PostAsync<PauseResponse>("api/pauses", CreatePauseBody(pause, label), cancel);
+
+    public Task<Response<PauseResponse>> DeletePauseAsync(string id, CancellationToken cancel = default) =>
+        DeleteAsync<PauseResponse>(BuildResourcePath("pauses", id), cancel);
+
+    public IAsyncEnumerable<Response<DeletedJobResponse>> ListDeletedJobsAsync(CancellationToken cancel = default) =>
+        connection.ListAsync<DeletedJobResponse>("api/jobs:deleted", null, cancel);
+
+    public Task<Response<JobResponse>> RestoreJobAsync(string name, CancellationToken cancel = default) =>
+        PostAsync<JobResponse>(BuildResourcePath("jobs", name) + "/restore", null, cancel);
+
+    public Task<IReadOnlyList<Response<EarlierDefinitionResponse>>> ListRevisionsAsync(
+        string name,
+        CancellationToken cancel = default
+    ) => GetItemsAsync<EarlierDefinitionResponse>(BuildResourcePath("jobs", name) + "/revisions", cancel);
+
+    public Task<IReadOnlyList<Response<DueTimeResponse>>> ListDueTimesAsync(
+        string name,
+        int count,
+        CancellationToken cancel = default
+    ) => GetItemsAsync<DueTimeResponse>($"{BuildResourcePath("jobs", name)}/next?count={count}", cancel);
+
+    public Task<Response<SchedulePreviewResponse>> PreviewScheduleAsync(
+        string schedule,
+        string? timezone = null,
+        int? count = null,
+        string? from = null,
+        string? name = null,
+        CancellationToken cancel = default
+    ) =>
+        GetAsync<SchedulePreviewResponse>(
+            "api/schedule/preview"
+                + Query.Build(
+                    ("schedule", schedule),
+                    ("timezone", timezone),
+                    ("count", count?.ToString()),
+                    ("from", from),
+                    ("name", name)
+                ),
+            cancel
+        );
+
+    /// <summary>
+    /// Creates or replaces jobs in bulk. The <paramref name="documents"/> are a JSON array or
+    /// <c>application/x-ndjson</c>.
+    /// </summary>
+    public Task<Response<AppliedResponse>> ApplyJobsAsync(
+        HttpContent documents,
+        string? owner = null,
+        bool prune = false,
+        bool dryRun = false,
+        bool paused = false,
+        CancellationToken cancel = default
+    ) =>
+        PostWithoutTimeoutAsync<AppliedResponse>(
+            "api/jobs:apply"
+                + Query.Build(
+                    ("owner", owner),
+                    ("prune", Query.Flag(prune)),
+                    ("dryRun", Query.Flag(dryRun)),
+                    ("paused", Query.Flag(paused))
+                ),
+            documents,
+            cancel
+        );
+
+    /// <summary>Streams one JSON document per line. <paramref name="onNote"/> receives the server's warnings.</summary>
+    public IAsyncEnumerable<string> ExportJobsAsync(
+        string? owner = null,
+        bool full = false,
+        Action<string>? onNote = null,
+        CancellationToken cancel = default
+    ) =>
+        connection.ReadLinesAsync(
+            "api/jobs:export" + Query.Build(("owner", owner), ("full", Query.Flag(full))),
+            "The connection was lost before the last job was received. The export is incomplete.",
+            cancel,
+            onNote: onNote
+        );
+
+    /// <summary>Previews the effect of the change <paramref name="request"/> (JSON) over the next 24 hours.</summary>
+    public Task<Response<ForecastResponse>> ForecastChangeAsync(string request, CancellationToken cancel = default) =>
+        PostWithoutTimeoutAsync<ForecastResponse>("api/changes?dryRun=true", RequestBody.FromJson(request), cancel);
+
+    public Task<Response<MadeChangeResponse>> MakeChangeAsync(string request, CancellationToken cancel = default) =>
+        PostWithoutTimeoutAsync<MadeChangeResponse>("api/changes", RequestBody.FromJson(request), cancel);
+
+    public Task<Response<ForecastResponse>> ForecastUndoAsync(string id, CancellationToken cancel = default) =>
+        PostWithoutTimeoutAsync<ForecastResponse>(BuildResourcePath("changes", id) + "/undo?dryRun=true", null, cancel);
+
+    public Task<Response<MadeChangeResponse>> UndoChangeAsync(string id, CancellationToken cancel = default) =>
+        PostWithoutTimeoutAsync<MadeChangeResponse>(BuildResourcePath("changes", id) + "/undo", null, cancel);
+
+    public Task<IReadOnlyList<Response<MadeChangeResponse>>> ListChangesAsync(CancellationToken cancel = default) =>
+        GetItemsAsync<MadeChangeResponse>("api/changes", cancel);
+
+    public Task<IReadOnlyList<Response<CalendarSummaryResponse>>> ListCalendarsAsync(
+        CancellationToken cancel = default
+    ) => GetItemsAsync<CalendarSummaryResponse>("api/calendars", cancel);
+
+    public Task<Response<CalendarResponse>> GetCalendarAsync(string name, CancellationToken cancel = default) =>
+        GetAsync<CalendarResponse>(BuildResourcePath("calendars", name), cancel);
+
+    public Task<Response<CalendarResponse>> PutCalendarAsync(
+        string name,
+        string document,
+        CancellationToken cancel = default
+    ) => PutAsync<CalendarResponse>(BuildResourcePath("calendars", name), document, cancel);
+
+    /// <summary>
+    /// Replaces the calendar's dates with those of an iCalendar text. Recurring events are expanded for
+    /// <paramref name="years"/> years.
+    /// </summary>
+    public Task<Response<CalendarResponse>> ImportCalendarAsync(
+        string name,
+        string icalendar,
+        int years,
+        CancellationToken cancel = default
+    ) =>
+        PostAsync<CalendarResponse>(
+            $"{BuildResourcePath("calendars", name)}:import?years={years}",
+            new StringContent(icalendar, null, "text/calendar"),
+            cancel
+        );
+
+    public Task<Response<JobDeletedResponse>> DeleteCalendarAsync(string name, CancellationToken cancel = default) =>
+        DeleteAsync<JobDeletedResponse>(BuildResourcePath("calendars", name), cancel);
+
+    public Task<Response<CalendarPreviewResponse>> PreviewCalendarAsync(
+        string name,
+        string? from = null,
+        string? to = null,
+        string? timezone = null,
+        CancellationToken cancel = default
+    ) =>
+        GetAsync<CalendarPreviewResponse>(
+            BuildResourcePath("calendars", name)
+                + "/preview"
+                + Query.Build(("from", from), ("to", to), ("timezone", timezone)),
+            cancel
+        );
+
+    private static string BuildJobListPath(JobFilter? filter, string? limit)
+    {
+        var (search, label, state, outcome, node, sort) = filter ?? new();
+        return "api/jobs"
+            + Query.Build(
+                ("q", search),
+                ("label", label),
+                ("state", state),
+                ("outcome", outcome),
+                ("node", node),
+                ("blocked", Query.Flag(filter is { Blocked: true })),
+                ("sort", sort),
+                ("limit", limit)
+            );
+    }
+
+    private static StringContent? CreatePauseBody(PauseRequest? pause, string? label = null) =>
+        RequestBody.FromMembers(
+            ("label", label),
+            ("until", pause?.Until),
+            ("reason", pause?.Reason),
+            ("by", pause?.By)
+        );
+
+    // Executions, backfills and run reports
+
+    /// <summary>
+    /// Lists the executions of all jobs, without output: unfinished ones first, then finished ones, each by newest due
+    /// time.
+    /// </summary>
+    public IAsyncEnumerable<Response<ExecutionResponse>> ListExecutionsAsync(
+        ExecutionFilter? filter = null,
+        int? limit = null,
+        CancellationToken cancel = default
+    )
+    {
+        var (job, node, state, trigger, from, to, outcomes) = filter ?? new();
+        var query = Query.Build([
+            ("job", job),
+            ("node", node),
+            ("state", state),
+            ("trigger", trigger),
+            ("from", from),
+            ("to", to),
+            .. Query.Repeat("outcome", outcomes),
+        ]);
+        return connection.ListAsync<ExecutionResponse>("api/executions" + query, limit, cancel);
+    }
+
+    /// <summary>
+    /// Lists a job's executions by newest due time. Only those that match <paramref name="wanted"/> count towards the
+    /// limit.
+    /// </summary>
+    public IAsyncEnumerable<Response<ExecutionResponse>> ListJobExecutionsAsync(
+        string name,
+        int? limit = null,
+        Func<ExecutionResponse, bool>? wanted = null,
+        CancellationToken cancel = default
+    ) => connection.ListAsync(BuildResourcePath("jobs", name) + "/executions", limit, cancel, wanted);
+
+    /// <summary>One execution with the output of its attempts. Its outcome is null until it has ended.</summary>
+    public Task<Response<ExecutionResponse>> GetExecutionAsync(string id, CancellationToken cancel = default) =>
+        GetAsync<ExecutionResponse>(BuildResourcePath("executions", id), cancel);
+
+    public Task<Response<KilledResponse>> KillExecutionAsync(
+        string id,
+        OperationReason? reason = null,
+        CancellationToken cancel = default
+    ) => PostAsync<KilledResponse>(BuildResourcePath("executions", id) + "/kill", CreateReasonBody(reason), cancel);
+
+    /// <summary>
+    /// Marks a failed or skipped due time as succeeded without running it, and lets its dependent jobs continue. Safe
+    /// to repeat.
+    /// </summary>
+    public Task<Response<MarkedResponse>> MarkSucceededAsync(
+        string id,
+        OperationReason reason,
+        CancellationToken cancel = default
+    ) =>
+        PostAsync<MarkedResponse>(
+            BuildResourcePath("executions", id) + "/mark-succeeded",
+            CreateReasonBody(reason),
+            cancel
+        );
+
+    /// <summary>Deletes an execution's recorded output, and its excerpts in alerts.</summary>
+    public Task<Response<OutputDeletedResponse>> DeleteExecutionOutputAsync(
+        string id,
+        CancellationToken cancel = default
+    ) => DeleteAsync<OutputDeletedResponse>(BuildResourcePath("executions", id) + "/output", cancel);
+
+    /// <summary>Deletes the recorded output of all of a job's executions, and its excerpts in alerts.</summary>
+    public Task<Response<OutputDeletedResponse>> DeleteJobOutputAsync(
+        string name,
+        CancellationToken cancel = default
+    ) => DeleteAsync<OutputDeletedResponse>(BuildResourcePath("jobs", name) + "/output", cancel);
+
+    /// <summary>Server-sent events with an <see cref="OutputEvent"/> each. The caller disposes the response.</summary>
+    public Task<HttpResponseMessage> OpenOutputAsync(
+        string id,
+        string node,
+        int attempt,
+        string? lastEventId = null,
+        CancellationToken cancel = default
+    ) =>
+        OpenStreamAsync(
+            BuildResourcePath("executions", id)
+                + "/output"
+                + Query.Build(("follow", "true"), ("node", node), ("attempt", $"{attempt}")),
+            lastEventId,
+            cancel
+        );
+
+    /// <summary>The output of an attempt so far. The attempt may still be running.</summary>
+    public async Task<string> GetOutputAsync(string id, string node, int attempt, CancellationToken cancel = default)
+    {
+        var query = Query.Build(("node", node), ("attempt", $"{attempt}"));
+        return await GetTextAsync(BuildResourcePath("executions", id) + "/output" + query, cancel);
+    }
+
+    public Task<Response<QueueResponse>> GetQueueAsync(int limit, CancellationToken cancel = default) =>
+        GetAsync<QueueResponse>($"api/queue?limit={limit}", cancel);
+
+    /// <summary>Explains why a job did or did not run, at one instant or at the due times of a range.</summary>
+    public Task<Response<WhyResponse>> ExplainJobAsync(
+        string name,
+        string? at = null,
+        string? from = null,
+        string? to = null,
+        CancellationToken cancel = default
+    ) =>
+        GetAsync<WhyResponse>(
+            BuildResourcePath("jobs", name) + "/why" + Query.Build(("at", at), ("from", from), ("to", to)),
+            cancel
+        );
+
+    public Task<Response<BackfillResponse>> StartBackfillAsync(
+        string name,
+        string from,
+        string to,
+        int maxParallel = 1,
+        CancellationToken cancel = default
+    ) => PostBackfillAsync<BackfillResponse>(name, from, to, maxParallel, dryRun: false, cancel);
+
+    public Task<Response<BackfillPlanResponse>> PlanBackfillAsync(
+        string name,
+        string from,
+        string to,
+        int maxParallel = 1,
+        CancellationToken cancel = default
+    ) => PostBackfillAsync<BackfillPlanResponse>(name, from, to, maxParallel, dryRun: true, cancel);
+
+    public Task<Response<BackfillResponse>> GetBackfillAsync(string name, CancellationToken cancel = default) =>
+        GetAsync<BackfillResponse>(BuildResourcePath("jobs", name) + "/backfill", cancel);
+
+    public Task<Response<BackfillResponse>> CancelBackfillAsync(string name, CancellationToken cancel = default) =>
+        DeleteAsync<BackfillResponse>(BuildResourcePath("jobs", name) + "/backfill", cancel);
+
+    public Task<Response<NightResponse>> GetNightAsync(NightFilter filter, CancellationToken cancel = default) =>
+        GetAsync<NightResponse>(BuildRunReportPath(filter, format: null), cancel);
+
+    /// <summary>The run report as human-readable text.</summary>
+    public async Task<string> GetNightTextAsync(NightFilter filter, CancellationToken cancel = default) =>
+        await GetTextAsync(BuildRunReportPath(filter, "text"), cancel);
+
+    /// <summary>
+    /// Reruns the due times of a <see cref="NightGroupResponse.Rerun"/>, then their skipped dependent jobs.
+    /// </summary>
+    public Task<Response<ListResponse<RerunResponse>>> RerunAsync(
+        IEnumerable<string> dueTimes,
+        string? by = null,
+        CancellationToken cancel = default
+    ) =>
+        PostAsync<ListResponse<RerunResponse>>(
+            "api/night:rerun",
+            RequestBody.FromMembers(("dueTimes", dueTimes), ("by", by)),
+            cancel
+        );
+
+    private static string BuildRunReportPath(NightFilter filter, string? format) =>
+        "api/night"
+        + Query.Build(
+            ("when", filter.When),
+            ("timezone", filter.Timezone),
+            ("label", filter.Label),
+            ("owner", filter.Owner),
+            ("format", format)
+        );
+
+    private Task<Response<T>> PostBackfillAsync<T>(
+        string name,
+        string from,
+        string to,
+        int maxParallel,
+        bool dryRun,
+        CancellationToken cancel
+    )
+        where T : class =>
+        PostAsync<T>(
+            BuildResourcePath("jobs", name) + "/backfill",
+            RequestBody.FromMembers(("from", from), ("to", to), ("maxParallel", maxParallel), ("dryRun", dryRun)),
+            cancel
+        );
+
+    // The cluster and its nodes
+
+    public Task<Response<ClusterResponse>> GetClusterAsync(CancellationToken cancel = default) =>
+        GetAsync<ClusterResponse>("api/cluster", cancel);
+
+    public Task<Response<FindingsResponse>> GetFindingsAsync(CancellationToken cancel = default) =>
+        GetAsync<FindingsResponse>("api/findings", cancel);
+
+    public Task<Response<ClockResetResponse>> ResetClockAsync(CancellationToken cancel = default) =>
+        PostWithoutTimeoutAsync<ClockResetResponse>("api/cluster/reset-clock", null, cancel);
+
+    public Task<Response<PauseResponse>> PauseClusterAsync(
+        PauseRequest? pause = null,
+        CancellationToken cancel = default
+    ) => PostAsync<PauseResponse>("api/cluster/pause", CreatePauseBody(pause), cancel);
+
+    public Task<Response<PauseResponse>> ResumeClusterAsync(CancellationToken cancel = default) =>
+        PostAsync<PauseResponse>("api/cluster/resume", null, cancel);
+
+    public Task<Response<NodesNamedResponse>> LeaveAsync(
+        string node,
+        OperationReason? reason,
+        bool force,
+        CancellationToken cancel = default
+    ) => PostClusterCommandAsync<NodesNamedResponse>("leave", CreateReasonBody(reason, node), force, cancel);
+
+    public Task<Response<NodesNamedResponse>> DownAsync(
+        string node,
+        OperationReason? reason,
+        bool force,
+        CancellationToken cancel = default
+    ) => PostClusterCommandAsync<NodesNamedResponse>("down", CreateReasonBody(reason, node), force, cancel);
+
+    public Task<Response<NodesNamedResponse>> DownUnreachableAsync(
+        OperationReason? reason,
+        bool force,
+        CancellationToken cancel = default
+    ) => PostClusterCommandAsync<NodesNamedResponse>("down-unreachable", CreateReasonBody(reason), force, cancel);
+
+    public Task<Response<HandedOverResponse>> HandOverAsync(
+        OperationReason? reason,
+        bool force,
+        CancellationToken cancel = default
+    ) => PostClusterCommandAsync<HandedOverResponse>("handover", CreateReasonBody(reason), force, cancel);
+
+    /// <summary>
+    /// Server-sent events with a <see cref="ClusterEvent"/> each; <paramref name="types"/> are comma-separated. The
+    /// caller disposes the response.
+    /// </summary>
+    public Task<HttpResponseMessage> OpenEventsAsync(
+        string? types,
+        string? job,
+        string? lastEventId = null,
+        CancellationToken cancel = default
+    ) => OpenStreamAsync("api/events" + Query.Build(("type", types), ("job", job)), lastEventId, cancel);
+
+    public Task<IReadOnlyList<Response<NodeResponse>>> ListNodesAsync(
+        NodeFilter? filter = null,
+        CancellationToken cancel = default
+    ) => GetItemsAsync<NodeResponse>("api/nodes" + BuildNodeQuery(filter, by: null), cancel);
+
+    public Task<IReadOnlyList<Response<NodeGroupResponse>>> GroupNodesAsync(
+        string tag,
+        NodeFilter? filter = null,
+        CancellationToken cancel = default
+    ) => GetItemsAsync<NodeGroupResponse>("api/node-groups" + BuildNodeQuery(filter, tag), cancel);
+
+    public Task<Response<NodeWithAttemptsResponse>> GetNodeAsync(string name, CancellationToken cancel = default) =>
+        GetAsync<NodeWithAttemptsResponse>(BuildResourcePath("nodes", name), cancel);
+
+    /// <summary>
+    /// Drains the node, and waits up to the duration <paramref name="wait"/>, such as <c>10m</c>, until it is empty.
+    /// </summary>
+    public Task<Response<NodeDrainedResponse>> DrainNodeAsync(
+        string name,
+        OperationReason? reason,
+        string? wait,
+        CancellationToken cancel = default
+    ) =>
+        PostWithoutTimeoutAsync<NodeDrainedResponse>(
+            BuildResourcePath("nodes", name) + "/drain" + Query.Build(("wait", wait)),
+            CreateReasonBody(reason),
+            cancel
+        );
+
+    public Task<Response<NodeUndrainedResponse>> UndrainNodeAsync(string name, CancellationToken cancel = default) =>
+        PostAsync<NodeUndrainedResponse>(BuildResourcePath("nodes", name) + "/undrain", null, cancel);
+
+    /// <summary>
+    /// Creates a single-use invitation for the comma-separated <paramref name="roles"/>, valid for the duration
+    /// <paramref name="lifetime"/>.
+    /// </summary>
+    public Task<Response<InvitationResponse>> InviteNodeAsync(
+        string? roles,
+        string? lifetime,
+        CancellationToken cancel = default
+    ) =>
+        PostAsync<InvitationResponse>(
+            "api/invitations",
+            RequestBody.FromMembers(("roles", roles), ("for", lifetime)),
+            cancel
+        );
+
+    public Task<Response<CertificatesResponse>> GetCertificatesAsync(CancellationToken cancel = default) =>
+        GetAsync<CertificatesResponse>("api/certificates", cancel);
+
+    public Task<Response<RevocationResponse>> RevokeNodeAsync(string name, CancellationToken cancel = default) =>
+        PostAsync<RevocationResponse>(BuildResourcePath("nodes", name) + "/revoke", null, cancel);
+
+    public Task<Response<CertificatesResponse>> RotateAuthorityAsync(CancellationToken cancel = default) =>
+        PostAsync<CertificatesResponse>("api/authority/rotate", null, cancel);
+
+    public Task<Response<ListResponse<OpsPaletteResponse>>> GetOpsPalettesAsync(CancellationToken cancel = default) =>
+        GetAsync<ListResponse<OpsPaletteResponse>>("api/ops", cancel);
+
+    /// <summary>Runs an operator command and streams its output lines.</summary>
+    public IAsyncEnumerable<string> RunOpsAsync(string line, CancellationToken cancel = default) =>
+        connection.ReadLinesAsync(
+            "api/ops",
+            "The connection was lost before the response was complete.",
+            cancel,
+            RequestBody.FromMembers(("line", line))
+        );
+
+    private static StringContent? CreateReasonBody(OperationReason? reason, string? node = null) =>
+        RequestBody.FromMembers(("node", node), ("reason", reason?.Reason), ("by", reason?.By));
+
+    private static string BuildNodeQuery(NodeFilter? filter, string? by) =>
+        Query.Build([
+            ("q", filter?.Search),
+            ("role", filter?.Role),
+            ("status", filter?.Status),
+            ("by", by),
+            .. Query.Repeat("tag", filter?.Tags),
+        ]);
+
+    private Task<Response<T>> PostClusterCommandAsync<T>(
+        string verb,
+        HttpContent? body,
+        bool force,
+        CancellationToken cancel
+    )
+        where T : class => PostAsync<T>($"api/cluster/{verb}{Query.Build(("force", Query.Flag(force)))}", body, cancel);
+
+    // Alerts, silences and notification channels
+
+    public Task<Response<AlertStatusResponse>> GetAlertStatusAsync(CancellationToken cancel = default) =>
+        GetAsync<AlertStatusResponse>("api/alerts/status", cancel);
+
+    /// <summary>The status with only the firing alerts of one job. Releases before 0.3.0 reject it.</summary>
+    public Task<Response<AlertStatusResponse>> GetJobAlertStatusAsync(string job, CancellationToken cancel = default) =>
+        GetAsync<AlertStatusResponse>("api/alerts/status" + Query.Build(("job", job)), cancel);
+
+    public Task<IReadOnlyList<Response<AlertResponse>>> ListAlertsAsync(
+        string? job = null,
+        int? limit = null,
+        CancellationToken cancel = default
+    ) => GetItemsAsync<AlertResponse>("api/alerts" + Query.Build(("job", job), ("limit", limit?.ToString())), cancel);
+
+    public Task<IReadOnlyList<Response<DeliveryResponse>>> ListDeliveriesAsync(CancellationToken cancel = default) =>
+        GetItemsAsync<DeliveryResponse>("api/alerts/deliveries", cancel);
+
+    public async Task<IReadOnlyList<Response<DeliveryResponse>>> TestAlertsAsync(
+        string? channel,
+        string? job,
+        CancellationToken cancel = default
+    ) =>
+        await PostForItemsAsync<DeliveryResponse>(
+            "api/alerts/test" + Query.Build(("channel", channel), ("job", job)),
+            null,
+            cancel
+        );
+
+    public Task<IReadOnlyList<Response<SilenceResponse>>> ListSilencesAsync(CancellationToken cancel = default) =>
+        GetItemsAsync<SilenceResponse>("api/silences", cancel);
+
+    public Task<Response<SilenceResponse>> CreateSilenceAsync(
+        SilenceRequest silence,
+        CancellationToken cancel = default
+    ) =>
+        PostAsync<SilenceResponse>(
+            "api/silences",
+            RequestBody.FromMembers(
+                ("jobs", silence.Jobs),
+                ("labels", silence.Labels),
+                ("nodes", silence.Nodes),
+                ("kinds", silence.Kinds),
+                ("until", silence.Until),
+                ("reason", silence.Reason),
+                ("by", silence.By)
+            ),
+            cancel
+        );
+
+    public Task<Response<SilenceResponse>> DeleteSilenceAsync(string id, CancellationToken cancel = default) =>
+        DeleteAsync<SilenceResponse>(BuildResourcePath("silences", id), cancel);
+
+    /// <summary>Acknowledges the firing alerts of either a job or a node, and returns them.</summary>
+    public async Task<IReadOnlyList<Response<AlertResponse>>> AcknowledgeAlertsAsync(
+        string? job,
+        string? node,
+        OperationReason? why = null,
+        CancellationToken cancel = default
+    ) =>
+        await PostForItemsAsync<AlertResponse>(
+            "api/alerts/acknowledge",
+            RequestBody.FromMembers(("job", job), ("node", node), ("reason", why?.Reason), ("by", why?.By)),
+            cancel
+        );
+
+    /// <summary>
+    /// Removes the acknowledgement from the firing alerts of either a job or a node, and returns them.
+    /// </summary>
+    public async Task<IReadOnlyList<Response<AlertResponse>>> UnacknowledgeAlertsAsync(
+        string? job,
+        string? node,
+        CancellationToken cancel = default
+    ) =>
+        await PostForItemsAsync<AlertResponse>(
+            "api/alerts/unacknowledge",
+            RequestBody.FromMembers(("job", job), ("node", node)),
+            cancel
+        );
+
+    public Task<IReadOnlyList<Response<ChannelResponse>>> ListChannelsAsync(CancellationToken cancel = default) =>
+        GetItemsAsync<ChannelResponse>("api/channels", cancel);
+
+    public Task<Response<ChannelResponse>> GetChannelAsync(string name, CancellationToken cancel = default) =>
+        GetAsync<ChannelResponse>(BuildResourcePath("channels", name), cancel);
+
+    /// <summary>Creates or replaces a managed channel. Credentials that the JSON document omits are kept.</summary>
+    public Task<Response<ChannelSavedResponse>> PutChannelAsync(
+        string name,
+        string document,
+        CancellationToken cancel = default
+    ) => PutAsync<ChannelSavedResponse>(BuildResourcePath("channels", name), document, cancel);
+
+    public Task<Response<JobDeletedResponse>> DeleteChannelAsync(string name, CancellationToken cancel = default) =>
+        DeleteAsync<JobDeletedResponse>(BuildResourcePath("channels", name), cancel);
+
+    // Shared request helpers
+
     // Escaping does not change dots, and a segment of only dots would address a different resource.
     private static string BuildResourcePath(string collection, string name) =>
         name.Trim('.').Length > 0
@@ -163,11 +830,42 @@ public sealed partial class DcronApiClient(ApiConnection connection) : IDisposab
     private async Task<IReadOnlyList<Response<T>>> GetItemsAsync<T>(string path, CancellationToken cancel)
         where T : class => connection.GetItems(await GetAsync<T>(path, cancel));
 
+    private async Task<string> GetTextAsync(string path, CancellationToken cancel)
+    {
+        using var response = await connection.OpenAsync(
+            ApiConnection.CreateRequest(HttpMethod.Get, path, null),
+            cancel
+        );
+        return await response.Content.ReadAsStringAsync(cancel);
+    }
+
+    private Task<HttpResponseMessage> OpenStreamAsync(string path, string? lastEventId, CancellationToken cancel)
+    {
+        var request = ApiConnection.CreateRequest(HttpMethod.Get, path, null, ("Last-Event-ID", lastEventId));
+        request.Headers.Accept.ParseAdd("text/event-stream");
+        return connection.OpenAsync(request, cancel);
+    }
+
+    private Task<Response<T>> PutAsync<T>(
+        string path,
+        string json,
+        CancellationToken cancel,
+        (string Name, string? Value) header = default
+    )
+        where T : class => connection.SendAsync<T>(HttpMethod.Put, path, RequestBody.FromJson(json), cancel, header);
+
     private Task<Response<T>> PostAsync<T>(string path, HttpContent? body, CancellationToken cancel)
         where T : class => connection.SendAsync<T>(HttpMethod.Post, path, body, cancel);
 
     private Task<Response<T>> PostWithoutTimeoutAsync<T>(string path, HttpContent? body, CancellationToken cancel)
         where T : class => connection.SendAsync<T>(HttpMethod.Post, path, body, cancel, untimed: true);
+
+    private async Task<IReadOnlyList<Response<T>>> PostForItemsAsync<T>(
+        string path,
+        HttpContent? body,
+        CancellationToken cancel
+    )
+        where T : class => connection.GetItems(await PostWithoutTimeoutAsync<T>(path, body, cancel));
 
     private Task<Response<T>> DeleteAsync<T>(string path, CancellationToken cancel)
         where T : class => connection.SendAsync<T>(HttpMethod.Delete, path, null, cancel);

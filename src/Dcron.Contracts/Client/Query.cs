@@ -14,4 +14,7 @@ internal static class Query
     }
 
     public static string? Flag(bool isSet) => isSet ? "true" : null;
+
+    public static IEnumerable<(string, string?)> Repeat(string name, IReadOnlyList<string>? values) =>
+        (values ?? []).Select(value => (name, (string?)value));
 }

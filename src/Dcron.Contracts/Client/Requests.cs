@@ -91,3 +91,20 @@ public sealed record NightFilter(
     string? Label = null,
     string? Owner = null
 );
+
+/// <summary>A silence to create. Every filter that is given must match, and at least one is required.</summary>
+/// <param name="Until">An RFC 3339 time.</param>
+public sealed record SilenceRequest(string Until, string? Reason = null, string? By = null)
+{
+    /// <summary>Names, in which <c>*</c> is a wildcard.</summary>
+    public IReadOnlyList<string>? Jobs { get; init; }
+
+    /// <summary>A job must have all of these labels.</summary>
+    public IReadOnlyDictionary<string, string>? Labels { get; init; }
+
+    /// <inheritdoc cref="Jobs"/>
+    public IReadOnlyList<string>? Nodes { get; init; }
+
+    /// <summary>Kinds of alert, such as <c>failed</c>.</summary>
+    public IReadOnlyList<string>? Kinds { get; init; }
+}
