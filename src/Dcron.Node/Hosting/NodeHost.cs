@@ -46,7 +46,7 @@ using ILogger = Serilog.ILogger;
 namespace Dcron.Node.Hosting;
 
 /// <summary>Builds a node's host: logging, the actor system and, on API nodes, the web server.</summary>
-internal static partial class NodeHost
+internal static class NodeHost
 {
     // Time for the shutdown phases other than the drain. They normally finish much sooner.
     public static readonly TimeSpan ShutdownMargin = TimeSpan.FromSeconds(60);
@@ -60,10 +60,14 @@ internal static partial class NodeHost
         LogRing ring,
         NodeCrontabs? crontabs,
         Lazy<OutageState> outages
-    ) =>
-        config.HasRole(NodeRoles.Api)
-            ? BuildWeb(config, log, ring, crontabs, outages)
-            : BuildWithoutWeb(config, log, crontabs, outages);
+    )
+    {
+        if (config.HasRole(NodeRoles.Api))
+            return BuildWeb(config, log, ring, crontabs, outages);
+        var builder = Host.CreateEmptyApplicationBuilder(null);
+        AddNode(builder, config, log, crontabs, outages);
+        return builder.Build();
+    }
 
     public static ApiSettings CreateApiSettings(NodeConfig config) =>
         new ApiSettings(config.Http.Address.ToString(), config.AllowInsecure)
@@ -127,18 +131,6 @@ internal static partial class NodeHost
             .MapDcronUi();
     }
 
-    private static IHost BuildWithoutWeb(
-        NodeConfig config,
-        ILogger log,
-        NodeCrontabs? crontabs,
-        Lazy<OutageState> outages
-    )
-    {
-        var builder = Host.CreateEmptyApplicationBuilder(null);
-        AddNode(builder, config, log, crontabs, outages);
-        return builder.Build();
-    }
-
     private static void AddNode(
         IHostApplicationBuilder builder,
         NodeConfig config,
@@ -163,8 +155,10 @@ internal static partial class NodeHost
             .AddSingleton(_ => config.ActorSettings)
             .AddAkka("dcron", (akka, services) =>
             {
-                Configure(akka, config, services, log);
-                AddPetabridgeCmd(akka, services);
+                ConfigureAkka(akka, config, services, log);
+#if PETABRIDGE_CMD
+                PetabridgeCmd.AddHost(akka, services);
+#endif
             })
             .AddKeyedSingleton(Unguarded.Key, (services, _) =>
                 DcronHosting.CreateClient(
@@ -194,10 +188,7 @@ internal static partial class NodeHost
             builder.Services.AddSingleton(files);
     }
 
-    /// <summary>Implemented only in builds with Petabridge.Cmd.</summary>
-    static partial void AddPetabridgeCmd(AkkaConfigurationBuilder akka, IServiceProvider services);
-
-    private static void Configure(
+    private static void ConfigureAkka(
         AkkaConfigurationBuilder akka,
         NodeConfig config,
         IServiceProvider services,
@@ -296,12 +287,12 @@ internal static partial class NodeHost
     )
     {
         var client = DcronHosting.CreateClient(system, registry, settings, TimeProvider.System);
-        var post = new WebhookSender(
+        var sender = new WebhookSender(
             WebhookSender.CreateHttpClient(),
             TimeProvider.System,
             services.GetRequiredService<ILogger<WebhookSender>>()
         );
-        var notices = new DkronWebhookNotifier(config.Webhooks, config.Name, client, post, TimeProvider.System);
-        system.ActorOf(Props.Create(() => new NotifierActor(notices)), ClusterPeers.NotifierName);
+        var notifier = new DkronWebhookNotifier(config.Webhooks, config.Name, client, sender, TimeProvider.System);
+        system.ActorOf(Props.Create(() => new NotifierActor(notifier)), ClusterPeers.NotifierName);
     }
 }

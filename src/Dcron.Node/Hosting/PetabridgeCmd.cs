@@ -14,10 +14,10 @@ using Petabridge.Cmd.Host;
 
 namespace Dcron.Node.Hosting;
 
-// Compiled only with -p:PetabridgeCmd=true.
-internal static partial class NodeHost
+/// <summary>Serves Petabridge's <c>pbm</c> client. Compiled only with <c>-p:PetabridgeCmd=true</c>.</summary>
+internal static class PetabridgeCmd
 {
-    static partial void AddPetabridgeCmd(AkkaConfigurationBuilder akka, IServiceProvider services)
+    public static void AddHost(AkkaConfigurationBuilder akka, IServiceProvider services)
     {
         // Any job on this machine could use the port, so it stays closed if authentication is required. 'dcron pbm'
         // replaces it.
