@@ -1,12 +1,15 @@
 using System.Diagnostics;
+using System.Net.Http.Headers;
 using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
+using Dcron.Core.Trust;
 
 namespace Dcron.Benchmarks;
 
 /// <summary>
 /// A real dcrond process on loopback, configured by single.conf, with SQLite in a temporary directory.
 /// </summary>
-internal sealed partial class NodeUnderTest : IAsyncDisposable
+internal sealed class NodeUnderTest : IAsyncDisposable
 {
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(120);
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(120);
@@ -18,6 +21,7 @@ internal sealed partial class NodeUnderTest : IAsyncDisposable
     private readonly int[] ports = FreePorts.Next(2);
     private readonly List<string> log;
     private Process? process;
+    private Token? token;
 
     /// <param name="settings">Node settings in the format of <c>--set</c>.</param>
     public NodeUnderTest(IReadOnlyList<string> settings, List<string>? log = null)
@@ -25,7 +29,8 @@ internal sealed partial class NodeUnderTest : IAsyncDisposable
         Settings = settings;
         this.log = log ?? [];
         var handler = new SocketsHttpHandler { MaxConnectionsPerServer = MaxConnections };
-        handler.SslOptions.RemoteCertificateValidationCallback = (_, shown, _, _) => IsClusterCertificate(shown);
+        handler.SslOptions.RemoteCertificateValidationCallback = (_, certificate, _, _) =>
+            IsClusterCertificate(certificate);
         Http = new HttpClient(handler) { BaseAddress = Endpoint, Timeout = TimeSpan.FromMinutes(5) };
     }
 
@@ -68,13 +73,38 @@ internal sealed partial class NodeUnderTest : IAsyncDisposable
         / 1024;
 
     /// <summary>
+    /// Runs <c>dcrond init</c> before the first start, and gives <see cref="Http"/> the administrator's token.
+    /// </summary>
+    public async Task InitAsync(IReadOnlyList<string> extraSettings)
+    {
+        var words = await RunProgramAsync(
+            "dcrond.dll",
+            ["init", "--address", "127.0.0.1", .. BuildSetArguments(extraSettings)]
+        );
+        if (!words.Any(word => Token.TryParse(word, out token, out _)))
+            throw new BenchException("dcrond init printed no token");
+        Http.BaseAddress = Endpoint;
+        Http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", token!.Text);
+    }
+
+    /// <summary>Joins the node to a cluster as an executor, before its first start.</summary>
+    public async Task JoinAsync(NodeUnderTest first, IReadOnlyList<string> extraSettings)
+    {
+        var line = await first.RunProgramAsync("dcron.dll", ["node", "invite", "--roles", "executor"]);
+        await RunProgramAsync(
+            "dcrond.dll",
+            [.. line.SkipWhile(word => word != "dcrond").Skip(1).Take(3), .. BuildSetArguments(extraSettings)]
+        );
+    }
+
+    /// <summary>
     /// Starts the node, reusing the data of any earlier run, and returns how long it took to become ready.
     /// </summary>
-    /// <param name="more">Scenario-specific settings in the format of <c>--set</c>.</param>
-    public async Task<TimeSpan> StartAsync(params IReadOnlyList<string> more)
+    /// <param name="extraSettings">Scenario-specific settings in the format of <c>--set</c>.</param>
+    public async Task<TimeSpan> StartAsync(params IReadOnlyList<string> extraSettings)
     {
         var since = TimeProvider.System.GetTimestamp();
-        StartWithoutWaiting(more);
+        StartWithoutWaiting(extraSettings);
         await UntilAsync("the node is ready", StartTimeout, async () =>
             (await Http.GetAsync("health/ready")).IsSuccessStatusCode
         );
@@ -82,13 +112,13 @@ internal sealed partial class NodeUnderTest : IAsyncDisposable
     }
 
     /// <summary>Starts the node without waiting for readiness, for nodes that have no HTTP API.</summary>
-    public void StartWithoutWaiting(IReadOnlyList<string> more)
+    public void StartWithoutWaiting(IReadOnlyList<string> extraSettings)
     {
         var config =
             GetFilePath("node.conf") is var own && File.Exists(own)
                 ? own
                 : Path.Combine(AppContext.BaseDirectory, "hocon", "single.conf");
-        process = Launch("dcrond.dll", ["--config", config, .. BuildSetArguments(more)]);
+        process = Launch("dcrond.dll", ["--config", config, .. BuildSetArguments(extraSettings)]);
         CaptureOutput(process, AppendToLog);
     }
 
@@ -140,14 +170,7 @@ internal sealed partial class NodeUnderTest : IAsyncDisposable
 
     /// <summary>Starts a program, with its output redirected.</summary>
     public static Process Launch(string program, IEnumerable<string> arguments) =>
-        Process.Start(
-            new ProcessStartInfo("dotnet", [FindExecutable(program), .. arguments])
-            {
-                UseShellExecute = false,
-                RedirectStandardOutput = true,
-                RedirectStandardError = true,
-            }
-        )!;
+        Process.Start(CreateStartInfo(program, arguments))!;
 
     /// <summary>
     /// Returns a program's path under DCRON_PUBLISHED, or next to the benchmark if that is unset. The CLI also falls
@@ -164,18 +187,16 @@ internal sealed partial class NodeUnderTest : IAsyncDisposable
 
     public static void CaptureOutput(Process process, Action<string> onLine)
     {
-        process.OutputDataReceived += (_, e) =>
-        {
-            if (e.Data is { } line)
-                onLine(line);
-        };
-        process.ErrorDataReceived += (_, e) =>
-        {
-            if (e.Data is { } line)
-                onLine(line);
-        };
+        process.OutputDataReceived += HandleLine;
+        process.ErrorDataReceived += HandleLine;
         process.BeginOutputReadLine();
         process.BeginErrorReadLine();
+
+        void HandleLine(object sender, DataReceivedEventArgs e)
+        {
+            if (e.Data is { } line)
+                onLine(line);
+        }
     }
 
     public async ValueTask DisposeAsync()
@@ -200,7 +221,34 @@ internal sealed partial class NodeUnderTest : IAsyncDisposable
         Directory.Delete(directory, recursive: true);
     }
 
-    private IEnumerable<string> BuildSetArguments(IReadOnlyList<string> more)
+    private bool IsClusterCertificate(X509Certificate? certificate) =>
+        certificate is X509Certificate2 own
+        && Chains.ValidateByFingerprint(own, token!.Fingerprint!, [], now: null) is null;
+
+    // Returns the words that the program prints. The environment isolates it from the user's own contexts and cluster.
+    private async Task<string[]> RunProgramAsync(string program, string[] arguments)
+    {
+        var start = CreateStartInfo(program, arguments);
+        start.Environment["XDG_CONFIG_HOME"] = directory;
+        start.Environment["DCRON_ENDPOINT"] = $"{Endpoint}";
+        start.Environment["DCRON_TOKEN"] = token?.Text;
+        using var run = Process.Start(start)!;
+        var output = await Task.WhenAll(run.StandardOutput.ReadToEndAsync(), run.StandardError.ReadToEndAsync());
+        await run.WaitForExitAsync();
+        return run.ExitCode == 0
+            ? output[0].Split(' ', '\n')
+            : throw new BenchException($"{program} {arguments[0]} ended with {run.ExitCode}: {output[1]}");
+    }
+
+    private static ProcessStartInfo CreateStartInfo(string program, IEnumerable<string> arguments) =>
+        new("dotnet", [FindExecutable(program), .. arguments])
+        {
+            UseShellExecute = false,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
+
+    private IEnumerable<string> BuildSetArguments(IReadOnlyList<string> extraSettings)
     {
         string[] all =
         [
@@ -212,7 +260,7 @@ internal sealed partial class NodeUnderTest : IAsyncDisposable
             "dcron.log.format=text",
             // A long timeout, because a million executions are counted while the cores are busy.
             "dcron.client.timeout=60s",
-            .. more,
+            .. extraSettings,
             .. Settings,
         ];
         return all.SelectMany(s => new[] { "--set", s });
