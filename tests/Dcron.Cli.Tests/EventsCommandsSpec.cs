@@ -39,6 +39,25 @@ public sealed class EventsCommandsSpec
     }
 
     [Fact]
+    public async Task Tail_resumes_before_an_event_that_was_cut_off()
+    {
+        var responses = new Queue<string>([
+            Stream[..^20],
+            Stream[Stream.IndexOf(": still", StringComparison.Ordinal)..],
+        ]);
+        await using var server = await FakeServer.StartAsync(_ => (200, responses.Dequeue()));
+
+        var run = await server.RunAsync("", ["events", "tail", "-n", "2"], terminal =>
+            terminal with
+            {
+                Clock = TimeProvider.System,
+            }
+        );
+
+        Assert.Equal((0, "g-1"), (run.ExitCode, server.Headers["Last-Event-ID"]));
+    }
+
+    [Fact]
     public async Task Json_output_prints_one_event_per_line()
     {
         await using var server = await FakeServer.StartAsync(_ => (200, Stream));

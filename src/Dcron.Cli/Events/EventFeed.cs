@@ -53,14 +53,20 @@ internal sealed class EventFeed(Func<string?, Task<HttpResponseMessage>> open, T
     private async Task<JsonElement?> ReadEventAsync(StreamReader lines, CancellationToken cancel)
     {
         var data = "";
+        var id = lastEventId;
         while (await ReadLineAsync(lines, cancel) is { } line)
         {
             if (line.StartsWith("id: ", StringComparison.Ordinal))
-                this.lastEventId = line[4..];
+                id = line[4..];
             else if (line.StartsWith("data: ", StringComparison.Ordinal))
                 data = line[6..];
-            else if (line.Length == 0 && data.Length > 0)
-                return JsonElement.Parse(data);
+            else if (line.Length == 0)
+            {
+                // Only now: an event that is cut off must be requested again.
+                lastEventId = id;
+                if (data.Length > 0)
+                    return JsonElement.Parse(data);
+            }
         }
 
         return null;
