@@ -33,14 +33,16 @@ internal sealed class OpsOutputStream : IResult
             values,
             CancellationTokenSource.CreateLinkedTokenSource(aborted, stopping)
         );
+        var hasOutput = false;
         try
         {
-            return answer.isEndless || await answer.lines.MoveNextAsync() ? answer : Results.Text("");
+            hasOutput = answer.isEndless || await answer.lines.MoveNextAsync();
+            return hasOutput ? answer : Results.Text("");
         }
-        catch
+        finally
         {
-            answer.ended.Dispose();
-            throw;
+            if (!hasOutput)
+                answer.ended.Dispose();
         }
     }
 

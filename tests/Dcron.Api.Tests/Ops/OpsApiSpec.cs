@@ -26,6 +26,23 @@ public sealed class OpsApiSpec : ApiSpec
         );
     }
 
+    [Fact]
+    public async Task A_command_without_output_leaves_no_registration_on_the_node_lifetime()
+    {
+        using var stopping = new CancellationTokenSource();
+        var commandToken = CancellationToken.None;
+        var command = new OpsCommand("silent", "", [], (_, cancel) =>
+        {
+            commandToken = cancel;
+            return AsyncEnumerable.Empty<string>();
+        });
+
+        await OpsOutputStream.BeginAsync(command, new(new Dictionary<string, string>()), default, stopping.Token);
+        await stopping.CancelAsync();
+
+        Assert.Equal((true, false), (commandToken.CanBeCanceled, commandToken.IsCancellationRequested));
+    }
+
     [Theory]
     [InlineData("dcron pause -j nightly -r 'the disk is full'")]
     [InlineData("dcron pause nightly \"the disk is full\"")]
