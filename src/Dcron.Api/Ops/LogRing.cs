@@ -27,7 +27,7 @@ public sealed class LogRing() : NumberedRing<LogLine>(Capacity), ILogEventSink
         text.Write($"{Instants.TextInMilliseconds(logEvent.Timestamp)} ");
         formatter.Format(logEvent, text);
         var line = Redaction.HideInText(text.ToString().TrimEnd());
-        Add([line.Length > MaxLineLength ? line[..MaxLineLength] + "..." : line], (number, one) =>
+        Add([line.Length > MaxLineLength ? Excerpt.First(line, MaxLineLength) + "..." : line], (number, one) =>
             new LogLine(number, one)
         );
     }

@@ -123,8 +123,7 @@ internal sealed class LastGoodRun(IDcronClient client, JobAuditSource? audit, bo
         return new Difference(change.Field, Truncate(was), Truncate(isNow));
 
         string Truncate(string text) =>
-            (from > 0 ? "…" : "")
-            + (text.Length - from > MaxValueLength ? text[from..(from + MaxValueLength)] + "…" : text[from..]);
+            Excerpt.Head(Excerpt.Tail(text, text.Length - from), MaxValueLength + Math.Min(from, 1));
     }
 
     private static string[] SplitLines(JsonNode? value) =>

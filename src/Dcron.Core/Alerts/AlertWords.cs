@@ -136,12 +136,9 @@ public static class AlertWords
     /// <summary>The last lines of the output, without terminal control sequences.</summary>
     public static string LastLines(string output, int lines)
     {
-        var plain = string.Join('\n', OutputLines.AsShown(Tail(output.TrimEnd(), 16 * MaxOutput)))
+        var plain = string.Join('\n', OutputLines.AsShown(Excerpt.Tail(output.TrimEnd(), 16 * MaxOutput)))
             .ReplaceLineEndings("\n");
-        return Tail(string.Join('\n', plain.TrimEnd().Split('\n').TakeLast(lines)), MaxOutput);
-
-        static string Tail(string text, int most) =>
-            text.Length <= most ? text : "…" + text[^(char.IsLowSurrogate(text[^most]) ? most - 1 : most)..];
+        return Excerpt.Tail(string.Join('\n', plain.TrimEnd().Split('\n').TakeLast(lines)), MaxOutput);
     }
 
     internal static string FormatDuration(TimeSpan length) =>

@@ -49,14 +49,8 @@ public static partial class OutputLines
     private static IEnumerable<string> GetNonEmptyLines(string? output) =>
         AsShown(output ?? "").Where(line => line != "");
 
-    internal static string Truncate(string line, int from)
-    {
-        if (from > 0)
-            line = "…" + line[(char.IsLowSurrogate(line[from]) ? from + 1 : from)..];
-        return line.Length <= MaxLength
-            ? line
-            : line[..(char.IsLowSurrogate(line[MaxLength]) ? MaxLength - 1 : MaxLength)] + "…";
-    }
+    internal static string Truncate(string line, int from) =>
+        Excerpt.Head(Excerpt.Tail(line, line.Length - from), MaxLength);
 
     // Stored output has U+241B in place of ESC, and U+2407 in place of BEL.
     [GeneratedRegex(

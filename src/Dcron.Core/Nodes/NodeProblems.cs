@@ -72,11 +72,7 @@ public static class NodeProblems
     /// <summary>
     /// One short line without control characters, because it comes from another node and ends up in a terminal.
     /// </summary>
-    public static string Shorten(string text)
-    {
-        var kept = text.Length <= MaxLength ? text : text[..(MaxLength - 3)] + "...";
-        return kept.ReplaceControlCharacters();
-    }
+    public static string Shorten(string text) => Excerpt.Truncate(text, MaxLength).ReplaceControlCharacters();
 
     /// <summary>
     /// Keeps the causes of the first few nodes only. One bad file may reach thousands of nodes, and their list must fit

@@ -14,7 +14,16 @@ public static class Excerpt
     public static string Head(string text, int maxLength) =>
         text.Length <= maxLength ? text : First(text, maxLength) + "…";
 
-    // Half of a surrogate pair cannot be encoded.
-    private static string First(string text, int count) =>
+    /// <summary>An ellipsis and the last characters.</summary>
+    public static string Tail(string text, int maxLength)
+    {
+        if (text.Length <= maxLength)
+            return text;
+        var tail = text[^maxLength..];
+        return "…" + (tail is [var first, .. var rest] && char.IsLowSurrogate(first) ? rest : tail);
+    }
+
+    /// <summary>The start of a longer text. Never ends in half of a surrogate pair, which cannot be encoded.</summary>
+    public static string First(string text, int count) =>
         text[..(char.IsLowSurrogate(text[count]) ? count - 1 : count)];
 }

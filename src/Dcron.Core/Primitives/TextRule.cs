@@ -24,11 +24,7 @@ internal sealed record TextRule(int MaxBytes, string? Example = null, bool Lines
     }
 
     /// <summary>Shortens the text and replaces control characters, for use in a message or a field path.</summary>
-    public static string ToPrintable(string text)
-    {
-        var cut = text.Length > 60 ? text[..57] + "..." : text;
-        return cut.ReplaceControlCharacters('\uFFFD');
-    }
+    public static string ToPrintable(string text) => Excerpt.Truncate(text, 60).ReplaceControlCharacters('\uFFFD');
 
     private bool IsForbidden(char c) => char.IsControl(c) && c != '\t' && !(Lines && c is '\n' or '\r');
 }

@@ -41,7 +41,7 @@ public sealed record RunReportWindow(string Title, DateTimeOffset From, DateTime
         var text = string.Join(' ', words.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
         text =
             text.Length == 0 ? Default
-            : text.Length > MaxLength ? text[..MaxLength] + "..."
+            : text.Length > MaxLength ? Excerpt.First(text, MaxLength) + "..."
             : text;
         window = null;
         now = JobState.TruncateToSecond(now);

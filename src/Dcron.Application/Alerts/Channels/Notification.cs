@@ -71,14 +71,7 @@ public sealed record Notification(AlertMessage Message, string Cluster, Uri? Pub
     /// <summary>Returns the end of the output, where the error usually is.</summary>
     public string GetOutputTail(Alert alert)
     {
-        if (alert.Output.Length <= MaxOutputLength)
-            return alert.Output;
-        return MaxOutputLength == 0
-            ? ""
-            : "…"
-                + alert.Output[
-                    ^(char.IsLowSurrogate(alert.Output[^MaxOutputLength]) ? MaxOutputLength - 1 : MaxOutputLength)..
-                ];
+        return MaxOutputLength == 0 ? "" : Excerpt.Tail(alert.Output, MaxOutputLength);
     }
 
     private static bool IsProblem(Alert alert) => alert.Kind is not (AlertKind.Recovered or AlertKind.Test);
