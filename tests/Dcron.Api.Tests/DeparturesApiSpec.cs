@@ -10,7 +10,7 @@ public sealed class DeparturesApiSpec : ApiSpec
     [Fact]
     public async Task Makes_a_node_leave_the_cluster()
     {
-        Client.Nodes = [.. Client.Nodes, Node("c", "up")];
+        Client.Nodes = [.. Client.Nodes, Node("c", NodeStatus.Up)];
 
         var answer = await PostAsync("leave", """{"node": "c", "reason": "too old", "by": "ada"}""");
 
@@ -43,11 +43,11 @@ public sealed class DeparturesApiSpec : ApiSpec
     [Fact]
     public async Task Downs_unreachable_nodes()
     {
-        Client.Nodes = [Node("a", "up"), Node("b", "up"), Node("c", "unreachable")];
+        Client.Nodes = [Node("a", NodeStatus.Up), Node("b", NodeStatus.Up), Node("c", NodeStatus.Unreachable)];
 
         Assert.Equal("""{"nodes":["c"]}""", (await PostAsync("down", """{"node": "c"}""")).Text);
         Assert.Equal("""{"nodes":["c"]}""", (await PostAsync("down-unreachable")).Text);
-        Client.Nodes = [Node("a", "up")];
+        Client.Nodes = [Node("a", NodeStatus.Up)];
         Assert.Equal("""{"nodes":[]}""", (await PostAsync("down-unreachable")).Text);
         Assert.Equal(2, Client.Departures.Count);
     }
@@ -107,7 +107,7 @@ public sealed class DeparturesApiSpec : ApiSpec
     [InlineData("wroker-1", "did you mean 'worker-1'?")]
     public async Task Suggests_another_node_only_for_a_likely_typo(string name, string remedy)
     {
-        Client.Nodes = [Node("worker-1", "up")];
+        Client.Nodes = [Node("worker-1", NodeStatus.Up)];
 
         Assert.Contains(remedy, (await Host.GetAsync($"/api/nodes/{name}")).AssertProblem(404, "node-not-found"));
     }
@@ -115,7 +115,7 @@ public sealed class DeparturesApiSpec : ApiSpec
     [Fact]
     public async Task Moves_the_scheduler_to_another_node()
     {
-        Client.Nodes = [Node("a", "up"), Node("b", "up")];
+        Client.Nodes = [Node("a", NodeStatus.Up), Node("b", NodeStatus.Up)];
 
         var answer = await PostAsync("handover");
 
@@ -137,7 +137,7 @@ public sealed class DeparturesApiSpec : ApiSpec
     private Task<BufferedResponse> PostAsync(string verb, string? body = null) =>
         Host.SendAsync(HttpMethod.Post, "/api/cluster/" + verb, body);
 
-    private static NodeView Node(string name, string status) =>
+    private static NodeView Node(string name, NodeStatus status) =>
         new(
             name,
             $"{name}:4053",

@@ -105,13 +105,13 @@ public sealed class ExecutionsApiSpec : ApiSpec
         var execution = ExecutionId.Scheduled(Job, FakeClient.Now);
         Client.Entries =
         [
-            new AccountingEntry(FakeClient.Now, "Succeeded", "", "a", execution)
+            new AccountingEntry(FakeClient.Now, DueTimeOutcome.Succeeded, "", "a", execution)
             {
                 StartedAt = FakeClient.Now.AddMilliseconds(3),
                 DecidedAt = FakeClient.Now.AddSeconds(-15),
                 Candidates = new Candidates(["a"], 1, [new RejectedCandidate("b", "it has no role executor")], 1),
             },
-            new AccountingEntry(FakeClient.Now.AddMinutes(1), "Skipped", "The job was paused", null, null),
+            new AccountingEntry(FakeClient.Now.AddMinutes(1), DueTimeOutcome.Skipped, "The job was paused", null, null),
         ];
 
         var answer = await Host.GetAsync(

@@ -21,7 +21,7 @@ public sealed class FindingsApiSpec : ApiSpec
     {
         ["nothing"] = (_ => { }, 0, "work +ok +Due work is starting.*\ntargets +ok .*\nparents +ok "),
         ["unreachable"] = (
-            WithSecondNode(b => b with { Status = "unreachable" }),
+            WithSecondNode(b => b with { Status = NodeStatus.Unreachable }),
             0,
             @"(?s)cluster +warning .*nodes +warning +b cannot be reached\. Restart"
         ),
@@ -187,7 +187,7 @@ public sealed class FindingsApiSpec : ApiSpec
     }
 
     private static NodeView CreateNode(string name) =>
-        new(name, "", ["executor", "scheduler"], Target.AnyOneNode.Tags, "up", 0, 0, 0, TimeSpan.Zero)
+        new(name, "", ["executor", "scheduler"], Target.AnyOneNode.Tags, NodeStatus.Up, 0, 0, 0, TimeSpan.Zero)
         {
             Version = Release.Version,
         };

@@ -14,7 +14,7 @@ public sealed class WhyApiSpec : ApiSpec
             job,
             FakeClient.Now.AddHours(20),
             ["It is paused."],
-            [new AccountingEntry(FakeClient.Now, "Skipped", "The job was paused", null, null)]
+            [new AccountingEntry(FakeClient.Now, DueTimeOutcome.Skipped, "The job was paused", null, null)]
         );
 
         var answer = await Host.GetAsync("/api/jobs/backup/why");

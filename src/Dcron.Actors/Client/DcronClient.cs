@@ -375,7 +375,9 @@ public sealed class DcronClient(
         var nodes = await ListNodesAsync(cancel);
         var query = new AskAttempts(0) { Job = open[0].Id.Job };
         var answers = await Task.WhenAll(
-            nodes.Where(n => n.Status == "up" && late.Contains(n.Name)).Select(n => ReadWaitReasonAsync(n.Name))
+            nodes
+                .Where(n => n.Status == NodeStatus.Up && late.Contains(n.Name))
+                .Select(n => ReadWaitReasonAsync(n.Name))
         );
         var reasons = answers
             .Where(a => a.Reason is not null)
@@ -576,7 +578,11 @@ public sealed class DcronClient(
         async Task<MembersSeen> ReadMembersAsync(string node)
         {
             var shown = await TryAskNodeAsync<NodesShown>(peers.Directory(node), new AskNodes(), cancel);
-            var statuses = shown?.Nodes.ToImmutableSortedDictionary(n => n.Name, n => n.Status, StringComparer.Ordinal);
+            var statuses = shown?.Nodes.ToImmutableSortedDictionary(
+                n => n.Name,
+                n => n.Status.ToWireName(),
+                StringComparer.Ordinal
+            );
             return new MembersSeen(node, statuses);
         }
     }

@@ -352,7 +352,9 @@ public sealed class NodeDirectoryActor(TimeProvider clock, IActorRef? membership
     private NodeView BuildMemberView(Member member)
     {
         var load = loads.GetValueOrDefault(ProcessOf(member));
-        var status = unreachable.Contains(member.Address) ? "unreachable" : member.Status.ToString().ToLowerInvariant();
+        var status = unreachable.Contains(member.Address)
+            ? NodeStatus.Unreachable
+            : NodeStatusNames.Parse(member.Status.ToString());
         var name = NameOf(member);
         var differs = disagreements.Where(d => d.Concerns(name)).Select(d => d.DescribeForNode(name)).ToList();
         return new NodeView(

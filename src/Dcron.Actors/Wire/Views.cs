@@ -145,7 +145,7 @@ internal static partial class WireMapper
     public static AccountingEntry ToCore(this Proto.AccountingEntry entry) =>
         new(
             ToDueTime(entry.Due),
-            entry.Outcome,
+            Enum.TryParse<DueTimeOutcome>(entry.Outcome, out var outcome) ? outcome : DueTimeOutcome.Unknown,
             entry.Reason,
             entry.HasNode ? entry.Node : null,
             entry.Execution is null ? null : entry.Execution.ToCore()
@@ -157,6 +157,10 @@ internal static partial class WireMapper
             Candidates = entry.Candidates?.ToCore(),
             Suffix = entry.Suffix,
         };
+
+    private static string MapStatus(NodeStatus status) => status.ToWireName();
+
+    private static NodeStatus MapStatus(string name) => NodeStatusNames.Parse(name);
 
     public static partial Proto.NodeView ToProto(this NodeView model);
 

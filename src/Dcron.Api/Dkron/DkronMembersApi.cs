@@ -160,10 +160,10 @@ internal static class DkronMembersApi
     private static (int Number, string Word) GetSerfStatus(NodeView node) =>
         node.Status switch
         {
-            "up" => (1, "alive"),
-            "leaving" or "exiting" => (2, "leaving"),
-            "removed" => (3, "left"),
-            "down" or "unreachable" => (4, "failed"),
+            NodeStatus.Up => (1, "alive"),
+            NodeStatus.Leaving or NodeStatus.Exiting => (2, "leaving"),
+            NodeStatus.Removed => (3, "left"),
+            NodeStatus.Down or NodeStatus.Unreachable => (4, "failed"),
             _ => (0, "none"),
         };
 

@@ -134,9 +134,9 @@ internal static class PreviewApi
         node switch
         {
             { Drain: not null } => NodeStanding.Draining,
-            { Status: "up" } => NodeStanding.Able,
-            { Status: "leaving" or "exiting" } => NodeStanding.Draining,
-            { Status: "joining" or "weaklyup" } => NodeStanding.Unheard,
+            { Status: NodeStatus.Up } => NodeStanding.Able,
+            { Status: NodeStatus.Leaving or NodeStatus.Exiting } => NodeStanding.Draining,
+            { Status: NodeStatus.Joining or NodeStatus.WeaklyUp } => NodeStanding.Unheard,
             _ => NodeStanding.Unreachable,
         };
 }

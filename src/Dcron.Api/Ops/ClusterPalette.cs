@@ -40,7 +40,7 @@ internal static class ClusterPalette
 
     private static string[] ToRow(NodeView node)
     {
-        var status = node.Drain is null ? node.Status : $"{node.Status}, drained";
+        var status = node.Status.ToWireName() + (node.Drain is null ? "" : ", drained");
         var tags = string.Join(' ', node.Tags.Select(tag => $"{tag.Key}={tag.Value}"));
         return
         [
@@ -58,7 +58,7 @@ internal static class ClusterPalette
     {
         yield return $"{cluster.SchedulerNode} ({cluster.SchedulerAddress}) is the active scheduler in term {cluster.Term}, "
             + $"since {Instants.Text(cluster.Since)}";
-        var up = cluster.Members.Count(m => m.Status == "up");
+        var up = cluster.Members.Count(m => m.Status == NodeStatus.Up);
         var writing = cluster.Partitions - cluster.PartitionsDown;
         yield return $"{up} of {cluster.Members.Length} nodes are up, {writing} of {cluster.Partitions} partitions can write";
         foreach (var stall in cluster.Stalls ?? [])

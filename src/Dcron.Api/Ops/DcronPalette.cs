@@ -128,7 +128,7 @@ public static class DcronPalette
     {
         var answer = await client.ExplainRunsAsync(job, new WhyQuestion(null, null, null), cancel)
             ?? throw RefusalException.NotFound(job);
-        var rows = answer.Entries.Select(e => (string[])[FormatTime(e.Due), e.Outcome, e.Node ?? "", e.Reason]);
+        var rows = answer.Entries.Select(e => (string[])[FormatTime(e.Due), $"{e.Outcome}", e.Node ?? "", e.Reason]);
         var table = answer.Entries.IsEmpty
             ? ["no due times yet"]
             : OpsTable.Format(["DUE", "OUTCOME", "NODE", "WHY"], rows);

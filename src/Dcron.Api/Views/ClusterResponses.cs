@@ -15,7 +15,7 @@ internal static class ClusterResponses
             node.Address,
             node.Roles,
             node.Tags,
-            node.Status,
+            node.Status.ToWireName(),
             node.Armed,
             node.Running,
             node.Queued,

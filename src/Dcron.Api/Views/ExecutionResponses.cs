@@ -52,7 +52,7 @@ internal static class ExecutionResponses
         new(
             entry.Due,
             entry.Suffix,
-            entry.Outcome,
+            entry.Outcome.ToString(),
             entry.Reason,
             entry.Node,
             entry.Execution?.ToString(),

@@ -28,7 +28,7 @@ internal static class ClusterChecks
 
     public static Finding CheckMembership(ImmutableArray<NodeView> nodes)
     {
-        var up = nodes.Count(node => node.Status == "up");
+        var up = nodes.Count(node => node.Status == NodeStatus.Up);
         var detail = $"{up} of {nodes.Length} nodes are up";
         return up == 0 ? NoResponse("cluster", detail) with { Code = "not-joined" }
             : nodes.Any(NodeChecks.IsUnreachableOrDown)

@@ -50,7 +50,7 @@ internal static class NodeChecks
         ];
     }
 
-    public static bool IsUnreachableOrDown(NodeView node) => node.Status is "unreachable" or "down";
+    public static bool IsUnreachableOrDown(NodeView node) => node.Status is NodeStatus.Unreachable or NodeStatus.Down;
 
     /// <param name="list">The membership table. Null if the cluster has none, or no scheduler responds.</param>
     public static IEnumerable<Finding> CheckNodes(ImmutableArray<NodeView> all, MemberList? list, DateTimeOffset now)

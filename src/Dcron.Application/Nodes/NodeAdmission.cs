@@ -162,7 +162,11 @@ public sealed class NodeAdmission(
     }
 
     private async Task<HashSet<string>> ListUpNodesAsync(CancellationToken cancel) =>
-        [.. (await client.ListNodesAsync(cancel)).Where(node => node.Status == "up").Select(node => node.Name)];
+        [
+            .. (await client.ListNodesAsync(cancel))
+                .Where(node => node.Status == NodeStatus.Up)
+                .Select(node => node.Name),
+        ];
 
     private async Task<TrustAnswer> ChangeAsync(
         string action,

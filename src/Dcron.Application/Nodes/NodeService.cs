@@ -88,7 +88,7 @@ public sealed class NodeService(
         }
 
         NodeView[] down = name is null
-            ? [.. nodes.Where(node => node.Status == "unreachable")]
+            ? [.. nodes.Where(node => node.Status == NodeStatus.Unreachable)]
             : [nodes.GetByName(name, jobs)];
         ThrowIfHarmful(Departures.WhyNotDown(down, nodes), force);
         var names = Array.ConvertAll(down, node => node.Name);

@@ -192,7 +192,7 @@ public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, 
     )
     {
         var series = notable
-            .Where(due => due.Entry is { Outcome: nameof(Outcome.Failed), Execution: not null })
+            .Where(due => due.Entry is { Outcome: DueTimeOutcome.Failed, Execution: not null })
             .OrderByDescending(due => due.Due)
             .ThenBy(due => due.Job)
             .GroupBy(due => (due.Job, due.Entry.Reason))

@@ -26,7 +26,7 @@ public sealed class ClusterIncidents
     )
     {
         var there = nodes
-            .Where(node => node.Status is not ("unreachable" or "down"))
+            .Where(node => node.Status is not (NodeStatus.Unreachable or NodeStatus.Down))
             .DistinctBy(node => node.Name)
             .ToDictionary(n => NodePrefix + n.Name);
         List<AlertEntry> found =

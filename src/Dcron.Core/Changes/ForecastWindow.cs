@@ -118,7 +118,8 @@ internal sealed class ForecastWindow(
         if (nodesByTarget.TryGetValue(key, out var known))
             return known;
         var working = situation.Nodes.Where(node =>
-            node is { Drain: null, Status: "up" or "joining" } && node.Roles.Contains(NodeRoles.Executor)
+            node is { Drain: null, Status: NodeStatus.Up or NodeStatus.Joining }
+            && node.Roles.Contains(NodeRoles.Executor)
         );
         return nodesByTarget[key] = [
             .. working.Where(node => Targeting.Matches(target, node.Name, node.Tags)).Select(node => node.Name),

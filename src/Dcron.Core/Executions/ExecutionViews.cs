@@ -70,8 +70,8 @@ public static class ExecutionViews
 
     private static AttemptView WithReasonFromNode(AttemptView attempt, NodeView node)
     {
-        if (node.Status != "up")
-            return attempt with { Reason = $"node {node.Name} is {node.Status}" };
+        if (node.Status != NodeStatus.Up)
+            return attempt with { Reason = $"node {node.Name} is {node.Status.ToWireName()}" };
         if (node is not { Queued: > 0 and var queued, Running: { } running })
             return attempt;
         var reason = $"waiting for a free slot on {node.Name}, {node.SlotUsage(running)} in use, {queued} queued";

@@ -81,7 +81,9 @@ public sealed class StallDetector(StallTimes times, string schedulerNode, int pa
         var items = fresh.SelectMany(sample => sample.Items).ToLookup(item => item.Node);
         var misses = fresh.SelectMany(sample => sample.Misses).ToLookup(miss => miss.Node ?? schedulerNode);
         var refusing = nodes
-            .Values.Where(node => node is { Status: "up", Drain: null } && node.Roles.Contains(NodeRoles.Executor))
+            .Values.Where(node =>
+                node is { Status: NodeStatus.Up, Drain: null } && node.Roles.Contains(NodeRoles.Executor)
+            )
             .Where(node => fresh.Count > 0 && !fresh.Exists(sample => sample.AcceptingNodes.Contains(node.Name)))
             .Select(node => node.Name)
             .ToHashSet();

@@ -55,7 +55,7 @@ public static class Accounting
         // does not.
         var marked = ended.Where(e => e.IsMarkedSucceeded()).Select(e => e.Due).ToHashSet();
         var ranked = ended
-            .OrderBy(e => e.Outcome == nameof(Outcome.Skipped) && !e.IsMarkedSucceeded())
+            .OrderBy(e => e.Outcome == DueTimeOutcome.Skipped && !e.IsMarkedSucceeded())
             .ThenByDescending(e => marked.Contains(e.Due) ? e.DecidedAt : null);
         foreach (var entry in ranked)
             account.Add(entry);
@@ -82,7 +82,7 @@ public static class Accounting
         var decided = left.Exists(a => a.State == AttemptState.Unplaced) ? null : left.Max(a => a.PlannedAt);
         return new AccountingEntry(
             open.Id.Due,
-            "Open",
+            DueTimeOutcome.Open,
             string.Join(
                 ", ",
                 left.Select(a => a.Reason.Length > 0 ? $"{a.State.ToWireName()}: {a.Reason}" : a.State.ToWireName())
@@ -118,7 +118,7 @@ public static class Accounting
                 : decisive.Id.Node;
         return new AccountingEntry(
             execution.Id.Due,
-            outcome.ToString(),
+            (DueTimeOutcome)outcome,
             decisive.Result.Reason,
             nodes is "" ? null : nodes,
             execution.Id
@@ -163,7 +163,13 @@ public static class Accounting
         }
 
         AccountingEntry CreateSkipEntry(DateTimeOffset due, string reason) =>
-            new(due, StoredReason.IsUnrecorded(skip.Reason) ? "Unknown" : nameof(Outcome.Skipped), reason, null, null)
+            new(
+                due,
+                StoredReason.IsUnrecorded(skip.Reason) ? DueTimeOutcome.Unknown : DueTimeOutcome.Skipped,
+                reason,
+                null,
+                null
+            )
             {
                 Suffix = skip.Suffix,
                 DecidedAt = skip.At,
@@ -193,25 +199,25 @@ public static class Accounting
         if (job.Definition.IsLocal && due > job.Cursor && due <= now)
             return new(
                 due,
-                "Pending",
+                DueTimeOutcome.Pending,
                 (due > job.Pause?.At ? "the job is paused; " : "") + Unreported.Reason(job.Definition),
                 null,
                 null
             );
         if (job.Pause is { } pause && due > pause.At)
-            return new(due, "Pending", "the job is paused", null, null);
+            return new(due, DueTimeOutcome.Pending, "the job is paused", null, null);
         if (due > now)
-            return new(due, "Pending", "", null, null);
+            return new(due, DueTimeOutcome.Pending, "", null, null);
         if (due > job.Cursor)
-            return new(due, "Pending", "waiting for a node or for the scheduler", null, null)
+            return new(due, DueTimeOutcome.Pending, "waiting for a node or for the scheduler", null, null)
             {
                 Candidates = candidateHistory.GetCandidatesAt(now),
             };
         if (due <= trimmed)
-            return new(due, "Trimmed", "removed by history retention", null, null);
+            return new(due, DueTimeOutcome.Trimmed, "removed by history retention", null, null);
         return new(
             due,
-            "Unknown",
+            DueTimeOutcome.Unknown,
             due > now - ExecutionFacts.RecordingGrace ? "no record yet; it may still be written" : "no record",
             null,
             null

@@ -3,13 +3,11 @@ using Dcron.Core.Nodes;
 namespace Dcron.Core.History;
 
 /// <summary>The outcome of one due time.</summary>
-/// <param name="Outcome">An execution outcome, <c>Open</c> (armed or running), <c>Pending</c> (not planned yet),
-/// <c>Trimmed</c> (deleted by history retention) or <c>Unknown</c> (no record, which indicates a fault).</param>
 /// <param name="Node">The node, or a comma-separated list if no single node decided the outcome. Null if there is
 /// none.</param>
 public sealed record AccountingEntry(
     DateTimeOffset Due,
-    string Outcome,
+    DueTimeOutcome Outcome,
     string Reason,
     string? Node,
     ExecutionId? Execution
@@ -45,5 +43,5 @@ public sealed record AccountingEntry(
 
     /// <summary>Whether an operator marked the due time as succeeded.</summary>
     public bool IsMarkedSucceeded() =>
-        Outcome == nameof(Primitives.Outcome.Skipped) && StoredReason.IsMark(Primitives.Outcome.Skipped, Reason);
+        Outcome == DueTimeOutcome.Skipped && StoredReason.IsMark(Primitives.Outcome.Skipped, Reason);
 }

@@ -9,9 +9,9 @@ namespace Dcron.Core.History;
 /// <param name="Missing">The due times to run, oldest first: those skipped (except by a cooldown), and those from
 /// before the job or its schedule existed.</param>
 /// <param name="Executed">The number of due times that have an execution.</param>
-/// <param name="Unknown">The number of due times with a missing or deleted record. They may have run, so a backfill
+/// <param name=DueTimeOutcome.Unknown>The number of due times with a missing or deleted record. They may have run, so a backfill
 /// leaves them out.</param>
-/// <param name="Pending">The number of due times that are in the future or not settled yet.</param>
+/// <param name=DueTimeOutcome.Pending>The number of due times that are in the future or not settled yet.</param>
 public sealed record BackfillPlan(
     long Revision,
     ImmutableArray<DateTimeOffset> Missing,
@@ -50,15 +50,15 @@ public sealed record BackfillPlan(
             var found = known.GetValueOrDefault(due);
             switch (found?.Outcome)
             {
-                case "Pending":
+                case DueTimeOutcome.Pending:
                     pending++;
                     break;
-                case "Trimmed" or "Unknown":
+                case DueTimeOutcome.Trimmed or DueTimeOutcome.Unknown:
                     unknown++;
                     break;
-                case nameof(Outcome.Skipped) when StoredReason.IsCooldown(found.Reason):
+                case DueTimeOutcome.Skipped when StoredReason.IsCooldown(found.Reason):
                     break;
-                case nameof(Outcome.Skipped) when !found.IsMarkedSucceeded():
+                case DueTimeOutcome.Skipped when !found.IsMarkedSucceeded():
                     missing.Add(due);
                     break;
                 case null when due > now:

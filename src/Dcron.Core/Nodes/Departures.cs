@@ -14,11 +14,11 @@ public static class Departures
     /// <param name="down">The nodes to be declared dead.</param>
     public static string? WhyNotDown(IReadOnlyCollection<NodeView> down, ImmutableArray<NodeView> nodes)
     {
-        if (down.FirstOrDefault(n => n.Status != Unreachable) is { } living)
+        if (down.FirstOrDefault(n => n.Status != NodeStatus.Unreachable) is { } living)
             return $"'{living.Name}' is still reachable. Downing a node stops it immediately, along with everything it is running. "
                 + "Have it leave gracefully instead.";
         var schedulers = nodes.Where(IsScheduler).ToList();
-        var silent = schedulers.Count(n => n.Status == Unreachable);
+        var silent = schedulers.Count(n => n.Status == NodeStatus.Unreachable);
         if (2 * silent < schedulers.Count || !down.Any(IsScheduler))
             return null;
         return $"{silent} of {schedulers.Count} scheduler nodes are unreachable. "
@@ -36,9 +36,7 @@ public static class Departures
             + "They are killed if they outlast its dcron.node.drain-timeout. Drain it first.";
     }
 
-    private const string Unreachable = "unreachable";
-
     private static bool IsScheduler(NodeView node) => node.Roles.Contains(NodeRoles.Scheduler);
 
-    private static bool IsUp(NodeView node) => node.Status == "up";
+    private static bool IsUp(NodeView node) => node.Status == NodeStatus.Up;
 }

@@ -40,7 +40,7 @@ public sealed record NodeQuery(string? Text, IReadOnlyList<string> Tags, string?
         nodes.OrderBy(node =>
             node switch
             {
-                { Status: not "up" } => 0,
+                { Status: not NodeStatus.Up } => 0,
                 { Warning: not null } => 1,
                 { IsLinked: false } => 2,
                 _ => 3,
@@ -56,7 +56,7 @@ public sealed record NodeQuery(string? Text, IReadOnlyList<string> Tags, string?
             "busy" => node.Running > 0,
             "linked" => node.IsLinked,
             "member" => !node.IsLinked,
-            _ => node.Status == Status,
+            _ => node.Status.ToWireName() == Status,
         };
 
     private static bool HasTag(NodeView node, string[] tag) =>
@@ -82,7 +82,7 @@ public sealed record NodeGroup(string? Value, int Nodes, int Up, int Drained, lo
                 .Select(g => new NodeGroup(
                     g.Key,
                     g.Count(),
-                    g.Count(n => n.Status == "up"),
+                    g.Count(n => n.Status == NodeStatus.Up),
                     g.Count(n => n.Drain is not null),
                     g.Sum(n => n.Armed ?? 0L),
                     g.Sum(n => n.Running ?? 0L),

@@ -4,8 +4,6 @@ namespace Dcron.Core.Nodes;
 
 /// <summary>A node's state, as shown to users.</summary>
 /// <param name="Address">Host and port of remoting, as <c>10.0.0.1:4053</c>.</param>
-/// <param name="Status">Membership in lower case: <c>joining</c>, <c>up</c>, <c>leaving</c>, <c>exiting</c>,
-/// <c>down</c>; <c>unreachable</c> overrides them.</param>
 /// <param name="Running">The number of running attempts. Null if the node is not an executor or has not reported
 /// yet.</param>
 /// <param name="ClockOffset">The node's clock minus the responding scheduler node's clock, as last measured.</param>
@@ -14,7 +12,7 @@ public sealed record NodeView(
     string Address,
     ImmutableArray<string> Roles,
     ImmutableSortedDictionary<string, string> Tags,
-    string Status,
+    NodeStatus Status,
     int? Armed,
     int? Running,
     int? Queued,

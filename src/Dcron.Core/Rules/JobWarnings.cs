@@ -78,7 +78,7 @@ public static class JobWarnings
         )
             return null;
         var executors = nodes
-            .Where(n => n.Roles.Contains(NodeRoles.Executor) && n.Status is not ("down" or "exiting"))
+            .Where(n => n.Roles.Contains(NodeRoles.Executor) && n.Status is not (NodeStatus.Down or NodeStatus.Exiting))
             .ToList();
         var fitting = executors.Where(n => Targeting.Matches(target, n.Name, n.Tags)).ToList();
         if (fitting.Count == 0)
@@ -92,6 +92,6 @@ public static class JobWarnings
     {
         if (node.Drain is not null)
             return "is drained";
-        return node.Status is "up" or "joining" ? null : $"is {node.Status}";
+        return node.Status is NodeStatus.Up or NodeStatus.Joining ? null : $"is {node.Status.ToWireName()}";
     }
 }

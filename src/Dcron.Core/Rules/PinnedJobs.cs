@@ -15,7 +15,9 @@ public static class PinnedJobs
     {
         var others = members
             .Where(m =>
-                m.Name != node.Name && m is { Status: "up", Drain: null } && m.Roles.Contains(NodeRoles.Executor)
+                m.Name != node.Name
+                && m is { Status: NodeStatus.Up, Drain: null }
+                && m.Roles.Contains(NodeRoles.Executor)
             )
             .ToList();
         return

@@ -220,7 +220,7 @@ public sealed class BulkAccounting(RunReportTally tally, RunReportWindow window,
                     scheduled: scheduled.Select(DateTimeOffset.FromUnixTimeSeconds)
                 )
                 .Where(entry =>
-                    entry.Outcome == "Open"
+                    entry.Outcome == DueTimeOutcome.Open
                     || entry.Suffix.Length > 0
                     || successes.BinarySearch(entry.Due.ToUnixTimeSeconds()) < 0
                 );
@@ -236,9 +236,9 @@ public sealed class BulkAccounting(RunReportTally tally, RunReportWindow window,
         bool NeedsScheduler(DueFate due) =>
             due.Entry.Outcome switch
             {
-                "Unknown" => true,
-                "Open" => !isLive || tally.IsNotable(job.Definition, due),
-                "Pending" => !isLive,
+                DueTimeOutcome.Unknown => true,
+                DueTimeOutcome.Open => !isLive || tally.IsNotable(job.Definition, due),
+                DueTimeOutcome.Pending => !isLive,
                 _ => false,
             };
     }

@@ -52,7 +52,8 @@ public sealed record DueFate(JobId Job, Fate Fate, AccountingEntry Entry)
     public bool CanRunAgain => IsFailure && !IsBlockedByUpstream && !IsLocal;
 
     /// <summary>Whether it ended unsuccessfully or was finally skipped, and so can be marked as succeeded.</summary>
-    public bool CanBeMarked => !IsLocal && (IsFailure || Fate == Fate.LeftOut) && Entry.Outcome != "Pending";
+    public bool CanBeMarked =>
+        !IsLocal && (IsFailure || Fate == Fate.LeftOut) && Entry.Outcome != DueTimeOutcome.Pending;
 
     /// <summary>Whether it belongs to a per-node crontab line, which only its own node can run.</summary>
     public bool IsLocal { get; init; }
@@ -76,7 +77,7 @@ public sealed record DueFate(JobId Job, Fate Fate, AccountingEntry Entry)
                 continue;
             var ran = same.Where(entry => entry.StartedAt is not null || entry.IsMarkedSucceeded());
             var latest =
-                own.Outcome == nameof(Outcome.Skipped)
+                own.Outcome == DueTimeOutcome.Skipped
                     ? ran.MaxBy(entry => entry.StartedAt ?? entry.DecidedAt) ?? own
                     : own;
             yield return FromEntry(job, latest, now);
@@ -105,7 +106,7 @@ public sealed record DueFate(JobId Job, Fate Fate, AccountingEntry Entry)
         var node = RunComparison.FindDecidingAttempt(latest)?.Id.Node;
         var entry = new AccountingEntry(
             latest.Id.Due,
-            latest.Outcome?.ToString() ?? "Open",
+            (DueTimeOutcome?)latest.Outcome ?? DueTimeOutcome.Open,
             latest.Reason,
             node is "" ? null : node,
             latest.Id
@@ -128,7 +129,7 @@ public sealed record DueFate(JobId Job, Fate Fate, AccountingEntry Entry)
 
     private static DueFate FromEntry(JobView job, AccountingEntry entry, DateTimeOffset now)
     {
-        if (entry.Outcome == "Pending" && job.Pause is { } pause && entry.Due > pause.At)
+        if (entry.Outcome == DueTimeOutcome.Pending && job.Pause is { } pause && entry.Due > pause.At)
         {
             var reason =
                 "paused"
@@ -146,16 +147,17 @@ public sealed record DueFate(JobId Job, Fate Fate, AccountingEntry Entry)
 
         var fate = entry.Outcome switch
         {
-            nameof(Outcome.Succeeded) => Fate.Ran,
-            nameof(Outcome.Skipped) when entry.IsMarkedSucceeded() => Fate.Marked,
-            nameof(Outcome.Failed) or nameof(Outcome.TimedOut) or nameof(Outcome.Lost) => Fate.Failed,
-            nameof(Outcome.Cancelled) => entry.StartedAt is null ? Fate.NeverRan : Fate.Failed,
-            nameof(Outcome.Skipped) => entry.Execution is null && StoredReason.IsIntendedSkip(entry.Reason)
+            DueTimeOutcome.Succeeded => Fate.Ran,
+            DueTimeOutcome.Skipped when entry.IsMarkedSucceeded() => Fate.Marked,
+            DueTimeOutcome.Failed or DueTimeOutcome.TimedOut or DueTimeOutcome.Lost => Fate.Failed,
+            DueTimeOutcome.Cancelled => entry.StartedAt is null ? Fate.NeverRan : Fate.Failed,
+            DueTimeOutcome.Skipped => entry.Execution is null && StoredReason.IsIntendedSkip(entry.Reason)
                 ? Fate.LeftOut
                 : Fate.NeverRan,
-            "Pending" when job.Definition.IsLocal && now - entry.Due > Unreported.Tolerance => Fate.Unknown,
-            "Open" or "Pending" => Fate.Open,
-            "Unknown" when entry.Due > now - ExecutionFacts.RecordingGrace => Fate.Open,
+            DueTimeOutcome.Pending when job.Definition.IsLocal && now - entry.Due > Unreported.Tolerance =>
+                Fate.Unknown,
+            DueTimeOutcome.Open or DueTimeOutcome.Pending => Fate.Open,
+            DueTimeOutcome.Unknown when entry.Due > now - ExecutionFacts.RecordingGrace => Fate.Open,
             _ => Fate.Unknown,
         };
         return new DueFate(job.Definition.Name, fate, entry) { IsLocal = job.Definition.IsLocal };

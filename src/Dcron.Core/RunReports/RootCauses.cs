@@ -1,5 +1,6 @@
 using Dcron.Core.Causes;
 using Dcron.Core.Executions;
+using Dcron.Core.History;
 using Dcron.Core.Rules;
 
 namespace Dcron.Core.RunReports;
@@ -79,7 +80,7 @@ public static class RootCauses
                 Fate.Marked => new Diagnosis(StoredReason.GetMarkNote(root.Entry.Reason), IsShared: true),
                 _ => new Diagnosis(
                     root.Entry.Reason,
-                    root.Entry.Outcome != nameof(Outcome.TimedOut) && !StoredReason.IsOverlap(root.Entry.Reason)
+                    root.Entry.Outcome != DueTimeOutcome.TimedOut && !StoredReason.IsOverlap(root.Entry.Reason)
                 ),
             };
 

@@ -1,4 +1,5 @@
 using Dcron.Core.Definitions;
+using Dcron.Core.History;
 
 namespace Dcron.Core.RunReports;
 
@@ -74,7 +75,7 @@ public sealed class RunReportTally
         {
             if (covered)
                 Count(due.Due, due.Fate);
-            if (covered && due.Entry.Outcome == "Trimmed")
+            if (covered && due.Entry.Outcome == DueTimeOutcome.Trimmed)
                 Trimmed.Add(job.Name);
             if (IsNotable(job, due))
                 Notable.Add(due);
@@ -93,7 +94,7 @@ public sealed class RunReportTally
                 || now - (due.Entry.StartedAt ?? Instants.Latest(due.Entry.DecidedAt, job.GetPlannedStart(due.Due)))
                     > GetLongOpenThreshold(job),
             Fate.LeftOut => !StoredReason.IsDependency(due.Entry.Reason) && !StoredReason.IsCooldown(due.Entry.Reason),
-            _ => due.Entry.Outcome != "Trimmed",
+            _ => due.Entry.Outcome != DueTimeOutcome.Trimmed,
         };
 
     private void Count(ReadOnlySpan<long> dueTimes, Fate fate)

@@ -1,3 +1,5 @@
+using Dcron.Core.History;
+
 namespace Dcron.Core.RunReports;
 
 /// <summary>Report sentences shared by the web UI, the email digest and the CLI. Job names are in backticks.</summary>
@@ -20,9 +22,9 @@ public static class RunReportWords
     public static string State(DueFate due) =>
         (due.Fate, due.Entry.Outcome) switch
         {
-            (Fate.Failed, nameof(Outcome.TimedOut)) => "timed out",
-            (Fate.Failed, nameof(Outcome.Lost)) => "lost",
-            (Fate.Failed, nameof(Outcome.Cancelled)) => "killed",
+            (Fate.Failed, DueTimeOutcome.TimedOut) => "timed out",
+            (Fate.Failed, DueTimeOutcome.Lost) => "lost",
+            (Fate.Failed, DueTimeOutcome.Cancelled) => "killed",
             (Fate.Open, _) => due.Entry.StartedAt is null ? "waiting" : "running",
             _ => due.Fate.DisplayName(),
         };
@@ -39,7 +41,7 @@ public static class RunReportWords
             Fate.Open => root.IsRerun ? $"{@is} being rerun" : $"{@is} still {State(root)}",
             Fate.NeverRan => "did not run",
             Fate.Unknown => $"{(many ? "have" : "has")} no recorded result",
-            _ => root.Entry.Outcome is nameof(Outcome.Failed) or nameof(Outcome.TimedOut)
+            _ => root.Entry.Outcome is DueTimeOutcome.Failed or DueTimeOutcome.TimedOut
                 ? State(root)
                 : $"{was} {State(root)}",
         };

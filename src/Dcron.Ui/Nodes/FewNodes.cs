@@ -12,6 +12,6 @@ internal static class FewNodes
     public static IEnumerable<NodeView> Pick(ClusterView cluster) =>
         cluster
             .Members.OrderBy(node => !node.Roles.Contains(NodeRoles.Scheduler))
-            .ThenBy(node => node is { Status: "up", Warning: null })
+            .ThenBy(node => node is { Status: NodeStatus.Up, Warning: null })
             .Take(Max);
 }

@@ -8,7 +8,7 @@ internal static class NodeWords
     /// <summary>The colour's CSS class in <c>ui.css</c>.</summary>
     public static string Kind(NodeView node)
     {
-        if (node.Status != "up")
+        if (node.Status != NodeStatus.Up)
             return "bad";
         if (node.Drain is not null)
             return "stopped";
@@ -18,5 +18,6 @@ internal static class NodeWords
     /// <summary>Null if there are no problems. Empty if the details are only in the node's log.</summary>
     public static string? CrontabProblems(NodeView node) => node.Problems.GetValueOrDefault("crontabs");
 
-    public static string State(NodeView node) => node is { Status: "up", Drain: not null } ? "drained" : node.Status;
+    public static string State(NodeView node) =>
+        node is { Status: NodeStatus.Up, Drain: not null } ? "drained" : node.Status.ToWireName();
 }

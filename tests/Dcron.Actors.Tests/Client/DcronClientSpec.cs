@@ -373,7 +373,7 @@ public sealed class DcronClientSpec : TestKit
                     "10.0.0.1:4053",
                     ["scheduler"],
                     System.Collections.Immutable.ImmutableSortedDictionary<string, string>.Empty,
-                    "up",
+                    NodeStatus.Up,
                     null,
                     null,
                     null,

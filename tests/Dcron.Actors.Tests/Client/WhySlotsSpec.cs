@@ -52,7 +52,7 @@ public sealed class WhySlotsSpec(ITestOutputHelper output)
             "",
             ["executor"],
             System.Collections.Immutable.ImmutableSortedDictionary<string, string>.Empty,
-            "up",
+            NodeStatus.Up,
             3,
             200,
             3,

@@ -117,7 +117,7 @@ public sealed class NodeDirectorySpec(ITestOutputHelper output)
         var node = Assert.Single((await directory.Ask<NodesShown>(new AskNodes(), Patience)).Nodes);
 
         var address = Cluster.Get(Sys).SelfAddress;
-        Assert.Equal(("n1", $"{address.Host}:{address.Port}", "up"), (node.Name, node.Address, node.Status));
+        Assert.Equal(("n1", $"{address.Host}:{address.Port}", NodeStatus.Up), (node.Name, node.Address, node.Status));
         Assert.Equal(["executor", "scheduler"], node.Roles);
         Assert.Equal("eu", node.Tags["dc"]);
         Assert.Equal(
@@ -160,10 +160,10 @@ public sealed class NodeDirectorySpec(ITestOutputHelper output)
         var directory = await StartAsync();
 
         directory.Tell(new ClusterEvent.UnreachableMember(Self));
-        Assert.Equal("unreachable", await GetStatusAsync(directory));
+        Assert.Equal(NodeStatus.Unreachable, await GetStatusAsync(directory));
         directory.Tell(new ClusterEvent.ReachableMember(Self));
 
-        Assert.Equal("up", await GetStatusAsync(directory));
+        Assert.Equal(NodeStatus.Up, await GetStatusAsync(directory));
     }
 
     [Fact]
@@ -236,7 +236,7 @@ public sealed class NodeDirectorySpec(ITestOutputHelper output)
             create.Invoke(null, [address, 2, MemberStatus.Up, ImmutableHashSet.Create(roles), AppVersion.Zero])!;
     }
 
-    private static async Task<string> GetStatusAsync(IActorRef directory) =>
+    private static async Task<NodeStatus> GetStatusAsync(IActorRef directory) =>
         Assert.Single((await directory.Ask<NodesShown>(new AskNodes(), Patience)).Nodes).Status;
 
     private PulseRequest Request(Incarnation from, long stamp) => new("n1", from, stamp, clock.GetUtcNow(), 0, 0, 0);
@@ -247,7 +247,7 @@ public sealed class NodeDirectorySpec(ITestOutputHelper output)
         await Cluster.Get(Sys).JoinAsync(Cluster.Get(Sys).SelfAddress, timeout.Token);
         var time = clock;
         var directory = Sys.ActorOf(Props.Create(() => new NodeDirectoryActor(time)), ClusterPeers.DirectoryName);
-        await AwaitAssertAsync(async () => Assert.Equal("up", await GetStatusAsync(directory)), Patience);
+        await AwaitAssertAsync(async () => Assert.Equal(NodeStatus.Up, await GetStatusAsync(directory)), Patience);
         return directory;
     }
 }

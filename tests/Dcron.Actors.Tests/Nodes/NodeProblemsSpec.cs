@@ -35,7 +35,17 @@ public sealed class NodeProblemsSpec
     [Fact]
     public void A_large_list_keeps_all_problems_but_only_the_first_causes()
     {
-        var healthy = new NodeView("n", "127.0.0.1:4053", [], NodeRoles.TagsOf([]), "up", null, null, null, null);
+        var healthy = new NodeView(
+            "n",
+            "127.0.0.1:4053",
+            [],
+            NodeRoles.TagsOf([]),
+            NodeStatus.Up,
+            null,
+            null,
+            null,
+            null
+        );
         var affected = healthy with { Problems = NodeProblems.Create(shim: "bad", profile: null) };
 
         var listed = NodeProblems.LimitCauses([

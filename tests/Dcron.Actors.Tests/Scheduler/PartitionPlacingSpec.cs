@@ -100,5 +100,8 @@ public sealed class PartitionPlacingSpec(ITestOutputHelper output) : PartitionTe
     }
 
     private static NodeView NodeWithLoad(string name, int busy) =>
-        new(name, "", [], ImmutableSortedDictionary<string, string>.Empty, "up", busy, 0, 0, null) { MaxRunning = 200 };
+        new(name, "", [], ImmutableSortedDictionary<string, string>.Empty, NodeStatus.Up, busy, 0, 0, null)
+        {
+            MaxRunning = 200,
+        };
 }

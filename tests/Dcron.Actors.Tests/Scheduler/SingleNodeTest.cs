@@ -78,7 +78,7 @@ public abstract class SingleNodeTest : TestKit
         await AwaitAssertAsync(
             async () =>
                 Assert.Equal(
-                    "up",
+                    NodeStatus.Up,
                     Assert.Single((await directory.Ask<NodesShown>(new AskNodes(), Patience)).Nodes).Status
                 ),
             Patience

@@ -171,7 +171,10 @@ internal static class DiagnosticSamples
             ("rat.toStart", FailedRecord with { ToStartAt = BeforeNoon }),
             (
                 "va.toStart",
-                new AccountingEntry(Noon, "Succeeded", "", "node-1", ScheduledRun) { ToStartAt = BeforeNoon }
+                new AccountingEntry(Noon, DueTimeOutcome.Succeeded, "", "node-1", ScheduledRun)
+                {
+                    ToStartAt = BeforeNoon,
+                }
             ),
             ("rat.planned", FailedRecord with { PlannedAt = BeforeNoon, Request = ForcedRunRequest }),
             ("rat.forced", FailedRecord with { Request = new RunRequest(true, RunOverrides.None) }),
@@ -194,7 +197,7 @@ internal static class DiagnosticSamples
             ),
             (
                 "va.candidates",
-                new AccountingEntry(Noon, "Succeeded", "", "node-1", ScheduledRun)
+                new AccountingEntry(Noon, DueTimeOutcome.Succeeded, "", "node-1", ScheduledRun)
                 {
                     StartedAt = Noon.AddMilliseconds(2),
                     DecidedAt = BeforeNoon,

@@ -1,3 +1,5 @@
+using Dcron.Core.History;
+
 namespace Dcron.Api.Tests.Description;
 
 /// <summary>
@@ -17,7 +19,7 @@ public sealed class ApiExamplesSpec : ApiSpec
                 await Host.SendAsync(HttpMethod.Delete, "/api/jobs/backup/backfill");
             // The example execution is running, as a kill requires, but marking it as succeeded needs a failed one.
             if ($"{example}".Contains("/mark-succeeded", StringComparison.Ordinal))
-                Client.Entries = [Client.Entries[0] with { Due = FakeClient.Now, Outcome = "Failed" }];
+                Client.Entries = [Client.Entries[0] with { Due = FakeClient.Now, Outcome = DueTimeOutcome.Failed }];
             var answer = await example.SendAsync(Host);
             Assert.True(
                 answer.Status < 300,

@@ -64,19 +64,19 @@ internal static class ApiWorld
                 },
             ]
         );
-        client.Entries = [new AccountingEntry(due, "Succeeded", "", "a", Execution)];
+        client.Entries = [new AccountingEntry(due, DueTimeOutcome.Succeeded, "", "a", Execution)];
         client.Calendars[CalendarId.Of("holidays")] = new CalendarDefinition
         {
             Name = CalendarId.Of("holidays"),
             Weekly = [DayOfWeek.Sunday],
         };
-        client.Nodes = [Node("a", "up"), Node("b", "up"), Node("c", "unreachable")];
+        client.Nodes = [Node("a", NodeStatus.Up), Node("b", NodeStatus.Up), Node("c", NodeStatus.Unreachable)];
         foreach (var node in client.Nodes)
             client.Attempts[node.Name] = new NodeAttempts([], 0, 0, 0);
         client.Pauses.Add(new PauseRule(null, "the racks move", "ada", FakeClient.Now, null));
     }
 
-    private static NodeView Node(string name, string status) =>
+    private static NodeView Node(string name, NodeStatus status) =>
         new(
             name,
             $"{name}:4053",

@@ -5,6 +5,7 @@ using Dcron.Api.Metrics;
 using Dcron.Application.Access;
 using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
 using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
 using Dcron.Core.Work;
@@ -51,7 +52,7 @@ public sealed class MetricsEndpointSpec
             Work = new NoopWork(),
         };
         client.SetJob(new JobView(job, 1, FakeClient.Now, FakeClient.Now, null, FakeClient.Now, [], [], []));
-        client.Nodes = [new("a", "", ["api"], job.Target.Tags, "up", 0, 0, 0, TimeSpan.Zero)];
+        client.Nodes = [new("a", "", ["api"], job.Target.Tags, NodeStatus.Up, 0, 0, 0, TimeSpan.Zero)];
         var builder = WebApplication.CreateSlimBuilder();
         builder.WebHost.UseUrls("http://127.0.0.1:0");
         builder.Logging.ClearProviders();

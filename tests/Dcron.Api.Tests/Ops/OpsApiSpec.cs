@@ -34,7 +34,9 @@ public sealed class OpsApiSpec : ApiSpec
         var command = new OpsCommand("silent", "", [], (_, cancel) =>
         {
             commandToken = cancel;
-            return AsyncEnumerable.Empty<string>();
+            var lines = System.Threading.Channels.Channel.CreateUnbounded<string>();
+            lines.Writer.Complete();
+            return lines.Reader.ReadAllAsync(cancel);
         });
 
         await OpsOutputStream.BeginAsync(command, new(new Dictionary<string, string>()), default, stopping.Token);

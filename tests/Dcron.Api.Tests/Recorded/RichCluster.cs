@@ -69,7 +69,7 @@ internal static class RichCluster
         client.Outputs[Running.Id].Writer.TryWrite(new OutputPart(2048, TextToEscape + "\n", 2100, 1024));
         client.Entries =
         [
-            new AccountingEntry(Due, "Failed", "exit code 3", "a", Failed)
+            new AccountingEntry(Due, DueTimeOutcome.Failed, "exit code 3", "a", Failed)
             {
                 ToStartAt = Due,
                 StartedAt = FractionalTime,
@@ -173,7 +173,7 @@ internal static class RichCluster
                 "a:4053",
                 NodeRoles.All,
                 SingleEntryMap("Dc", "eu"),
-                "up",
+                NodeStatus.Up,
                 1,
                 2,
                 3,

@@ -308,7 +308,7 @@ public sealed class DeliveriesSpec
         NodeView[][] views =
         [
             [a, b, c],
-            [a with { Status = "unreachable" }, c with { Drain = new Drain("c", "", "", Now) }],
+            [a with { Status = NodeStatus.Unreachable }, c with { Drain = new Drain("c", "", "", Now) }],
             [b],
             [b],
             [b],
@@ -329,7 +329,7 @@ public sealed class DeliveriesSpec
 
         Assert.Equal(["95 Node a is down", "155 Node a is back up"], Sent);
 
-        static NodeView Node(string name) => new(name, "", [], EmptyMap, "up", null, null, null, null);
+        static NodeView Node(string name) => new(name, "", [], EmptyMap, NodeStatus.Up, null, null, null, null);
     }
 
     [Theory]

@@ -45,7 +45,7 @@ internal static class ForecastSamples
             name,
             [NodeRoles.Executor],
             ImmutableSortedDictionary<string, string>.Empty.Add("host", name),
-            "up",
+            NodeStatus.Up,
             0,
             0,
             0,

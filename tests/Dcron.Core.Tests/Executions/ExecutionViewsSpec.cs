@@ -53,13 +53,13 @@ public sealed class ExecutionViewsSpec
     }
 
     [Theory]
-    [InlineData(0.5, "up", 3, AttemptState.Armed, "")]
-    [InlineData(5, "up", 3, AttemptState.Queued, "waiting for a free slot on n1, 8 of 10 in use, 3 queued")]
-    [InlineData(5, "up", 0, AttemptState.Armed, "")]
-    [InlineData(5, "unreachable", 3, AttemptState.Armed, "node n1 is unreachable")]
+    [InlineData(0.5, NodeStatus.Up, 3, AttemptState.Armed, "")]
+    [InlineData(5, NodeStatus.Up, 3, AttemptState.Queued, "waiting for a free slot on n1, 8 of 10 in use, 3 queued")]
+    [InlineData(5, NodeStatus.Up, 0, AttemptState.Armed, "")]
+    [InlineData(5, NodeStatus.Unreachable, 3, AttemptState.Armed, "node n1 is unreachable")]
     public void Explains_why_an_overdue_attempt_is_waiting(
         double late,
-        string status,
+        NodeStatus status,
         int queued,
         AttemptState state,
         string reason

@@ -155,7 +155,7 @@ public sealed class RequestSlotsSpec
             "",
             [],
             ImmutableSortedDictionary<string, string>.Empty,
-            "up",
+            NodeStatus.Up,
             0,
             running,
             0,

@@ -109,13 +109,13 @@ public sealed class StallDetectorSpec
         );
 
     [Theory]
-    [InlineData("up", false, "0 0", "no-work-accepted")]
-    [InlineData("up", false, "", "unresponsive")]
-    [InlineData("up", false, "1 0", "")]
-    [InlineData("up", true, "0 0", "")]
-    [InlineData("leaving", false, "0 0", "")]
+    [InlineData(NodeStatus.Up, false, "0 0", "no-work-accepted")]
+    [InlineData(NodeStatus.Up, false, "", "unresponsive")]
+    [InlineData(NodeStatus.Up, false, "1 0", "")]
+    [InlineData(NodeStatus.Up, true, "0 0", "")]
+    [InlineData(NodeStatus.Leaving, false, "0 0", "")]
     public void An_executor_that_takes_no_work_is_stalled_unless_it_is_drained_or_stopping(
-        string status,
+        NodeStatus status,
         bool drained,
         string answer,
         string expected
@@ -226,7 +226,7 @@ public sealed class StallDetectorSpec
     private sealed record ClusterState(string Items, string Answer)
     {
         public bool AcceptsWork { get; init; } = true;
-        public string Status { get; init; } = "up";
+        public NodeStatus Status { get; init; } = NodeStatus.Up;
         public bool IsDrained { get; init; }
         public SlotPool? MovingPool { get; init; }
         public SlotPool Pool { get; init; }

@@ -258,14 +258,14 @@ public sealed class AccountingSpec
                 for (var minute = 1; minute <= x.fates.Length; minute++)
                 {
                     var entry = entries.SingleOrDefault(e => e.Due == Noon.AddMinutes(minute));
-                    var expected = x.fates[minute - 1] switch
+                    DueTimeOutcome? expected = x.fates[minute - 1] switch
                     {
-                        1 => "Succeeded",
-                        2 => "Skipped",
-                        3 => "Open",
+                        1 => DueTimeOutcome.Succeeded,
+                        2 => DueTimeOutcome.Skipped,
+                        3 => DueTimeOutcome.Open,
                         _ => minute <= x.changed ? null
-                        : minute > x.now ? "Pending"
-                        : "Unknown",
+                        : minute > x.now ? DueTimeOutcome.Pending
+                        : DueTimeOutcome.Unknown,
                     };
                     Assert.Equal(expected, entry?.Outcome);
                 }

@@ -26,7 +26,7 @@ public sealed class WatchedViewsSpec
 
         Assert.Equal([Fate.Unknown, Fate.Open], fates.Select(due => due.Fate));
         Assert.All(fates, due =>
-            Assert.Equal(("Pending", "not reported yet by node a"), (due.Entry.Outcome, due.Entry.Reason))
+            Assert.Equal((DueTimeOutcome.Pending, "not reported yet by node a"), (due.Entry.Outcome, due.Entry.Reason))
         );
         Assert.False((fates[0] with { Fate = Fate.Failed }).CanRunAgain);
     }
@@ -46,7 +46,7 @@ public sealed class WatchedViewsSpec
         );
 
         Assert.Equal(
-            ["Unknown", "Unknown"],
+            [DueTimeOutcome.Unknown, DueTimeOutcome.Unknown],
             Accounting.BuildEntries(job, new RecordedRange([], [gap]), Now, Later, Later).Select(entry => entry.Outcome)
         );
     }

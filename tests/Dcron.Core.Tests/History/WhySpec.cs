@@ -206,7 +206,7 @@ public sealed class WhySpec
         Assert.Empty(
             WhyExplainer.ExplainNothingDue(
                 RunnableJob(),
-                [new AccountingEntry(Noon, "Succeeded", "", "n1", Id(0))],
+                [new AccountingEntry(Noon, DueTimeOutcome.Succeeded, "", "n1", Id(0))],
                 Noon.AddMilliseconds(400)
             )
         );
@@ -218,7 +218,7 @@ public sealed class WhySpec
         [
             .. Enumerable
                 .Range(0, 5)
-                .Select(i => new AccountingEntry(Noon.AddMinutes(i), "Succeeded", "", "n1", Id(i))),
+                .Select(i => new AccountingEntry(Noon.AddMinutes(i), DueTimeOutcome.Succeeded, "", "n1", Id(i))),
         ];
 
         Assert.Equal(

@@ -58,7 +58,7 @@ public sealed class DeparturesSpec
                     "",
                     [text[0] == 's' ? NodeRoles.Scheduler : NodeRoles.Executor],
                     ImmutableSortedDictionary<string, string>.Empty,
-                    text.EndsWith('!') ? "unreachable" : "up",
+                    text.EndsWith('!') ? NodeStatus.Unreachable : NodeStatus.Up,
                     0,
                     0,
                     0,

@@ -93,7 +93,17 @@ public sealed class ExitCodesSpec
     public void Warns_of_a_matching_executor_that_ignores_success_codes(string version, string dc, bool warns)
     {
         var tags = ImmutableSortedDictionary<string, string>.Empty;
-        var node = new NodeView("old", "", [NodeRoles.Executor], tags.Add("dc", dc), "up", null, null, null, null)
+        var node = new NodeView(
+            "old",
+            "",
+            [NodeRoles.Executor],
+            tags.Add("dc", dc),
+            NodeStatus.Up,
+            null,
+            null,
+            null,
+            null
+        )
         {
             IsLinked = true,
             Version = version,

@@ -57,7 +57,7 @@ public sealed class JobWarningsSpec
             "",
             [parts[1] == "api" ? NodeRoles.Api : NodeRoles.Executor],
             Tags(parts.ElementAtOrDefault(2) ?? ""),
-            parts[1] is "api" or "drained" ? "up" : parts[1],
+            parts[1] is "api" or "drained" ? NodeStatus.Up : NodeStatusNames.Parse(parts[1]),
             null,
             null,
             null,

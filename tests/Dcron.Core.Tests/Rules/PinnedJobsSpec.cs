@@ -22,7 +22,10 @@ public sealed class PinnedJobsSpec
         var drained = Node("n3", "disk=ssd") with { Drain = new Drain("n3", "", "", Noon) };
 
         Assert.Equal(["ssd"], PinnedToFirstNode(own, other, drained));
-        Assert.Equal(["anywhere", "eu", "ssd"], PinnedToFirstNode(own, drained, other with { Status = "unreachable" }));
+        Assert.Equal(
+            ["anywhere", "eu", "ssd"],
+            PinnedToFirstNode(own, drained, other with { Status = NodeStatus.Unreachable })
+        );
         Assert.Equal(["anywhere", "eu", "ssd"], PinnedToFirstNode(own, other with { Roles = ["scheduler"] }));
         Assert.Empty(PinnedToFirstNode(other, own));
 
@@ -46,7 +49,7 @@ public sealed class PinnedJobsSpec
             "127.0.0.1:1",
             [NodeRoles.Executor],
             Tags(tags),
-            "up",
+            NodeStatus.Up,
             Armed: 0,
             Running: 0,
             Queued: 0,

@@ -40,12 +40,12 @@ internal static class Workflows
     }
 
     public static DueFate Failed(string job, string reason, int day = 0) =>
-        CreateFate(job, Fate.Failed, "Failed", reason, day);
+        CreateFate(job, Fate.Failed, DueTimeOutcome.Failed, reason, day);
 
     public static DueFate Blocked(string job, string by, int day = 0) =>
-        CreateFate(job, Fate.NeverRan, "Skipped", $"after: '{by}' failed, so '{job}' did not run", day);
+        CreateFate(job, Fate.NeverRan, DueTimeOutcome.Skipped, $"after: '{by}' failed, so '{job}' did not run", day);
 
-    private static DueFate CreateFate(string job, Fate fate, string outcome, string reason, int day) =>
+    private static DueFate CreateFate(string job, Fate fate, DueTimeOutcome outcome, string reason, int day) =>
         new(
             JobId.Of(job),
             fate,

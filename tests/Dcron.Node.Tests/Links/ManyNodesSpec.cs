@@ -16,7 +16,7 @@ public sealed class ManyNodesSpec : ApiSpec
             "10.0.0.1:4053",
             ["executor"],
             tags,
-            i == 7 ? "unreachable" : "up",
+            i == 7 ? NodeStatus.Unreachable : NodeStatus.Up,
             1,
             0,
             0,

@@ -15,7 +15,7 @@ public sealed class NodeWordsSpec
 
         Assert.Equal(("stopped", "drained"), (NodeWords.Kind(node), NodeWords.State(node)));
         Assert.Equal(("ok", "up"), (NodeWords.Kind(Node("n2")), NodeWords.State(Node("n2"))));
-        Assert.Equal("unreachable", NodeWords.State(node with { Status = "unreachable" }));
+        Assert.Equal("unreachable", NodeWords.State(node with { Status = NodeStatus.Unreachable }));
     }
 
     private static NodeView Node(string name) =>
@@ -24,7 +24,7 @@ public sealed class NodeWordsSpec
             "127.0.0.1:1",
             [NodeRoles.Executor],
             ImmutableSortedDictionary<string, string>.Empty,
-            "up",
+            NodeStatus.Up,
             Armed: 0,
             Running: 0,
             Queued: 0,

@@ -39,7 +39,7 @@ internal sealed class LinkedNodesBuilder(
     {
         var caller = connections.FindSession(node.Process);
         var pulse = caller?.LastPulse;
-        var status = connections.FindResponsiveSession(node.Process) is null ? "unreachable" : "up";
+        var status = connections.FindResponsiveSession(node.Process) is null ? NodeStatus.Unreachable : NodeStatus.Up;
         return new NodeView(
             node.Name,
             node.Address,

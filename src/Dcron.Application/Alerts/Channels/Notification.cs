@@ -69,10 +69,7 @@ public sealed record Notification(AlertMessage Message, string Cluster, Uri? Pub
     }
 
     /// <summary>Returns the end of the output, where the error usually is.</summary>
-    public string GetOutputTail(Alert alert)
-    {
-        return MaxOutputLength == 0 ? "" : Excerpt.Tail(alert.Output, MaxOutputLength);
-    }
+    public string GetOutputTail(Alert alert) => MaxOutputLength == 0 ? "" : Excerpt.Tail(alert.Output, MaxOutputLength);
 
     private static bool IsProblem(Alert alert) => alert.Kind is not (AlertKind.Recovered or AlertKind.Test);
 

@@ -157,7 +157,7 @@ internal sealed class CrontabWorld : IDisposable
             "",
             [NodeRoles.Scheduler],
             Target.AnyOneNode.Tags,
-            "up",
+            NodeStatus.Up,
             null,
             null,
             null,

@@ -76,7 +76,17 @@ internal sealed class Machine(string name, CrontabWorld world)
     public NodeAttempts Attempts => new([], local!.Running + member!.Running, local.Queued + member.Queued, 0);
 
     public NodeView View =>
-        new(name, "", [NodeRoles.Executor], Target.AnyOneNode.Tags, "up", 0, Attempts.Running, Attempts.Queued, null)
+        new(
+            name,
+            "",
+            [NodeRoles.Executor],
+            Target.AnyOneNode.Tags,
+            NodeStatus.Up,
+            0,
+            Attempts.Running,
+            Attempts.Queued,
+            null
+        )
         {
             MaxRunning = MaxRunning,
             Drain = world.Scheduler.Partition.Nodes.IsDrained(member!.Node.Incarnation)

@@ -1,0 +1,25 @@
+namespace Dcron.Core.Nodes;
+
+/// <summary>A node's membership status in Akka.Cluster, unless the node is unreachable.</summary>
+public enum NodeStatus
+{
+    /// <summary>Any status that this release does not know.</summary>
+    Unknown,
+    Joining,
+    WeaklyUp,
+    Up,
+    Leaving,
+    Exiting,
+    Down,
+    Removed,
+    Unreachable,
+}
+
+public static class NodeStatusNames
+{
+    /// <summary>The name in responses, in messages between nodes and on pages.</summary>
+    public static string ToWireName(this NodeStatus status) => status.ToString().ToLowerInvariant();
+
+    public static NodeStatus Parse(string name) =>
+        Enum.TryParse<NodeStatus>(name, ignoreCase: true, out var status) ? status : NodeStatus.Unknown;
+}
