@@ -79,8 +79,8 @@ internal static class Catalogue
             "--jobs --settle",
             s => s.GetJobCounts(20, 100_000).Select(jobs => new Many(jobs, s.GetTiming(10, 0).Settle))
         ),
-        // Code that runs once a second is recompiled after 30 calls and again after 60. Settle for longer, so that the
-        // JIT is not measured.
+        // The JIT recompiles once-a-second code after 30 calls and again after 60. A longer warm-up keeps that out of
+        // the measurement.
         new(
             "idle",
             "100 jobs due hourly: CPU and memory of a node and of an executor that have nothing to do",
@@ -190,9 +190,9 @@ internal static class Catalogue
     private static IEnumerable<Workload> BurstWorkloads(ScaleOptions s) =>
         s.GetJobCounts(20, 20_000).Select(jobs => CreateMinutelyWorkload(s, "burst", jobs, isBurst: true));
 
-    // With the default retention, these jobs would first be trimmed after 17 hours, and then each once an hour. So
-    // every seventh keeps only one run, and is trimmed every minute from its second run on. Seven shares no factor with
-    // the jobs' seconds or their errors.
+    // With the default retention, these jobs' history would first be trimmed after 17 hours, and then hourly. To
+    // simulate that load, every seventh job keeps only one run, and is trimmed every minute from its second run on.
+    // Seven is coprime with 60 and 50, so these jobs are spread evenly over due seconds and error responses.
     private static Workload CreateMinutelyWorkload(ScaleOptions s, string name, int jobs, bool isBurst) =>
         new(name, jobs, s.Short ? 1 : 60, isBurst) { Keep = 1, KeepEvery = 7 };
 

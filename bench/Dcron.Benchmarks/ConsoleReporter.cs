@@ -29,7 +29,6 @@ internal static class ConsoleReporter
 
     public static void Print(string note) => Console.WriteLine($"  {note}");
 
-    /// <summary>Prints the footer that follows a report's figures.</summary>
     public static void PrintFooter(Report report)
     {
         if (report.Failure is { } failure)

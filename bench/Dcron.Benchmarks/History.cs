@@ -77,5 +77,4 @@ internal static class History
     private static string FormatTime(long second) => $"{DateTimeOffset.FromUnixTimeSeconds(second):s}Z";
 }
 
-/// <summary>The number of successful runs in a window, and their start lateness in milliseconds.</summary>
 internal sealed record Runs(long Count, double P50, double P99, double Worst);

@@ -18,7 +18,6 @@ internal static class Measures
     public static double CpuSecondsWithChildren(int process) =>
         WithShims(process).Sum(one => ReadStatFields(one)[11..15].Sum()) / TicksPerSecond;
 
-    /// <summary>The current resident set size (RSS).</summary>
     public static double ResidentMiB(int process) => SumProcFieldMiB(process, "status", "VmRSS:");
 
     /// <summary>
@@ -39,7 +38,7 @@ internal static class Measures
     public static int CountOpenFiles(int process) =>
         WithShims(process).Sum(one => Directory.EnumerateFileSystemEntries($"/proc/{one}/fd").Count());
 
-    /// <summary>Empty for a release without a shim, and for any other program.</summary>
+    /// <summary>Empty for a Dcron release that has no shim, and for a process that is not a node.</summary>
     public static IReadOnlyList<int> FindShims(int node) =>
         [.. FindChildren(node).Where(child => child.Name == ShimName).Select(child => child.Id)];
 
@@ -109,7 +108,6 @@ internal static class Measures
             .Sum(line => double.Parse(line[name.Length..].Replace("kB", "").Trim(), CultureInfo.InvariantCulture));
 }
 
-/// <summary>CPU seconds, and bytes written to the disk.</summary>
 internal readonly record struct Spent(double CpuSeconds, double BytesWritten)
 {
     public static Spent ForProcess(int process) =>
@@ -137,7 +135,6 @@ internal readonly record struct Spent(double CpuSeconds, double BytesWritten)
     public static Spent operator +(Spent a, Spent b) =>
         new(a.CpuSeconds + b.CpuSeconds, a.BytesWritten + b.BytesWritten);
 
-    /// <summary>The usage since <paramref name="before"/>, divided by the number of fires.</summary>
     public Spent PerFireSince(Spent before, long fires) =>
         new((CpuSeconds - before.CpuSeconds) / fires, (BytesWritten - before.BytesWritten) / fires);
 }
@@ -150,7 +147,6 @@ internal sealed class CpuMeter(int process)
 
     public double Seconds => Measures.CpuSeconds(process) - before;
 
-    /// <summary>Cores in use, on average.</summary>
     public double Cores => Seconds / TimeProvider.System.GetElapsedTime(since).TotalSeconds;
 }
 

@@ -2,8 +2,7 @@ using System.Diagnostics;
 
 namespace Dcron.Benchmarks;
 
-/// <summary>A third-party scheduler in a child process, which replies to each command line with one line.</summary>
-/// <param name="durable">True to give the scheduler a PostgreSQL server.</param>
+/// <summary>A third-party scheduler in a child process. It replies to each command with one line.</summary>
 internal sealed class PeerProcess(string runtime, string program, string name, bool durable) : IAsyncDisposable
 {
     private static readonly TimeSpan ReplyTimeout = TimeSpan.FromMinutes(20);

@@ -1,8 +1,7 @@
 namespace Dcron.Benchmarks;
 
-/// <param name="Settle">The warm-up time, in which the node compiles its hot paths and runs the attempts that it armed
-/// under lighter load.</param>
-/// <param name="Seconds">The length of the measurement.</param>
+/// <param name="Settle">Lets the node compile its hot paths and run the attempts that it armed under lighter
+/// load.</param>
 internal sealed record Timing(TimeSpan Settle, int Seconds)
 {
     public Task SettleAsync() => Task.Delay(Settle, TimeProvider.System);
@@ -14,13 +13,12 @@ internal sealed record Timing(TimeSpan Settle, int Seconds)
 }
 
 /// <summary>The range of due times to measure.</summary>
-/// <param name="From">The first due time, in Unix seconds.</param>
 internal sealed record Window(long From, int Seconds)
 {
     /// <summary>Meters are read this long before a whole second, so that reading them delays no job.</summary>
     public static readonly TimeSpan ReadLeadTime = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>The exclusive end, in Unix seconds.</summary>
+    /// <summary>Exclusive.</summary>
     public long To => From + Seconds;
 
     public Task WaitForStartAsync() => WaitUntilJustBeforeAsync(From);

@@ -1,9 +1,7 @@
 namespace Dcron.Benchmarks;
 
-/// <summary>
-/// Measures the cost of TLS. The scheduler and the executor are separate nodes, so every order, report and record
-/// crosses the network.
-/// </summary>
+/// <summary>Measures the cost of TLS. The scheduler and the executor are separate nodes, so all messages between them
+/// cross the network.</summary>
 internal sealed class Tls(int jobs, Timing timing) : Scenario
 {
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(120);

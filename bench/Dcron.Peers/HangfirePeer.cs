@@ -29,10 +29,8 @@ public sealed class HangfirePeer : IPeer
         );
     }
 
-    /// <summary>
-    /// Uses the run's creation second as its due time, which saves a query. That second is never earlier, so the error
-    /// favours Hangfire.
-    /// </summary>
+    /// <summary>Uses the run's creation second as its due time, which saves a query. It is never before the real due
+    /// time, so any error favours Hangfire.</summary>
     public static void Noop(PerformContext context) =>
         Starts.Note(new DateTimeOffset(context.BackgroundJob.CreatedAt.ToUniversalTime()));
 

@@ -1,7 +1,7 @@
-// Another scheduler under the load of ./build.sh bench peers, which starts this program and gets a line for each line:
-//   jobs N         have N no-op jobs, each due every second
-//   calls P FILE   have an HTTP job for each line "SECOND URL" of the file, due in that second of every P seconds
-//   late FROM TO   the milliseconds by which each run was late that was due in these Unix seconds
+// Hosts a third-party scheduler for ./build.sh bench peers, and answers each input line with one output line. "jobs N"
+// adds no-op jobs, each due every second, up to a total of N. "calls P FILE" adds an HTTP job for each "SECOND URL"
+// line of the file, due at that second of every P seconds. "late FROM TO" prints the lateness in milliseconds of each
+// run due in that range of Unix seconds.
 using Dcron.Peers;
 
 var database = Environment.GetEnvironmentVariable("PEER_DATABASE") is { Length: > 0 } given ? given : null;

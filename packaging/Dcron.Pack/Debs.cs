@@ -9,10 +9,11 @@ namespace Dcron.Pack;
 /// </summary>
 internal sealed class Debs(Plan plan, string platform, string architecture)
 {
-    // A staging directory. Nothing runs from here: see postinst.
+    // Nothing runs from this directory: see postinst.
     private const string UnpackedDirectory = "usr/lib/dcron/unpacked";
 
-    // A drop-in cannot remove a dependency, so the unit's network dependency is in this file, which dcron-cron diverts.
+    // A systemd drop-in cannot remove a dependency. So the unit's network dependency is in this separate file, which
+    // the dcron-cron package replaces with dpkg-divert.
     private const string DropInPath = "usr/lib/systemd/system/dcrond.service.d/startup.conf";
 
     public void Write(Entry[] help)
@@ -67,7 +68,7 @@ internal sealed class Debs(Plan plan, string platform, string architecture)
             [
                 Entry.FromSourceFile("etc/pam.d/dcron-cron", "debian/dcron-cron.pam"),
                 Entry.FromSourceFile(DropInPath, "debian/dcron-cron.conf"),
-                // A removed cron leaves a dpkg-statoverride, which would make a regular file setgid.
+                // A symlink, because removing cron leaves a dpkg-statoverride that would make a regular file setgid.
                 Entry.CreateSymlink("usr/bin/crontab", "dcrond"),
                 Entry
                     .FromSourceFile("usr/share/man/man1/crontab.1", "debian/crontab.1")

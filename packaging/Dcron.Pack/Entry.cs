@@ -19,7 +19,7 @@ internal sealed record Entry(string Name, Func<Stream> Open)
 
     public UnixFileMode Mode { get; init; } = Readable;
 
-    /// <summary>The symbolic link's target. Null for a regular file.</summary>
+    /// <summary>Null for a regular file.</summary>
     public string? Target { get; init; }
 
     public long Length => Read(content => content.Length);

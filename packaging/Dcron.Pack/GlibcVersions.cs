@@ -6,7 +6,7 @@ namespace Dcron.Pack;
 /// <summary>Detects when an update of a native library raises the glibc version that the packages require.</summary>
 internal static partial class GlibcVersions
 {
-    /// <summary>The minimum version that the deb and the manual state.</summary>
+    /// <summary>The minimum version stated in the Debian package and the manual.</summary>
     private static readonly Version DocumentedMinimum = new(2, 34);
 
     /// <exception cref="IOException">A program or library in the directory needs a later glibc version.</exception>

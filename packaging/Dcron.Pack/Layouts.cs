@@ -13,7 +13,7 @@ internal static class Layouts
 
     public static async Task PublishAsync(Plan plan)
     {
-        // Precompiling is most of the work, and its result does not depend on the C library.
+        // Precompiling is most of the work and does not depend on libc, so musl reuses glibc's.
         var muslReusesGlibc = plan.Platforms.Contains(Musl) && plan.Platforms.Contains(Glibc);
         var precompiled = plan.Platforms.Where(platform => !plan.IsForTests && !(muslReusesGlibc && platform == Musl));
         Console.Write(
@@ -43,7 +43,7 @@ internal static class Layouts
             Precompiled.CopyInto(plan.GetLayoutDirectory(Plan.HostLinuxPlatform), published);
     }
 
-    // If both projects have a library, keep the node's copy, which is the same version or later.
+    // If both projects have a library, keeps the node's copy, which is the same version or later.
     private static void Merge(Plan plan, string platform)
     {
         var layout = plan.GetLayoutDirectory(platform);

@@ -49,7 +49,7 @@ public static class CrontabHosting
                         Props.Create(() => new LocalPlannerActor(settings, node, crontabs, store, boot, clock)),
                         "planner"
                     );
-                    // Its work never moves to another node, so it needs neither a fence nor a short lease.
+                    // Local jobs never move to another node, so they need no fencing and no short lease.
                     StartExecutor(
                         system,
                         own with
@@ -65,11 +65,9 @@ public static class CrontabHosting
                 }
             );
 
-    /// <summary>
-    /// For a node that has stopped watching crontabs. The shim of a line that was running would otherwise wait for it
-    /// forever.
-    /// </summary>
-    /// <returns>Whether there was such a shim.</returns>
+    /// <summary>Releases the shims of a node that no longer watches crontabs, which would otherwise wait for the node
+    /// forever.</summary>
+    /// <returns>Whether any shim was released.</returns>
     public static bool ReleaseLocalShims(DcronSettings settings, string folder)
     {
         if (!Directory.Exists(folder))

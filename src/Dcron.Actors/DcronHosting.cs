@@ -194,7 +194,7 @@ public static class DcronHosting
         system.ActorOf(Props.Create(() => new ProjectionActor(projection, scheduler, clock)), ProjectionActor.Name);
     }
 
-    /// <summary>The client of a running node.</summary>
+    /// <summary>Creates the client of a running node.</summary>
     /// <param name="projection">The read model to refresh after changes, or null if the node has none.</param>
     public static IDcronClient CreateClient(
         ActorSystem system,
@@ -250,8 +250,7 @@ public static class DcronHosting
             ClusterPeers.MembershipName
         );
 
-        // Deregister on graceful shutdown, so that the next node to start need not wait to detect that this one is
-        // gone.
+        // Deregister on graceful shutdown, so the next node to start need not wait for a timeout.
         var shutdown = CoordinatedShutdown.Get(system);
         shutdown.AddTask(CoordinatedShutdown.PhaseBeforeClusterShutdown, "leave-in-order", () =>
         {
@@ -281,7 +280,7 @@ public static class DcronHosting
         NodeCrontabs? crontabs
     )
     {
-        // Fail at startup, not at the first job, if this file is unusable or the node is already running.
+        // Fail at startup, not at the first job, if the ledger is unusable or the node already runs.
         using var starts = StartLedger.Open(
             settings.StartsFile,
             incarnation,

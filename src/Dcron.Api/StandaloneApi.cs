@@ -6,10 +6,8 @@ using Dcron.Core.Findings;
 
 namespace Dcron.Api;
 
-/// <summary>
-/// The HTTP API of a node that runs without its store or cluster. It serves the health routes, and an error with the
-/// cause for everything else.
-/// </summary>
+/// <summary>The HTTP API of a node without its store or cluster. Only the health routes work; others return the cause
+/// as an error.</summary>
 public static class StandaloneApi
 {
     /// <param name="tokens">Null if authentication is disabled.</param>

@@ -16,7 +16,7 @@ internal static class Connections
     /// <summary>Timeout for connecting and authenticating.</summary>
     public static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(60);
 
-    /// <summary>The server certificate validator for a job, or null to use the system's trust store.</summary>
+    /// <summary>Returns null if the system's trust store applies.</summary>
     public static RemoteCertificateValidationCallback? CreateCertificateValidator(ConnectorWork work)
     {
         if (work.Flag("tls.skipVerify"))

@@ -6,22 +6,17 @@ using NATS.Client.Core;
 
 namespace Dcron.Connectors;
 
-/// <summary>
-/// What JetStream adds to publishing: a message ID for deduplication, and the stream's acknowledgement.
-/// </summary>
+/// <summary>Message deduplication and acknowledgement for publishing to JetStream.</summary>
 internal static class JetStreamPublish
 {
     public const string IdHeader = "Nats-Msg-Id";
 
-    /// <summary>
-    /// A deduplication ID that is the same for every attempt of an execution. Null if the job sets its own.
-    /// </summary>
+    /// <summary>The ID is the same for all attempts of an execution. Null if the job sets its own.</summary>
     public static string? CreateMessageId(ConnectorWork work)
     {
         if (Header(IdHeader) is not null)
             return null;
-        // Two clusters can have the same execution ID and share a stream. The hash keeps their different messages from
-        // counting as duplicates.
+        // Clusters that share a stream can have equal execution IDs. The hash keeps their messages distinct.
         var hash = SHA256.HashData([.. Encoding.UTF8.GetBytes(work.Text("subject") + " "), .. work.Body()]);
         return $"{Header("X-Dcron-Execution-Id")}:{Convert.ToHexStringLower(hash, 0, 8)}";
 
@@ -29,7 +24,7 @@ internal static class JetStreamPublish
             work.Headers().FirstOrDefault(header => header.Name.Equals(name, StringComparison.OrdinalIgnoreCase)).Value;
     }
 
-    /// <returns>A line for the output.</returns>
+    /// <returns>A line for the attempt's output.</returns>
     /// <exception cref="ConnectorException">No stream acknowledged the message.</exception>
     public static async Task<string> WaitForAcknowledgementAsync(
         INatsSub<byte[]> replies,

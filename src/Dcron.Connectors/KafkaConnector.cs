@@ -31,8 +31,8 @@ public sealed class KafkaConnector : IConnector
             .SetErrorHandler(
                 (_, error) =>
                 {
-                    // One broker's error is not fatal, because another may accept the record. Authentication would fail
-                    // on all of them.
+                    // Another broker may still accept the record, unless the error is fatal or an authentication
+                    // failure.
                     if (error.IsFatal || error.Code == ErrorCode.Local_Authentication)
                         Fail(error.Reason);
                     else if (error.Code != ErrorCode.Local_AllBrokersDown)

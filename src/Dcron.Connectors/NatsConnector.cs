@@ -48,7 +48,7 @@ public sealed class NatsConnector : IConnector
         }
         finally
         {
-            // Connecting cannot be cancelled. It publishes nothing, so it is left to time out in the background.
+            // A connect cannot be cancelled. It publishes nothing, so it may time out in the background.
             var closing = CloseAsync(connection, connecting);
             if (connecting.IsCompleted)
                 await closing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -94,8 +94,8 @@ public sealed class NatsConnector : IConnector
         await connection.DisposeAsync();
     }
 
-    // Captures server errors from the library's log, which the reader writes in order. Its error event could arrive
-    // after the PONG.
+    // Captures server errors from the library's log, which is written in protocol order. The library's error event
+    // could arrive after the PONG.
     private sealed class ErrorCapturingLogger : ILoggerFactory, ILogger
     {
         public string? ServerError { get; private set; }

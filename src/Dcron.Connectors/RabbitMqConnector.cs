@@ -78,7 +78,8 @@ public sealed class RabbitMqConnector : IConnector
     // Declaring an existing queue fails unless all its arguments match, such as the type of a quorum queue.
     private static async Task<bool> QueueExistsAsync(IConnection connection, string queue, CancellationToken stop)
     {
-        // The broker closes the channel if the queue is missing, so this needs its own. It ends with the connection.
+        // Uses a separate channel, because the broker closes it if the queue is missing. It is disposed with the
+        // connection.
         var channel = await connection.CreateChannelAsync(cancellationToken: stop);
         try
         {

@@ -81,12 +81,12 @@ internal sealed record NodeCommandLine(string[] Files, string[] Settings, bool P
         }
         catch (ConfigException)
         {
-            // Loading the configuration reports it.
+            // The error is reported when the configuration is loaded.
             return null;
         }
     }
 
-    // Unlike File.Exists, this returns true for an inaccessible file, so that the error is reported.
+    // An inaccessible file counts as existing, so that its error is reported.
     private static bool Exists(string file)
     {
         try

@@ -92,7 +92,7 @@ internal sealed class NodeLifecycle(
         }
     }
 
-    // Create it first, because it would not be private if it were created implicitly as a parent directory.
+    // Created explicitly: as an implicit parent directory, it would not be private.
     private static void CreateDataDir(string path)
     {
         try

@@ -115,7 +115,8 @@ public sealed class RunnerSet
         return runner.RunAsync(run, stop);
     }
 
-    // Only the runner sees secret values. The ledger, the starts file and reports keep the unresolved attempt.
+    // Only the runner sees secret values. The executor's ledger, its file of started attempts and its reports keep the
+    // unresolved attempt.
     private async ValueTask<RunEnd> SetUpAndRunAsync(IWorkRunner runner, Run run, CancellationToken stop)
     {
         var secrets = new Dictionary<string, string>();

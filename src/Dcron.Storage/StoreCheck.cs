@@ -33,7 +33,7 @@ public static class StoreCheck
         return await PrepareHistoryAsync(config, cancel) is { } damage ? [.. warnings, damage] : warnings;
     }
 
-    /// <summary>The part of <see cref="RunAsync"/> that writes nothing to a server.</summary>
+    /// <summary>The checks of <see cref="RunAsync"/> that do not write to a database server.</summary>
     public static async Task<IReadOnlyCollection<string>> CheckAccessAsync(
         StorageOptions config,
         CancellationToken cancel
@@ -52,9 +52,7 @@ public static class StoreCheck
         return warnings;
     }
 
-    /// <summary>
-    /// Converts a startup failure caused by the data directory into a store error. Null for other causes.
-    /// </summary>
+    /// <summary>Converts a startup failure in the data directory to a store error. Null otherwise.</summary>
     public static StartException? FindStoreError(Exception fault)
     {
         for (var cause = fault; cause is not null; cause = cause.InnerException)
@@ -141,8 +139,8 @@ public static class StoreCheck
             );
     }
 
-    // Members that start with this node must elect a leader first. A request waits for that until its deadline, but a
-    // health check does not.
+    // etcd members that start with this node must first elect a leader. A normal request waits for the election until
+    // its deadline, but a health check does not.
     private static async Task WaitForEtcdAsync(EtcdSettings settings, CancellationToken cancel)
     {
         using var connection = new EtcdConnection(settings, TimeProvider.System);
@@ -239,8 +237,8 @@ public static class StoreCheck
     private static string GetSqlitePath(SqlStore store) =>
         new SqliteConnectionStringBuilder(store.ConnectionString).DataSource;
 
-    // WAL mode persists in the file, but synchronous is set per connection. Its default, FULL, loses no commit in a
-    // power failure. A SQLite build with a weaker default is rejected.
+    // Enables WAL mode, which persists in the file. The synchronous pragma is per connection, so its default must be at
+    // least FULL, which loses no commit in a power failure.
     private static async Task PrepareSqliteAsync(DbConnection connection, CancellationToken cancel)
     {
         var mode = await QueryScalarAsync(connection, "PRAGMA journal_mode=WAL", cancel);

@@ -61,8 +61,8 @@ public sealed partial class Routes : IDisposable
         }
     }
 
-    // Notifies the browser first, so that it can save drafts. All components and their subscriptions end regardless of
-    // its response.
+    // Notifies the browser first, so that it can save drafts. All components and their subscriptions are disposed
+    // whether or not the browser responds.
     private async Task EndSessionAsync()
     {
         var told = NotifyBrowserAsync();

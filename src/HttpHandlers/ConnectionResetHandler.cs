@@ -2,11 +2,9 @@ using System.Net.Sockets;
 
 namespace Dcron.HttpHandlers;
 
-/// <summary>
-/// Reports a connection that was reset right after it was established like any other failure to connect.
-/// <see cref="SocketsHttpHandler"/> throws a bare <see cref="SocketException"/> then, which its callers do not expect.
-/// Nothing has been sent at that point.
-/// </summary>
+/// <summary>Converts the bare <see cref="SocketException"/> that <see cref="SocketsHttpHandler"/> throws for a reset
+/// right after connecting into the usual connection error, which callers expect. Nothing has been sent at that
+/// point.</summary>
 internal sealed class ConnectionResetHandler(SocketsHttpHandler inner) : DelegatingHandler(inner)
 {
     protected override async Task<HttpResponseMessage> SendAsync(

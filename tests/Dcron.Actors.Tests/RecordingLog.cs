@@ -2,7 +2,6 @@ using Akka.Event;
 
 namespace Dcron.Actors.Tests;
 
-/// <summary>A logger that records its lines for assertions.</summary>
 internal sealed class RecordingLog() : LoggingAdapterBase(DefaultLogMessageFormatter.Instance)
 {
     public List<(LogLevel Level, string Text)> Lines { get; } = [];

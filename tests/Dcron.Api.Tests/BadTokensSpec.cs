@@ -77,7 +77,7 @@ public sealed class BadTokensSpec : IAsyncLifetime
                     (status, status == 401 ? "Bearer realm=\"dcron\"" : ""),
                     (answer.Status, answer.Headers.WwwAuthenticate.ToString())
                 );
-                // DkronWordingSpec pins the texts of /v1.
+                // DkronWordingSpec checks the error texts of /v1.
                 if (status == 200 || path == "/api/jobs")
                     Assert.Contains(said, answer.Text);
                 Assert.DoesNotContain(validToken.Secret, answer.Text);

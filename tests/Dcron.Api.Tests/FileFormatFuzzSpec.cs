@@ -4,7 +4,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Api.Tests;
 
-/// <summary>Libraries parse these formats. Dcron bounds their cost and turns their exceptions into messages.</summary>
+/// <summary>Libraries parse these formats. Dcron limits their cost and reports their exceptions.</summary>
 public sealed class FileFormatFuzzSpec
 {
     private static readonly string[] Yaml =

@@ -226,8 +226,8 @@ internal sealed class Run(Options options, Action<string> log) : IAsyncDisposabl
             && JsonNode.Parse(body)!["unreached"] is null or JsonArray { Count: 0 };
     }
 
-    // A job that queues its overlapping runs may have minutes of backlog, so only a wait without progress counts
-    // against the cluster.
+    // A job that queues overlapping runs may have minutes of backlog, so the timeout applies only while there is no
+    // progress.
     private static async Task<IReadOnlyList<string>> WaitForOpenExecutionsAsync(
         Collector collector,
         CancellationToken stop
@@ -243,8 +243,7 @@ internal sealed class Run(Options options, Action<string> log) : IAsyncDisposabl
         {
             if ((open = (await collector.GetJobsAsync()).Open).Count > 0)
                 return open.Count < fewest;
-            // A dependent job may start a moment after its upstream job has ended, and a record may follow the end by a
-            // moment.
+            // Dependent jobs start, and history records are written, shortly after an execution ends.
             await Wait.ForAsync(QuietPeriod, stop);
             return (open = (await collector.GetJobsAsync()).Open).Count < fewest;
         }

@@ -2,7 +2,6 @@ using System.Text.Json;
 
 namespace Dcron.Cli.Tests;
 
-/// <summary>Covers <c>dcron run</c>.</summary>
 public sealed class RunVerbSpec
 {
     private const string Id = "backup.20261124T070000Z.m1";

@@ -12,7 +12,7 @@ using Dcron.Runners.Output;
 
 namespace Dcron.Connectors.Tests;
 
-/// <summary>Runs a job's work with the runners of a node. The only available secret is <c>bus</c>.</summary>
+/// <summary>Runs a job's work with a node's real runners. The only available secret is <c>bus</c>.</summary>
 internal sealed class Attempt
 {
     public const string Password = "p@ss/word:1",

@@ -86,8 +86,8 @@ public sealed class ConnectorWorkSpec
         Assert.DoesNotContain("hunter2", problems, StringComparison.Ordinal);
     }
 
-    // Release 0.2.0 runs exactly the executor "dcron-connector:nats". It keeps any other as foreign work, which it
-    // masks and fails.
+    // Release 0.2.0 runs only the exact executor name "dcron-connector:nats". It stores any other as foreign work,
+    // masks its settings and fails its attempts.
     [Theory]
     [InlineData("jetstream", "false", "dcron-connector:nats")]
     [InlineData("jetstream", "true", "dcron-connector:nats/2")]

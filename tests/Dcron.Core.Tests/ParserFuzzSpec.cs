@@ -83,7 +83,8 @@ public sealed class ParserFuzzSpec
 
     private static bool ParseSchedule(string text)
     {
-        // A translated expression counts as understood, so that the corpus covers the other dialects too.
+        // An expression with a suggested translation counts as parsed, so that the fuzzer also covers other cron
+        // dialects.
         if (!ScheduleParser.TryParse(text, "Europe/Berlin", JobId.Of("a"), out var schedule, out var problems))
             return problems.Any(problem => problem.Message.Contains("; in Dcron, write", StringComparison.Ordinal));
         Assert.False(schedule.Next(Now) <= Now);

@@ -10,7 +10,7 @@ public sealed class RegexTimeoutsSpec
 {
     private const RegexOptions Options = RegexOptions.ExplicitCapture;
 
-    // Users write the patterns of expectedBody. The node's configuration patterns allow a minute.
+    // Exempt: users write the expectedBody patterns, and patterns in the node configuration have a timeout of a minute.
     private static readonly string[] Exempt = ["BodyPatterns.cs", "Expected.cs", "NodeConfigReader.cs"];
 
     [Fact]

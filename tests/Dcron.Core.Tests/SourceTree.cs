@@ -1,6 +1,5 @@
 namespace Dcron.Core.Tests;
 
-/// <summary>Enumerates the repository's source files.</summary>
 internal static class SourceTree
 {
     /// <summary>C# and Razor files under a repository directory, excluding build output.</summary>

@@ -35,13 +35,12 @@ internal sealed record CliRun(int ExitCode, string Out, string Error)
     /// <summary>Ends lines with LF on Windows too, so that one expected text serves every platform.</summary>
     public static StringWriter CreateWriter() => new() { NewLine = "\n" };
 
-    /// <summary>Keeps the context file in that directory on every platform.</summary>
+    /// <summary>Stores the CLI context file in the given directory on every platform.</summary>
     public static Func<Terminal, Terminal> WithConfigIn(
         string folder,
         params (string Name, string Value)[] variables
     ) => WithVariables([("XDG_CONFIG_HOME", folder), ("APPDATA", folder), .. variables]);
 
-    /// <summary>Adds environment variables to the run.</summary>
     public static Func<Terminal, Terminal> WithVariables(params (string Name, string Value)[] variables) =>
         terminal =>
             terminal with

@@ -145,7 +145,7 @@ internal sealed class Deployment : IDisposable
     {
         var stream = new YamlStream();
         stream.Load(new StringReader(Page.Load($"packaging/{file}").Text));
-        // Resolve merge keys in file order, so that a merged mapping is already resolved itself.
+        // Resolves YAML merge keys in file order, so that a mapping is resolved before it is merged.
         foreach (var map in stream.Documents[0].AllNodes.OfType<YamlMappingNode>().ToList())
         {
             if (!map.Children.Remove("<<", out var merged))

@@ -1,6 +1,5 @@
 namespace Dcron.Fixtures;
 
-/// <summary>Cleans up the directories of processes that a test has stopped.</summary>
 internal static class Folders
 {
     /// <summary>

@@ -10,10 +10,8 @@ using Microsoft.IdentityModel.Tokens;
 
 namespace Dcron.Fixtures;
 
-/// <summary>
-/// An OpenID Connect provider on loopback whose tokens, keys and user info a test sets, to imitate what hosted
-/// providers document.
-/// </summary>
+/// <summary>A loopback OpenID Connect provider that imitates hosted providers. Tests set its tokens, keys and user
+/// info.</summary>
 internal sealed class ScriptedProvider : IAsyncDisposable
 {
     private readonly WebApplication app;

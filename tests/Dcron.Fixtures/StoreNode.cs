@@ -19,10 +19,8 @@ using Serilog.Events;
 
 namespace Dcron.Fixtures;
 
-/// <summary>
-/// The part of a scheduler node that runs a real etcd: a data directory, settings, a log, and one client that lives
-/// from start to stop.
-/// </summary>
+/// <summary>A real etcd member as a scheduler node runs it, with a data directory, settings, a log and one long-lived
+/// client.</summary>
 internal sealed class StoreNode : TimeProvider, ILogEventSink, IAsyncDisposable
 {
     private static readonly ConcurrentDictionary<string, bool> Revoked = new();

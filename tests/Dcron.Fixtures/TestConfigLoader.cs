@@ -14,7 +14,7 @@ internal sealed class TestConfigLoader : IDisposable
 
     public string Folder => folder;
 
-    /// <summary>Writes a file without naming it on the command line, for others to include.</summary>
+    /// <summary>Writes a file that other configuration files can include. It is not loaded directly.</summary>
     public TestConfigLoader Write(string name, string text)
     {
         var path = Path.Combine(folder, name);

@@ -43,7 +43,7 @@ internal sealed class TestMachine(string name) : IAsyncDisposable
             $"akka.remote.dot-netty.tcp.port={RemotingPort}",
         ];
 
-    // The context file then has the same path on Windows as elsewhere.
+    // Gives the CLI context file the same path on Windows as on other platforms.
     private string AppData => Path.Combine(Home, ".config");
 
     public static string ExtractToken(CliRun run) =>

@@ -11,8 +11,7 @@ public sealed partial class FolderCyclesSpec
 {
     private const string Root = "(root)";
 
-    // Exempt from the rule for the root directory, because its public entry point is in the root namespace and cannot
-    // move.
+    // This project's root directory is exempt, because its public entry point must stay there.
     private const string Plugin = "Akka.Persistence.Etcd";
 
     private static readonly string Source = Repository.PathOf("src");

@@ -113,7 +113,7 @@ public sealed class BlockedSetUpSpec : IDisposable
     {
         using var stop = new CancellationTokenSource();
         var ending = runners.RunAsync(run, stop.Token).AsTask();
-        // Without a secret the set-up does not block, and the clock must not abandon it.
+        // Without a secret the setup does not block, so wait for it before advancing the clock.
         if (Equals(run.Attempt.Work, Nats))
             await Runs.Until(() => run.Output.Written > 0, "the connector has started");
         await stop.CancelAsync();

@@ -7,7 +7,6 @@ using Dcron.Runners.Output;
 
 namespace Dcron.Runners.Tests;
 
-/// <summary>Helpers that create test runs and await them with a timeout.</summary>
 internal static class Runs
 {
     public const string Node = "n1";

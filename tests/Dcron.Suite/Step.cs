@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Dcron.Suite;
 
-/// <summary>One program of a stage. Its output goes to a log, because several run at once.</summary>
+/// <summary>One program of a stage. Its output goes to a log file, because steps run concurrently.</summary>
 internal sealed record Step(string Name, string Program, string[] Arguments)
 {
     public const string Logs = "artifacts/test-results";

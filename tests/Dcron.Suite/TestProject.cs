@@ -32,7 +32,7 @@ internal sealed record TestProject(string Name)
             .Descendants("AssemblyAttribute")
             .Any(attribute => (string?)attribute.Attribute("Include") == "Dcron.Testing.SystemTestAttribute");
 
-    /// <param name="filter">Options of xunit's runner.</param>
+    /// <param name="filter">Filter options for the xunit runner.</param>
     public async Task<Result> RunAsync(string[] filter)
     {
         var trx = Path.Combine(Step.Logs, Title + ".trx");
@@ -70,7 +70,7 @@ internal sealed record TestProject(string Name)
     private static string GetSpecName(XElement test) =>
         Path.GetFileNameWithoutExtension(test.Attribute("testName")!.Value.Split('(')[0]);
 
-    // xunit gives no reason for an explicit test.
+    // xunit gives no skip reason for a test that is marked Explicit.
     private static string GetSkipReason(XElement test) =>
         test.Descendants().FirstOrDefault(part => part.Name.LocalName is "Message" or "StdOut")?.Value.Trim()
             is { Length: > 0 } reason

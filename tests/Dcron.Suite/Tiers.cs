@@ -139,7 +139,7 @@ internal sealed class Tiers(Report report)
         foreach (var project in TestProject.All)
             Precompiled.CopyInto(project.Folder);
 
-        // The package tests come first: they compile an earlier release, and the compiler is still warm.
+        // Package tests run first: they build an earlier release while the compiler server is warm.
         await report.RunStageAsync("Packages, servers, benchmark, chaos and unit tests", () =>
             RunInTwoLanesAsync(QuickProjects, [], RunPackageTestsAsync, async () =>
             {

@@ -25,18 +25,16 @@ using Xunit.v3;
 
 namespace Dcron.SystemTests;
 
-/// <summary>
-/// Runs test collections in a fixed order, which xunit's own runner does not, and up to doubles the parallelism while
-/// CPUs are idle. Fixed parallelism either leaves CPUs idle while specs wait, or slows every spec, so that its nodes
-/// use CPU for longer.
-/// </summary>
+/// <summary>Runs test collections in a fixed order, which xunit's own runner does not, and raises the parallelism to at
+/// most double while CPUs are idle. Fixed parallelism either leaves CPUs idle while specs wait, or slows every spec, so
+/// that its nodes use CPU for longer.</summary>
 public sealed class AdaptiveTestFramework : XunitTestFramework
 {
     private const int BusyPercent = 85;
 
     private static readonly TimeSpan SampleInterval = TimeSpan.FromSeconds(1.5);
 
-    // These start first, so that none of them runs alone at the end.
+    // These collections start first, so that none of them runs alone at the end.
     private static readonly string[] SlowestCollections =
     [
         nameof(TlsUpgradeSpec),

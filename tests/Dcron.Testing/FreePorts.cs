@@ -16,8 +16,8 @@ public static class FreePorts
     // Concurrent test runs start at different offsets.
     private static int offset = Random.Shared.Next(Count);
 
-    // Other test processes use the same range, so each process reserves a number by holding its UDP port until it
-    // exits.
+    // Other test processes use the same range, so each process reserves a port by binding the UDP port of the same
+    // number until it exits.
     private static readonly ConcurrentBag<UdpClient> Claims = [];
 
     public static int Next()

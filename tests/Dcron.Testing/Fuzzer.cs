@@ -15,7 +15,7 @@ public sealed class Fuzzer(IReadOnlyList<byte[]> corpus, Func<byte[], bool> pars
     private const long MaxAllocatedBytes = 64 << 20;
     private const int MaxFindings = 10;
 
-    /// <summary>Far more than any input needs on a busy machine.</summary>
+    /// <summary>Far longer than any input takes, even on a busy machine.</summary>
     private static readonly TimeSpan HangTimeout = TimeSpan.FromSeconds(30);
 
     private static readonly byte[][] EdgeCases =
@@ -49,7 +49,7 @@ public sealed class Fuzzer(IReadOnlyList<byte[]> corpus, Func<byte[], bool> pars
 
     private byte[] current = [];
 
-    /// <summary>For a parser of text. Bytes that are not UTF-8 arrive as replacement characters.</summary>
+    /// <summary>Creates a fuzzer for a text parser. Invalid UTF-8 becomes replacement characters.</summary>
     public static Fuzzer ForText(IEnumerable<string> corpus, Func<string, bool> parse) =>
         new([.. Utf8(corpus)], bytes => parse(Encoding.UTF8.GetString(bytes)));
 

@@ -13,7 +13,7 @@ public static class TestCache
     private static string Home =>
         Environment.GetFolderPath(Environment.SpecialFolder.UserProfile, Environment.SpecialFolderOption.DoNotVerify);
 
-    /// <summary>An absolute path in the cache. It creates nothing.</summary>
+    /// <summary>Returns an absolute path in the cache, without creating it.</summary>
     public static string PathOf(string relative) => Path.GetFullPath(Path.Combine(Root, relative));
 
     private static string? Variable(string name) =>

@@ -35,7 +35,7 @@ public static class TestDepth
         public override T Generate(PCG pcg, Size? min, out Size size)
         {
             var number = Interlocked.Increment(ref count);
-            // Spread over all bits: PCG's first output from a small state is not random.
+            // Spread the seed over all bits: PCG's first output from a small state is not random.
             return values.Generate(new PCG(number, unchecked(number * 0x9E3779B97F4A7C15)), min, out size);
         }
     }

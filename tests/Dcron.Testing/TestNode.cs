@@ -192,7 +192,7 @@ public sealed class TestNode : IAsyncDisposable
     /// <summary>Sends SIGKILL. The shim and the commands keep running, as after a real crash.</summary>
     public Task KillAsync() => Process.KillAsync();
 
-    /// <param name="name">Such as <c>STOP</c>.</param>
+    /// <param name="name">A signal name, such as <c>STOP</c>.</param>
     public Task SignalAsync(string name) => Process.SignalAsync(name);
 
     /// <summary>Sends the signal, and returns the exit code.</summary>

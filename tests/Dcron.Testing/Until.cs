@@ -17,9 +17,8 @@ public static class Until
     public static Task TrueAsync(string what, Func<bool> condition, Func<string>? evidence = null) =>
         TrueAsync(what, () => Task.FromResult(condition()), evidence);
 
-    /// <summary>
-    /// Returns the first wanted value, so that the test asserts on the state it waited for and not on a later one.
-    /// </summary>
+    /// <summary>Returns the first matching value, so that the test asserts on the state it waited for and not on a
+    /// later one.</summary>
     public static Task<T> SeenAsync<T>(string what, Func<Task<T>> read, Func<T, bool> wanted) =>
         PollAsync(what, read, wanted, evidence: null);
 

@@ -25,7 +25,6 @@ internal interface ICaller : IAsyncDisposable
 }
 
 /// <summary>One scheduler's CPU cost and p99 lateness for a workload.</summary>
-/// <param name="Cpu">In milliseconds per fire.</param>
 internal sealed record CallCost(double Cpu, double P99)
 {
     /// <summary>

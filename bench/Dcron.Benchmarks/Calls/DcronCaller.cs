@@ -11,7 +11,6 @@ internal sealed class DcronCaller(NodeUnderTest node, Store kind) : ICaller
 
     public Spent Usage => Spent.ForProcess(ProcessId) + store!.Usage;
 
-    /// <summary>Starts the node without jobs.</summary>
     public static async Task SetUpAsync(NodeUnderTest node, IReadOnlyList<string> storeSettings, string receiverUrl)
     {
         string[] settings = [.. storeSettings, $"dcron.alerts.webhook.url={receiverUrl}/alerts"];

@@ -155,12 +155,8 @@ internal sealed class Receiver : IAsyncDisposable
     }
 }
 
-/// <param name="Millis">Arrival time in Unix milliseconds.</param>
 internal readonly record struct Arrival(int Job, long Millis);
 
-/// <param name="Lateness">In milliseconds, ascending.</param>
-/// <param name="Repeats">The number of duplicate calls for a due time.</param>
-/// <param name="Missing">The number of due times without a call.</param>
 internal sealed record Arrivals(IReadOnlyList<double> Lateness, int Repeats, long Missing)
 {
     /// <summary>A missing call counts as infinitely late.</summary>

@@ -11,9 +11,8 @@ internal sealed class Soak(bool isShort, Timing timing) : Scenario
     private const string ShellJob =
         $$"""{"schedule": "{{Jobs.EachSecond}}", "history": {"keep": 100}, "work": {"kind": "shell", "command": "seq 1000"} }""";
 
-    /// <summary>
-    /// From the middle third of the run to the last, each gauge may grow by a fraction plus a noise allowance.
-    /// </summary>
+    /// <summary>Between the middle and the last third of the run, each gauge may grow by a fraction plus a noise
+    /// allowance.</summary>
     private static readonly Gauge[] Gauges =
     [
         new("memory", "MiB", sample => sample.Memory, Growth: 0.05, Noise: 5),
@@ -25,9 +24,7 @@ internal sealed class Soak(bool isShort, Timing timing) : Scenario
     public override string Title =>
         $"soak: {string.Join("; ", Workloads)}; {ShellJobs} shell jobs with 4 KB of output, every second; for {timing.Seconds} s";
 
-    /// <summary>
-    /// The sampling interval in seconds. Each interval has one burst and one trimming round, so samples are comparable.
-    /// </summary>
+    /// <summary>Each interval has one burst and one round of history trimming, so samples are comparable.</summary>
     private int Interval => isShort ? 1 : 60;
 
     private int ShellJobs => isShort ? 2 : 20;

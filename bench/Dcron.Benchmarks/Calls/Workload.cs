@@ -1,7 +1,7 @@
 namespace Dcron.Benchmarks;
 
 /// <summary>HTTP jobs that are each due once per period. Every fiftieth job gets an error response.</summary>
-/// <param name="Period">In seconds; a divisor of 60.</param>
+/// <param name="Period">A divisor of 60.</param>
 /// <param name="IsBurst">True if all jobs are due in the first second of the period; false if they are spread
 /// evenly.</param>
 internal sealed record Workload(string Name, int Jobs, int Period, bool IsBurst)
@@ -44,7 +44,6 @@ internal sealed record Workload(string Name, int Jobs, int Period, bool IsBurst)
     public long CountDueTimesIn(Window window) =>
         JobNumbers.Sum(job => (GetLatestDueTime(job, window.To - 1) - GetLatestDueTime(job, window.From - 1)) / Period);
 
-    /// <summary>The seconds field of a cron expression.</summary>
     public string CronSeconds(int job) => Period == 60 ? $"{GetDueSecond(job)}" : $"{GetDueSecond(job)}/{Period}";
 
     public override string ToString() => $"{Jobs:#,0} HTTP jobs, due {(IsBurst ? "together " : "")}every {Period} s";

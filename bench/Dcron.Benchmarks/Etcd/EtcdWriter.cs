@@ -81,6 +81,5 @@ internal sealed class EtcdWriter : UntypedPersistentActor
     /// <summary>Persists the events one at a time. The reply has each latency in milliseconds.</summary>
     internal sealed record PersistSequentially(int Events);
 
-    /// <summary>Saves a snapshot of the given size.</summary>
     internal sealed record WriteSnapshot(int Bytes);
 }

@@ -40,8 +40,8 @@ internal sealed class SimulatedExecutors(NodeUnderTest seed, int first, int coun
             UseShellExecute = false,
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
-            // Minimize their CPU use, because they simulate other machines. Each garbage collection scans a thread of
-            // every executor.
+            // Minimize the process's CPU use, because real executors would run on other machines. Collect garbage
+            // rarely, because each collection scans one thread per executor.
             Environment =
             {
                 ["DOTNET_GCgen0size"] = "10000000",

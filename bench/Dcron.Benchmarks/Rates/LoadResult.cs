@@ -5,7 +5,7 @@ internal interface IContender : IAsyncDisposable
 {
     Task StartAsync();
 
-    /// <summary>Adds jobs up to the given count, waits for the scheduler to settle, and measures.</summary>
+    /// <summary>Adds jobs up to the given count, waits for the warm-up, and measures.</summary>
     Task<LoadResult> MeasureAsync(int jobs, Timing timing);
 }
 

@@ -5,7 +5,7 @@ namespace Dcron.Benchmarks;
 /// <summary>A third-party scheduler, hosted by bench/Dcron.Peers.</summary>
 internal sealed class PeerContender(string name, bool durable) : IContender
 {
-    // Peers do not arm attempts ahead, so after JIT warm-up a new step needs little time to settle.
+    // Peers do not arm attempts ahead, so once the JIT is warm a step needs little warm-up.
     private static readonly TimeSpan WarmSettleTime = TimeSpan.FromSeconds(3);
 
     private readonly PeerProcess peer = PeerProcess.CreateDotNet(name, durable);

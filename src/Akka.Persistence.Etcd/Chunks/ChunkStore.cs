@@ -4,7 +4,7 @@ using Google.Protobuf;
 
 namespace Akka.Persistence.Etcd.Chunks;
 
-/// <summary>Stores and reads values that are too large for one request, as chunks under separate keys.</summary>
+/// <summary>Stores and reads values that exceed the request limit, as chunks under separate keys.</summary>
 internal sealed class ChunkStore(EtcdConnection connection, int maxInFlight)
 {
     /// <summary>

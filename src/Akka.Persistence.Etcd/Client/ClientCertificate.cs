@@ -29,7 +29,7 @@ internal static class ClientCertificate
         }
     }
 
-    // Windows cannot use an in-memory key for TLS, so export it to PKCS #12 and load it again.
+    // Round-trips through PKCS #12, because Windows cannot use an in-memory key for TLS.
     private static X509Certificate2 WithUsableKey(X509Certificate2 fromPem)
     {
         var bytes = fromPem.Export(X509ContentType.Pkcs12);

@@ -22,7 +22,7 @@ internal static class ConfigCheck
             : throw new ConfigurationException($"{section}.{key} is {number}: it must be between {min} and {max}.");
     }
 
-    /// <summary>A size in bytes, at most 1 GiB.</summary>
+    /// <summary>Reads a size in bytes, at most 1 GiB.</summary>
     public static int GetSize(Config config, string section, string key, int min)
     {
         const int Max = 1024 * 1024 * 1024;

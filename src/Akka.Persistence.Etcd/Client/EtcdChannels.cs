@@ -4,10 +4,9 @@ using Grpc.Net.Client;
 
 namespace Akka.Persistence.Etcd.Client;
 
-/// <summary>Opens one gRPC channel for each endpoint.</summary>
 internal static class EtcdChannels
 {
-    // Replays and snapshots read in bulk. The default window of 64 KiB would stall the server on flow control.
+    // The default of 64 KiB would stall bulk reads (replays, snapshots) on flow control.
     private const int StreamWindow = 4 * 1024 * 1024;
 
     private static readonly TimeSpan InitialBackoff = TimeSpan.FromMilliseconds(100);

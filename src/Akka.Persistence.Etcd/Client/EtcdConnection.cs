@@ -29,7 +29,7 @@ public sealed class EtcdConnection : IDisposable
         this.time = time;
         endpoints = new EndpointList(settings);
         token = new EtcdToken(settings);
-        // All nodes of an Akka cluster have the same list, so a random start spreads them over the members.
+        // All Akka nodes have the same list, so start at random to spread the load.
         current = Random.Shared.GetItems(endpoints.Current, 1)[0];
     }
 
@@ -124,7 +124,7 @@ public sealed class EtcdConnection : IDisposable
                 var pause = isStaleToken && refusedTokens++ == 0 ? TimeSpan.Zero : GetBackoff(attempt);
                 if (time.GetElapsedTime(began) + pause >= settings.Deadline)
                 {
-                    // A timeout caused by the overall deadline is uninformative, so report the previous error.
+                    // If the overall deadline caused this timeout, the previous error is more useful.
                     var reported =
                         isCutShort && EtcdFaults.Classify(e) == EtcdFault.TimedOut && previousError is not null
                             ? previousError

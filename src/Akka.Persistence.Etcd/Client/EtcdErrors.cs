@@ -21,7 +21,6 @@ internal enum EtcdErrorScope
 /// <param name="Remedy">Null to use the fault's default remedy.</param>
 internal sealed record EtcdError(string MessagePart, EtcdErrorScope Scope, EtcdFault Fault, string? Remedy = null);
 
-/// <summary>Classifies the errors that etcd returns to a client.</summary>
 internal static class EtcdErrors
 {
     private const string LearnerRemedy =

@@ -34,7 +34,7 @@ internal static class EtcdFaults
         EtcdSettings settings
     )
     {
-        // gRPC reports only "error connecting". The inner exception has the cause, such as "connection refused".
+        // gRPC says only "error connecting". The inner exception has the cause.
         var detail = e.Status.DebugException is { } cause
             ? $"{e.Status.Detail.TrimEnd('.')}: {Innermost(cause).Message}"
             : e.Status.Detail;

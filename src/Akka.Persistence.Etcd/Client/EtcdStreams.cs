@@ -29,7 +29,7 @@ internal static class EtcdStreams
         }
     }
 
-    // If etcd rejected the call, this throws its status, which explains the failed write.
+    // If etcd rejected the call, throws etcd's status, which explains the failed write.
     private static async Task DrainResponsesAsync<T>(IAsyncStreamReader<T> responses, CancellationToken stop)
     {
         try

@@ -3,7 +3,7 @@ using Grpc.Core;
 
 namespace Akka.Persistence.Etcd.Client;
 
-/// <summary>Caches the authentication token. It is requested on first use and after each rejection.</summary>
+/// <summary>Caches the authentication token, which is requested on first use and after a rejection.</summary>
 internal sealed class EtcdToken(EtcdSettings settings)
 {
     private static readonly Metadata NoHeaders = [];

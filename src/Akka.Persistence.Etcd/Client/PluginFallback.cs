@@ -5,7 +5,7 @@ namespace Akka.Persistence.Etcd.Client;
 /// <summary>The settings that Akka.Persistence itself reads from a plugin's section.</summary>
 internal static class PluginFallback
 {
-    // Free-form in Akka: an empty object here allows anything.
+    // Akka accepts any keys in these sections. An empty object allows any content.
     private const string Adapters = "event-adapters {}\nevent-adapter-bindings {}\nauto-initialize = off";
 
     public static Config Journal { get; } =

@@ -5,11 +5,9 @@ using Akka.Persistence.Etcd.Lease;
 
 namespace Akka.Persistence.Etcd.Hosting;
 
-/// <summary>
-/// The lease in etcd, for the options of Akka.Cluster.Hosting that take one: the split-brain resolver's
+/// <summary>Selects the etcd lease in Akka.Cluster.Hosting options: the split-brain resolver's
 /// <c>LeaseMajorityOption.LeaseImplementation</c>, <c>ClusterSingletonOptions.LeaseImplementation</c> and
-/// <c>ShardOptions.LeaseImplementation</c>. Set it up by <see cref="EtcdReadHosting.WithEtcdLease"/>.
-/// </summary>
+/// <c>ShardOptions.LeaseImplementation</c>. Configure it with <see cref="EtcdReadHosting.WithEtcdLease"/>.</summary>
 public sealed class EtcdLeaseOption : LeaseOptionBase
 {
     private EtcdLeaseOption() { }

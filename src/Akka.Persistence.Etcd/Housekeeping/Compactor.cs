@@ -73,7 +73,8 @@ internal sealed class Compactor(EtcdConnection connection, EtcdKeys keys, ILoggi
         return true;
     }
 
-    // Lacking permission is harmless if etcd or another client compacts. A denied revision then disappears eventually.
+    // Missing permission is harmless if etcd or another client compacts. Detects this by checking whether a revision
+    // that we were not allowed to compact has since been compacted.
     private async Task<bool> DetectExternalCompactionAsync(long last, CancellationToken stop)
     {
         if (deniedRevision > 0 && await IsCompactedAsync(deniedRevision, stop))

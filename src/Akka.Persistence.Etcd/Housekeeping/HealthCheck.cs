@@ -5,7 +5,7 @@ using Etcdserverpb;
 
 namespace Akka.Persistence.Etcd.Housekeeping;
 
-/// <summary>Queries all members concurrently, so that the check returns quickly even when etcd is down.</summary>
+/// <summary>Queries all members concurrently, so that it returns quickly even when etcd is down.</summary>
 internal sealed class HealthCheck(EtcdConnection connection, EtcdKeys keys, EtcdSettings settings)
 {
     private static readonly TimeSpan MaxTimeout = TimeSpan.FromSeconds(2);
@@ -55,8 +55,7 @@ internal sealed class HealthCheck(EtcdConnection connection, EtcdKeys keys, Etcd
         };
     }
 
-    /// <summary>Checks that a quorum read succeeds.</summary>
-    /// <returns>The failure, or null on success.</returns>
+    /// <summary>Returns the failure of a quorum read, or null if the read succeeds.</summary>
     public async Task<EtcdException?> CheckQuorumReadAsync(string what, CancellationToken stop)
     {
         var read = new RangeRequest { Key = keys.PersistenceIds, KeysOnly = true };
@@ -75,7 +74,7 @@ internal sealed class HealthCheck(EtcdConnection connection, EtcdKeys keys, Etcd
             stop
         );
 
-        // Some releases report their status only to root. A permission error proves that the member is up.
+        // Some releases show their status only to root. A permission error proves the member is up.
         if (failure?.Fault == EtcdFault.Permission)
             return new MemberState(
                 new EtcdMember(endpoint.Address, "", IsLeader: false, "", 0, 0),
@@ -160,6 +159,5 @@ internal sealed class HealthCheck(EtcdConnection connection, EtcdKeys keys, Etcd
 
     private static string Hex(ulong member) => member.ToString("x", CultureInfo.InvariantCulture);
 
-    /// <param name="IsStatusDenied">The member responds, but the user may not read its status.</param>
     private sealed record MemberState(EtcdMember Member, ulong Id, bool IsServing, bool IsStatusDenied);
 }

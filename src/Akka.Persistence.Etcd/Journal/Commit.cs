@@ -68,7 +68,7 @@ internal sealed class Commit(
         return answer.Succeeded;
     }
 
-    // If the response to the first attempt was lost, the retry conflicts with this writer's own keys.
+    // Detects a false conflict: after a lost response, the retry finds this writer's own keys.
     private async Task<bool> IsStoredAsync(Part part)
     {
         var stored = await connection.RangeAsync(

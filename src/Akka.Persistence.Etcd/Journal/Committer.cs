@@ -8,7 +8,7 @@ namespace Akka.Persistence.Etcd.Journal;
 /// </summary>
 internal sealed class Committer(JournalSettings settings, Commit commit)
 {
-    // At this many transactions in flight, the next one waits until it is full.
+    // With this many transactions in flight, only full transactions are sent.
     private const int BatchingThreshold = 2;
 
     private readonly Lock gate = new();

@@ -22,8 +22,8 @@ public sealed class EtcdJournal : AsyncWriteJournal
     private readonly HighestSequenceNr highest;
     private readonly EventDeletion deletion;
 
-    // Each writer's first rejected sequence number since its last write. Another writer may take that number meanwhile,
-    // and only one of the two may continue.
+    // Each writer's first rejected sequence number since its last write. Its next write is fenced from that number,
+    // because another writer may have used it meanwhile and only one of the two may continue.
     private readonly Dictionary<(string PersistenceId, string? Writer), long> rejected = [];
 
     /// <param name="config">The plugin's section.</param>

@@ -6,10 +6,8 @@ using Mvccpb;
 
 namespace Akka.Persistence.Etcd.Journal;
 
-/// <summary>
-/// Deletes the events of a persistence id up to a sequence number, with their chunks and tag index keys. If no event
-/// remains, a tombstone preserves the highest sequence number and thus the fencing.
-/// </summary>
+/// <summary>Deletes the events of a persistence id up to a sequence number, with their chunks and tag index keys. If no
+/// event remains, a tombstone keeps the highest sequence number, which fencing depends on.</summary>
 internal sealed class EventDeletion(
     EtcdConnection connection,
     EtcdKeys keys,
@@ -20,7 +18,6 @@ internal sealed class EventDeletion(
     // Deleting millions of keys in one transaction would block all other etcd writers.
     private const int BatchSize = 10_000;
 
-    // The operations of a transaction in addition to one per tag.
     private const int OtherOperations = 5;
 
     /// <exception cref="EtcdException">The deletion failed. The oldest events may already be deleted.</exception>

@@ -39,8 +39,7 @@ internal sealed class EventReader(
         {
             while (start <= to)
             {
-                // Bound the range by sequence number, not by a limit: etcd would scan all keys up to the end of the
-                // stream.
+                // Bound the range by sequence number: with a limit, etcd would scan to the stream's end.
                 var end = GetPageEnd(start, size, to);
                 var page = await TryAwaitPageAsync(
                     ahead ?? ReadAsync(persistenceId, start, end, stopAhead.Token),

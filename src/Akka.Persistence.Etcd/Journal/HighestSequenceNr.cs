@@ -4,11 +4,9 @@ using Etcdserverpb;
 
 namespace Akka.Persistence.Etcd.Journal;
 
-/// <summary>
-/// Finds the last key of a stream without reading the stream. Asking etcd for it would sort the whole range, but
-/// counting is cheap. The first sequence number plus the count, less one, is at most the highest, so the search jumps
-/// there.
-/// </summary>
+/// <summary>Finds the last key of a stream without reading the stream. Asking etcd for the last key would sort the
+/// whole range, but counting keys is cheap. The search jumps to (first sequence number + count - 1), which never
+/// exceeds the highest.</summary>
 internal sealed class HighestSequenceNr(EtcdConnection connection, EtcdKeys keys)
 {
     private const int PageSize = 1000;
@@ -28,7 +26,7 @@ internal sealed class HighestSequenceNr(EtcdConnection connection, EtcdKeys keys
                 KeysOnly = true,
                 Limit = PageSize,
             };
-            // Jumping makes little progress if sequence numbers have wide gaps, so fall back to sorting in etcd.
+            // Wide gaps in the sequence numbers make jumping slow, so fall back to sorting in etcd.
             var sorted = jumps == MaxJumps;
             if (sorted)
             {

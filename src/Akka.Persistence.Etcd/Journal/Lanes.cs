@@ -14,7 +14,6 @@ internal sealed class Lanes(JournalSettings settings)
     /// </summary>
     private readonly Dictionary<string, string> failedWriters = [];
 
-    /// <summary>The number of events that are ready to send.</summary>
     public int ReadyEventCount { get; private set; }
 
     /// <returns>False if an earlier write of this writer failed, in which case this one must fail too.</returns>

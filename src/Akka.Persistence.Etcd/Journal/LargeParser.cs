@@ -3,7 +3,7 @@ using Google.Protobuf;
 
 namespace Akka.Persistence.Etcd.Journal;
 
-/// <summary>Incrementally parses the events of a large write from its chunks, which must arrive in order.</summary>
+/// <summary>Parses the events of a large write from its chunks, which must arrive in order.</summary>
 internal sealed class LargeParser
 {
     private byte[] buffer = [];

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace Akka.Persistence.Etcd.Journal;
 
-/// <summary>Caches which (persistence id, tag) marker keys this process has written, to avoid rewriting them.</summary>
+/// <summary>Caches the (persistence id, tag) marker keys already written, to avoid rewriting them.</summary>
 internal sealed class TagMarks
 {
     private const int MaxEntries = 50_000;

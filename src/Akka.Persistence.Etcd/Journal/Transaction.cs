@@ -86,10 +86,8 @@ internal sealed class Transaction(JournalSettings settings)
         return request;
     }
 
-    /// <summary>
-    /// Requires that no key exists from the first free sequence number on. Only one of two competing writers can pass,
-    /// even after all events were deleted.
-    /// </summary>
+    /// <summary>The condition that no event key exists at or after the first free sequence number. Only one of two
+    /// competing writers can pass it, even after all events were deleted.</summary>
     public static Compare CreateFence(Part part, EtcdKeys keys) =>
         new()
         {
@@ -128,7 +126,7 @@ internal sealed class Transaction(JournalSettings settings)
         {
             var record = write.Records[end++];
             ends = record.EndsAtomicWrite;
-            // An index key for each tag, and perhaps a mark.
+            // Each tag costs an index key and possibly a marker key.
             operations += 1 + 2 * record.Tags.Count;
             bytes += record.Key.Length + record.Value.Length + Overhead;
             foreach (var tag in record.Tags)

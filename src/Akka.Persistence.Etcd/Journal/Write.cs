@@ -6,7 +6,7 @@ namespace Akka.Persistence.Etcd.Journal;
 /// </summary>
 internal sealed class Write(string persistenceId, string writer, List<EventRecord> records, long firstFree)
 {
-    // Continuations only send messages, so they run inline. This saves a thread switch per event.
+    // Continuations only send messages, so run them inline to save a thread switch per event.
     private readonly TaskCompletionSource done = new();
 
     public string PersistenceId { get; } = persistenceId;
@@ -22,7 +22,6 @@ internal sealed class Write(string persistenceId, string writer, List<EventRecor
     /// <summary>Whether the first transaction also puts the index key of the persistence id.</summary>
     public bool RegistersPersistenceId => FirstFree == 1;
 
-    /// <summary>The number of records committed so far.</summary>
     public int Committed { get; set; }
 
     /// <summary>Completes when all records are committed, and fails when one cannot be.</summary>
@@ -42,6 +41,6 @@ internal readonly record struct Part(Write Write, int From, int To)
     public EventRecord Last => Write.Records[To - 1];
     public int Count => To - From;
 
-    /// <summary>As <see cref="Write.FirstFree"/>, for this part.</summary>
+    /// <summary>The sequence number from which the journal must be empty for this part to commit.</summary>
     public long FirstFree => From == 0 ? Write.FirstFree : Write.Records[From - 1].SequenceNr + 1;
 }

@@ -34,15 +34,12 @@ internal sealed class EtcdKeys(string prefix)
         return UnsafeByteOperations.UnsafeWrap(bytes);
     }
 
-    /// <summary>The key prefix of all events.</summary>
     public ByteString Events => ByteString.CopyFrom(events);
 
     /// <summary>The exclusive end of a persistence id's event range.</summary>
     public ByteString EndOfEvents(string persistenceId) => Key($"{prefix}j/{Escape(persistenceId)}0");
 
-    /// <summary>
-    /// p/{pid}: one for each persistence id that ever wrote; written with its first event, and never deleted.
-    /// </summary>
+    /// <summary>p/{pid}: registers a persistence id. Written with its first event and never deleted.</summary>
     public ByteString PersistenceId(string persistenceId) => Key($"{prefix}p/{Escape(persistenceId)}");
 
     public ByteString PersistenceIds => Key($"{prefix}p/");

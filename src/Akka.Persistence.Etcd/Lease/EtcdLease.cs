@@ -27,7 +27,7 @@ public sealed class EtcdLease : Coordination.Lease
     private HeldLease? held;
     private Action<Exception?>? onLost;
 
-    // Also set if the acquisition's response was lost, so that Release can revoke the lease regardless.
+    // Set even if the acquisition's response was lost, so that Release can still revoke it.
     private long? lastGranted;
 
     /// <summary>
@@ -125,7 +125,7 @@ public sealed class EtcdLease : Coordination.Lease
         return true;
     }
 
-    // A key with the same owner predates a restart. Take it over and revoke its etcd lease.
+    // A key with this owner's name predates a restart: take it over and revoke its etcd lease.
     private async Task<bool> TryClaimKeyAsync(KeyValue? seen, long leaseId, CancellationToken stop)
     {
         for (var attempt = 0; attempt < MaxPutAttempts; attempt++)

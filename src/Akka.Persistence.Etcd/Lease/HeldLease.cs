@@ -3,7 +3,7 @@ using Akka.Persistence.Etcd.Client;
 
 namespace Akka.Persistence.Etcd.Lease;
 
-/// <summary>Renews an acquired lease every third of its time-to-live, until it is released or lost.</summary>
+/// <summary>Renews a lease every third of its time-to-live, until it is released or lost.</summary>
 internal sealed class HeldLease : IDisposable
 {
     private readonly LeaseCalls calls;

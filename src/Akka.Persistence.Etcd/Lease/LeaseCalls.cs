@@ -67,7 +67,7 @@ internal sealed class LeaseCalls(EtcdConnection connection, ByteString key, stri
             return null;
         var now = answer.Responses[0].ResponseRange.Kvs.FirstOrDefault();
 
-        // A retry finds the key of an earlier attempt whose response was lost.
+        // Our own earlier attempt wrote the key, but its response was lost.
         if (now is not null && now.Lease == leaseId)
             return null;
         return now ?? new KeyValue();

@@ -9,7 +9,7 @@ namespace Akka.Persistence.Etcd.Lease;
 /// <param name="asked">The time just before the grant request was sent.</param>
 internal sealed class LeaseValidity(TimeProvider clock, TimeSpan timeToLive, LeaseValidity.Instant asked)
 {
-    // The rest of the time-to-live lets the owner stop before another can acquire the lease.
+    // The remaining time-to-live lets the owner stop before another can acquire the lease.
     private const double SafeFraction = 0.8;
 
     private Instant granted = asked;

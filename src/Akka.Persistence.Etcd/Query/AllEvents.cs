@@ -105,7 +105,7 @@ internal sealed class AllEvents(
         yield return (null, through);
     }
 
-    // A large write's entry is alone in its transaction, and its events' offsets count backwards from it.
+    // A large write is alone in its transaction. Its events' offsets count back from the entry's.
     private async IAsyncEnumerable<EventEnvelope> ExpandAsync(
         JournalEntry entry,
         IReadOnlyList<KeyValue> found,

@@ -68,7 +68,7 @@ internal sealed class EventsById(
                     ? news.Puts.Max(kv => EtcdKeys.ParseSequenceNr(kv.Key))
                     : await highest.ReadAsync(persistenceId, next, stop);
 
-            // Later writes trigger their own notification. Deleted events below the bound will never arrive.
+            // Later writes send their own notification. Skip deleted events, which will never arrive.
             var last = Math.Min(to, written);
             if (last < next)
                 continue;

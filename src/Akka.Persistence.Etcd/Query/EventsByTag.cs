@@ -126,7 +126,7 @@ internal sealed class EventsByTag(
             yield return envelope;
     }
 
-    // A missing event was deleted after its index entry was read.
+    // Yields nothing if the event was deleted after its index entry was read.
     private async IAsyncEnumerable<EventEnvelope> ExpandAsync(
         TagEntry entry,
         IReadOnlyList<KeyValue> found,

@@ -10,11 +10,9 @@ internal readonly record struct JournalEntry(long Offset, string PersistenceId, 
 {
     public long Revision => Offset >> EtcdKeys.OffsetBits;
 
-    /// <summary>
-    /// The entries of one transaction, in key order. An event's index in its transaction is not stored, so indexes
-    /// count backwards from the last. Deleting events can then only raise the remaining offsets, so none falls below a
-    /// returned offset.
-    /// </summary>
+    /// <summary>The entries of one transaction, in key order. An event's index in its transaction is not stored, so
+    /// indexes count backwards from the last key. Deleting events can then only raise the remaining offsets, so none
+    /// falls below an offset already returned.</summary>
     /// <param name="keys">All keys that the transaction created, in order.</param>
     public static IEnumerable<JournalEntry> FromTransaction(long revision, IReadOnlyList<ByteString> keys) =>
         keys.Select(

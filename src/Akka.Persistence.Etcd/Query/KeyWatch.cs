@@ -13,7 +13,7 @@ internal readonly record struct WatchNotification(WatchNotification.Kind Type, I
 {
     internal enum Kind
     {
-        /// <summary>The watch was established or re-established. No later change is missed.</summary>
+        /// <summary>The watch was opened or reopened. Every change from now on is reported.</summary>
         Opened,
 
         /// <summary>Keys were put.</summary>
@@ -90,7 +90,7 @@ internal sealed class KeyWatch(
         var options = await connection.StreamOptionsAsync(endpoint, stop);
         token = options.Headers;
 
-        // Makes a member without a leader end the stream, so that a partitioned member cannot stall the watch.
+        // Makes a member that has no leader end the stream, so a partition cannot stall the watch.
         var headers = new Metadata { { "hasleader", "true" } };
         foreach (var header in token ?? [])
             headers.Add(header);
@@ -128,7 +128,7 @@ internal sealed class KeyWatch(
         if (response.Created)
             return new WatchNotification(WatchNotification.Kind.Opened, []);
 
-        // A response without events is a progress notification. Tracking it avoids resuming from a compacted revision.
+        // An empty response reports progress. Track it to avoid resuming at a compacted revision.
         if (nextRevision > 0)
             nextRevision =
                 (response.Events.Count > 0 ? response.Events[^1].Kv.ModRevision : response.Header.Revision) + 1;

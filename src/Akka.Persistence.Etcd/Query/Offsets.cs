@@ -5,10 +5,9 @@ namespace Akka.Persistence.Etcd.Query;
 /// <summary>Resolves the offset types that queries accept.</summary>
 internal static class Offsets
 {
-    /// <param name="offset">The caller's offset.</param>
+    /// <summary>Returns the exclusive offset to start from.</summary>
     /// <param name="beforeLast">Finds the offset just before the last N events.</param>
     /// <param name="most">The maximum N.</param>
-    /// <returns>The exclusive offset to start from.</returns>
     public static async ValueTask<long> ResolveAsync(Offset? offset, Func<int, Task<long>> beforeLast, int most) =>
         offset switch
         {

@@ -14,8 +14,7 @@ internal sealed record ReadSettings
     public required int MaxOperations { get; init; }
     public required int TagBuffer { get; init; }
 
-    /// <param name="config">The section of the plugin.</param>
-    /// <exception cref="ConfigurationException">A setting is unknown or out of range; the message names it.</exception>
+    /// <exception cref="ConfigurationException">A setting is unknown or out of range.</exception>
     public static ReadSettings From(Config config)
     {
         const string section = EtcdReadJournal.Identifier;

@@ -47,8 +47,8 @@ internal sealed class TagIndex(EtcdConnection connection, EtcdKeys keys, string 
         return (sorted, through);
     }
 
-    /// <summary>Finds the offset just before the last <paramref name="count"/> entries.</summary>
-    /// <param name="count">A large write counts as one.</param>
+    /// <summary>Finds the offset just before the last <paramref name="count"/> entries. A large write counts as
+    /// one.</summary>
     public async Task<long> FindOffsetFromEndAsync(int count, CancellationToken stop)
     {
         var last = new PriorityQueue<long, long>();

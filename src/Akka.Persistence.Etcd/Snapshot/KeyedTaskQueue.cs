@@ -1,8 +1,6 @@
 namespace Akka.Persistence.Etcd.Snapshot;
 
-/// <summary>
-/// Runs tasks with the same name sequentially in arrival order, and tasks with different names concurrently.
-/// </summary>
+/// <summary>Runs tasks with the same name in arrival order, and those with different names concurrently.</summary>
 internal sealed class KeyedTaskQueue
 {
     private readonly Lock gate = new();
@@ -21,7 +19,7 @@ internal sealed class KeyedTaskQueue
 
     private async Task RunAfterAsync(Task before, string name, Queue queue, Func<Task> work)
     {
-        // The previous task's own caller handles its failure. Yielding keeps the work outside the lock.
+        // The previous task's caller handles its failure. Yield, to run the work outside the lock.
         await before.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
         try
         {

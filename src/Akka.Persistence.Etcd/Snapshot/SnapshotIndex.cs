@@ -19,10 +19,8 @@ internal sealed record IndexedSnapshot(string PersistenceId, long SequenceNr, Pr
         && Index.Timestamp >= (criteria.MinTimestamp?.Ticks ?? 0);
 }
 
-/// <summary>Finds snapshots by criteria.</summary>
 internal sealed class SnapshotIndex(EtcdConnection connection, EtcdKeys keys)
 {
-    /// <returns>The latest matching snapshot, or null.</returns>
     public async Task<IndexedSnapshot?> FindLatestAsync(
         string persistenceId,
         SnapshotSelectionCriteria criteria,

@@ -4,9 +4,7 @@ using Akka.Persistence.Etcd.Keys;
 
 namespace Akka.Persistence.Etcd.Snapshot;
 
-/// <summary>
-/// Finds a snapshot and reads its bytes as they were when it was found, even if it is replaced meanwhile.
-/// </summary>
+/// <summary>Loads a snapshot at one etcd revision, so that a concurrent replacement cannot affect it.</summary>
 internal sealed class SnapshotLoader(EtcdKeys keys, SnapshotIndex index, ChunkStore chunks)
 {
     private const int MaxAttempts = 3;

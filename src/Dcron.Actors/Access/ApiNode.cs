@@ -3,8 +3,8 @@ using Akka.Cluster;
 
 namespace Dcron.Actors.Access;
 
-/// <summary>A node that has a copy of the tokens.</summary>
-/// <param name="Address">The address as it appears in message senders. The local node's has no host.</param>
+/// <summary>A node that replicates the tokens.</summary>
+/// <param name="Address">The address as in <c>Sender.Path</c>, which has no host for the local node.</param>
 internal sealed record ApiNode(string Name, Address Address, ICanTell Subscriber)
 {
     /// <summary>Lists all API nodes, including unreachable ones.</summary>

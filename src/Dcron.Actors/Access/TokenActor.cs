@@ -81,7 +81,7 @@ internal sealed class TokenActor(
         }
     }
 
-    // Validate the caller again: the sending node may have been partitioned when the token was revoked.
+    // Revalidates the caller: the sending node may have missed a revocation in a partition.
     private void AuthorizeAndForward(OnBehalf asked)
     {
         if (tokens.WhyNotValid(asked.Caller, Clock.Now()) is { } why)
@@ -125,7 +125,8 @@ internal sealed class TokenActor(
     private void HandleSubscriberReport(FollowTokens follow)
     {
         Sender.Tell(new TokensUpdate(version, follow.Version == version ? null : tokens.Snapshot, sharedKey));
-        // A higher version predates a journal restore. That copy ignored the update, so it confirms nothing.
+        // A node with a higher version predates a journal restore. It ignored the update, so its report is not a
+        // confirmation.
         foreach (var one in pendingReplies.Where(one => one.Version <= follow.Version && follow.Version <= version))
             one.Missing.RemoveAll(node => node.Address == Sender.Path.Address);
         SendDueReplies();

@@ -6,9 +6,7 @@ namespace Dcron.Actors.Access;
 /// <summary>This node's replica of the tokens, so that requests are authenticated locally. Thread-safe.</summary>
 public sealed class TokenCopy(TimeProvider clock)
 {
-    /// <summary>
-    /// How long the replica stays valid without an update. After that, it may have missed too many revocations.
-    /// </summary>
+    /// <summary>How long the replica is trusted without an update, as it may be missing revocations.</summary>
     public static readonly TimeSpan MaxAge = TimeSpan.FromMinutes(10);
 
     private readonly Lock gate = new();
@@ -27,7 +25,7 @@ public sealed class TokenCopy(TimeProvider clock)
 
     public void RecordUse(string id) => usedTokenIds.TryAdd(id, true);
 
-    /// <summary>Creates the next report for the token actor, and clears the recorded uses.</summary>
+    /// <summary>Creates a request with this replica's version and used token ids, and clears those ids.</summary>
     public FollowTokens CreateReport() =>
         new(replica?.Version ?? 0, [.. usedTokenIds.Keys.Where(id => usedTokenIds.TryRemove(id, out _))]);
 
@@ -36,7 +34,7 @@ public sealed class TokenCopy(TimeProvider clock)
     {
         lock (gate)
         {
-            // Accept an older version once the replica has expired, because the journal must have been restored.
+            // An expired replica accepts an older version, because the journal must have been restored.
             if (
                 (update.Version < replica?.Version && IsFresh)
                 || (update.All is null && update.Version != replica?.Version)

@@ -13,7 +13,8 @@ public sealed class TokenSubscriber : UntypedActor
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
-    // Without a scheduler, polls queue up in its proxy, and the next scheduler answers each with all tokens.
+    // Longer, because polls queue up while there is no scheduler, and the next scheduler answers each one with all
+    // tokens.
     private static readonly TimeSpan UnansweredPollInterval = TimeSpan.FromSeconds(5);
 
     private readonly TokenCopy copy;

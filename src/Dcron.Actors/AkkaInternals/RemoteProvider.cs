@@ -4,7 +4,7 @@ using Akka.Remote;
 
 namespace Dcron.Actors.AkkaInternals;
 
-/// <summary>Akka has no public call that quarantines a process, and no public way to the provider that can.</summary>
+/// <summary>Quarantines a remote process through Akka's internal provider, as there is no public API.</summary>
 internal static class RemoteProvider
 {
     public static void Quarantine(ExtendedActorSystem system, UniqueAddress process) =>

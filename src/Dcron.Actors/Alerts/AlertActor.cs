@@ -171,7 +171,7 @@ internal sealed class AlertActor(
         Write(isDue ? Reminders.EnqueueDue(state, Policy, Clock.Now()) : new AlertEntry(), RaiseStalls);
     }
 
-    // Bypasses the evaluator, which waits for partitions that may be the stalled ones.
+    // Bypasses the evaluator, which could block on the stalled partitions.
     private void RaiseStalls()
     {
         var found = stalls is null
@@ -277,8 +277,8 @@ internal sealed class AlertActor(
     private void Answer((AlertEntry Entry, AlertsShown Answer) decision, IActorRef asker) =>
         Write(decision.Entry, () => asker.Tell(decision.Answer));
 
-    // The snapshot lets the journal drop the entries that still have the output, including those of alerts that are no
-    // longer kept.
+    // Saves a snapshot so that the journal entries that still contain the output are deleted, including those of
+    // expired alerts.
     private void DeleteOutput(DeleteAlertOutput asked, IActorRef asker)
     {
         var (entry, answer) = AlertControls.Decide(state, asked);

@@ -3,7 +3,6 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.Alerts;
 
-/// <summary>The client of the alert actor.</summary>
 public interface IAlertClient
 {
     /// <exception cref="SchedulerUnavailableException">The scheduler did not respond in time.</exception>

@@ -16,7 +16,7 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
     private static readonly TimeSpan NodeCheckInterval = TimeSpan.FromSeconds(2),
         StuckCheckInterval = TimeSpan.FromSeconds(5);
 
-    // An alert without its output is better than none.
+    // Limits the wait for history: an alert without its output is better than no alert.
     private static readonly TimeSpan HistoryTimeout = TimeSpan.FromSeconds(8);
 
     // A newly started partition does not know which attempts have started until the executors report.
@@ -31,7 +31,7 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
     private readonly Queue<JobId> changedJobs = [];
     private readonly Queue<JobId> periodicJobs = [];
 
-    // An upload may finish without an event, so these jobs are evaluated periodically until then.
+    // An upload of results may finish without an event, so poll these jobs until it does.
     private readonly HashSet<JobId> catchingUp = [];
 
     // The shell jobs in the current evaluation.
@@ -42,7 +42,7 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
 
     public bool IsBehind => changedJobs.Count >= MaxChangedJobsPerEvaluation;
 
-    /// <summary>Schedules a scan of a restarted partition, whose last events may not have been sent.</summary>
+    /// <summary>Needed after a partition restarts, because its last events may not have been sent.</summary>
     public void Rescan(int partition) => unscanned.Add(partition);
 
     public void Enqueue(JobId job, RunFailure? setback)
@@ -59,7 +59,7 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
         CancellationToken cancel
     )
     {
-        // A floor set under a wrong clock would hide every result until that time.
+        // A cutoff in the future, set by a wrong clock, would hide every result until then.
         var isSetBack = floor > clock.Now();
         if (isSetBack)
             floor = clock.Now() - ClockResets.Tolerance;
@@ -173,7 +173,7 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
         return found;
     }
 
-    // A filter that names an existing job means that job, and not a crontab line of the same name.
+    // Omits short names that belong to an existing job, so that filters match that job instead.
     private async Task<Dictionary<JobId, JobId>> ReadShortNamesAsync(
         IEnumerable<JobAlertFacts> jobs,
         CancellationToken cancel

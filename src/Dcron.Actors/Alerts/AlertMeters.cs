@@ -55,7 +55,7 @@ public sealed class AlertMeters : IDisposable
             Tag("result", settled.IsOver ? settled.State.ToName() : "retry")
         );
 
-    /// <summary>Prometheus sees no increase in a series that begins at 1.</summary>
+    /// <summary>Creates the series at 0, because Prometheus sees no increase in one that begins at 1.</summary>
     public static void StartAtZero(AlertPolicy policy)
     {
         foreach (var channel in policy.Channels)

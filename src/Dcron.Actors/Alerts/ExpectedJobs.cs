@@ -2,10 +2,8 @@ using Dcron.Actors.Client;
 
 namespace Dcron.Actors.Alerts;
 
-/// <summary>
-/// Tracks jobs with SLAs and caches the data to evaluate them: recent runs, and the due time that must finish by the
-/// deadline.
-/// </summary>
+/// <summary>Tracks jobs with SLAs, and caches their recent runs and the due time that must finish by the
+/// deadline.</summary>
 internal sealed class ExpectedJobs(PartitionAlertFacts partitions, Func<IDcronClient> client)
 {
     private const int MaxReadsPerEvaluation = 50;
@@ -82,7 +80,7 @@ internal sealed class ExpectedJobs(PartitionAlertFacts partitions, Func<IDcronCl
     private async Task ReadHistoryAsync(JobAlertFacts job, JobCache known, DateTimeOffset now, CancellationToken cancel)
     {
         known.ReadAt = now;
-        // Read extra: the list begins with open executions, and some finished ones are failures.
+        // Read extra items: the list begins with open executions, and may contain failures.
         var page = await client()
             .ListExecutionsAsync(job.Name, null, job.Runs.Length + (2 * ExpectationRules.MaxBaselineRuns), cancel);
         var ended = page.Items.Where(run => run.Outcome is not null && run.BelongsToJobCreatedAt(job.CreatedAt));

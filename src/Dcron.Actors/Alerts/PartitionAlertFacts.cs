@@ -64,9 +64,7 @@ internal sealed class PartitionAlertFacts(IReadOnlyList<IActorRef> partitions, T
         }
     }
 
-    /// <summary>
-    /// Finds jobs whose problem raises no event: they are not running, or have an attempt that runs far too long.
-    /// </summary>
+    /// <summary>Finds jobs with problems that raise no event: not running at all, or running far too long.</summary>
     public async Task<IEnumerable<JobId>> FindStuckJobsAsync(CancellationToken cancel)
     {
         var parts = await Task.WhenAll(
@@ -93,7 +91,7 @@ internal sealed class PartitionAlertFacts(IReadOnlyList<IActorRef> partitions, T
             ];
     }
 
-    /// <summary>Passes a stored change of the firing alerts to the partitions of its jobs.</summary>
+    /// <summary>Sends a persisted change of the firing alerts to the affected jobs' partitions.</summary>
     public void Publish(AlertEntry entry, ImmutableDictionary<string, Watch> watches)
     {
         var changed = entry.Watches.Where(watch => watch.IsOfJob).Select(watch => JobId.Of(watch.Key));
@@ -104,7 +102,8 @@ internal sealed class PartitionAlertFacts(IReadOnlyList<IActorRef> partitions, T
     public void PublishAll(int index, ImmutableDictionary<string, Watch> watches) =>
         partitions[index].Tell(new FiringAlerts(watches, null));
 
-    // A crontab line whose node is not connected may have ended long ago.
+    // Null if the job has its own duration limit, or is a crontab line on a disconnected node, where it may have ended
+    // long ago.
     private static Durations? DurationsOf(JobState job, Partition partition) =>
         job.Definition.Expect.RunsAtMost is not null
         || (job.Definition.IsLocal && job.Open.Any(open => !partition.Crontabs.HasDeclared(open.Attempts[0].Id.Node)))

@@ -33,7 +33,7 @@ public sealed record BackupFile(
     internal static Version ThisRelease { get; } =
         Version.Parse(typeof(BackupFile).Assembly.GetName().Version!.ToString(fieldCount: 3));
 
-    // The node has to keep running, and the restored jobs need memory too.
+    // Half of the memory, which leaves room for the running node and the restored jobs.
     private static long MaxPagesBytes => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 2;
 
     private static WireType PageWireType => WireTable.ByType[typeof(BackupPage)];

@@ -18,7 +18,7 @@ internal sealed class BackupFileReader(long maxPagesBytes)
 
     private const int ChunkBytes = 64 << 10;
 
-    /// <summary>The memory of a page beyond its content. Without it, any number of empty pages would fit.</summary>
+    /// <summary>Counted for every page, so that the number of empty pages is limited too.</summary>
     private const int PageOverhead = 64;
 
     private readonly ArrayBufferWriter<byte> head = new();
@@ -40,7 +40,7 @@ internal sealed class BackupFileReader(long maxPagesBytes)
         {
             if (pendingLength == pending.Length)
                 Parse();
-            // Doubling keeps the cost linear, although an incomplete token is scanned again each time.
+            // Doubling keeps the cost linear, although an incomplete token is rescanned each time.
             if (pendingLength == pending.Length)
                 Array.Resize(ref pending, 2 * pending.Length);
             var count = Math.Min(bytes.Length, pending.Length - pendingLength);

@@ -11,8 +11,8 @@ internal sealed class BackupRequests(IActorRef scheduler, IDcronClient client, T
     // Enough to outlast a failover. All requests here are idempotent.
     private const int MaxAttempts = 6;
 
-    // An older scheduler would not respond, or would restore jobs without their state. This node would drop a newer
-    // one's job fields.
+    // An older scheduler would not respond, or would restore jobs without their state. A newer one may send job fields
+    // that this node would drop.
     public async Task<ClusterView> CheckReleasesAsync(CancellationToken cancel)
     {
         var cluster = await client.ShowClusterAsync(cancel);
@@ -26,7 +26,7 @@ internal sealed class BackupRequests(IActorRef scheduler, IDcronClient client, T
             : cluster;
     }
 
-    // Asks the pause actor, because the scheduler itself knows no pauses just after a failover.
+    // Asks the pause actor, because the scheduler's own copy is empty just after a failover.
     public async Task<ImmutableArray<PauseRule>> ReadPausesAsync(CancellationToken cancel) =>
         (await AskAsync<BackupPage>(new ReadBackup(BackupPart.Pauses), cancel)).Pauses;
 

@@ -109,7 +109,7 @@ internal sealed class BackupRestorer(
             );
     }
 
-    // Nodes declare their watched crontabs as soon as a new cluster starts, so those jobs must not prevent a restore.
+    // Ignores watched crontabs: nodes declare them at startup, so they must not block a restore.
     private ValueTask<List<JobView>> FindFirstUnwatchedJobAsync(CancellationToken cancel) =>
         Paging
             .ReadJobPagesAsync(after => client.ListJobsAsync(after, limit: 1000, cancel))
@@ -130,7 +130,7 @@ internal sealed class BackupRestorer(
         var keys = channelCopy.ReadKeys();
         if (channels.Select(one => one.Name).Except(entry.Saved.Select(one => one.Name)).ToList() is [_, ..] kept)
             notes.Add($"Channels that already exist are left unchanged: {string.Join(", ", kept)}.");
-        // All names, because each needs attention.
+        // List every name instead of a summary, because each channel needs attention.
         if (
             entry.ApplyTo(present).Where(one => ChannelKey.Open(one, keys) is null).Select(one => one.Name).ToList()
             is [_, ..] locked
@@ -234,7 +234,7 @@ internal sealed class BackupRestorer(
             throw new BackupRefusedException($"{why} {IncompleteAdvice}");
     }
 
-    /// <summary>A watched job that its node has declared again takes only its pause from the backup.</summary>
+    /// <summary>Restores only the pause of a crontab job that its node has already declared again.</summary>
     /// <returns>The job's name if the pause could not be set, otherwise null.</returns>
     private async Task<string?> RestoreJobPauseAsync(JobState job, CancellationToken cancel)
     {
@@ -270,7 +270,8 @@ internal sealed class BackupRestorer(
                 _ => null,
             };
         }
-        // The proxy does not say whether the scheduler is on this node, where the size would not matter.
+        // Check the size only after a failure: it does not matter if the scheduler is local, and the proxy does not
+        // reveal where it is.
         catch (SchedulerUnavailableException) when (MessageSize.OfMessage(put) > MessageSize.MaxBytes)
         {
             throw new BackupRefusedException(

@@ -40,7 +40,7 @@ public sealed class ClusterBackups(
         foreach (var part in (BackupPart[])[BackupPart.Trash, BackupPart.Jobs])
             for (var partition = 0; partition < partitions; partition++)
                 await AddPagesAsync(new ReadBackup(part, partition));
-        // Before the alerts, which are restored only if there is a channel.
+        // Channels come before incidents, which are restored only if a channel exists.
         await AddPagesAsync(new ReadBackup(BackupPart.Channels));
         await AddPagesAsync(new ReadBackup(BackupPart.Troubles));
 
@@ -66,7 +66,7 @@ public sealed class ClusterBackups(
         }
     }
 
-    // Reparent tokens that a session created, so that revoking the session's own token still revokes them.
+    // Gives tokens created by a session the session's parent, so that revocation still cascades.
     private static ImmutableArray<AccessToken> WithoutSessions(ImmutableArray<AccessToken> tokens)
     {
         var sessions = tokens

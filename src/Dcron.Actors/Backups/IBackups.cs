@@ -14,7 +14,6 @@ public interface IBackups
 
 /// <param name="CatchUp">Whether runs due since the backup follow each job's misfire policy instead of being
 /// skipped.</param>
-/// <param name="Paused">All jobs stay paused afterwards.</param>
 /// <param name="DryRun">Validates the file and the cluster without changing anything.</param>
 public sealed record RestoreRequest(bool CatchUp, bool Paused, bool DryRun);
 

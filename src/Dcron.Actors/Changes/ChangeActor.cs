@@ -7,23 +7,20 @@ using Dcron.Core.Changes;
 
 namespace Dcron.Actors.Changes;
 
-/// <summary>
-/// Stores the <see cref="ChangeHistory"/>; a child of the scheduler. Release 0.2.0 never reads its journal, so it needs
-/// no storage format. While it is down, changes still succeed and the API nodes queue their records.
-/// </summary>
-/// <param name="subscribe">Sends the actor the cluster's member events, beginning with the present members.</param>
+/// <summary>Stores the <see cref="ChangeHistory"/>; a child of the scheduler. Release 0.2.0 never reads this journal,
+/// so no storage format upgrade is needed. While the actor is down, changes still succeed and the API nodes queue their
+/// records.</summary>
 internal sealed class ChangeActor(long term, Action<IActorRef> subscribe, TimeProvider clock)
     : ClusterStateActor("changes", term, clock)
 {
     private const int EntryWeight = 2048,
         MinSnapshotWeight = 1024 * 1024;
 
-    // Members whose API makes changes without recording them.
     private readonly HashSet<UniqueAddress> oldMembers = [];
     private ChangeHistory history = new();
     private long journalWeight;
 
-    // It starts with every term, because a term that is missing from its journal means that changes went unrecorded.
+    // Starts in every term, because a term missing from the journal counts as unrecorded changes.
     public static SchedulerFeature Feature { get; } =
         new(
             "changes",

@@ -8,9 +8,7 @@ namespace Dcron.Actors.Changes;
 /// <summary>The client of the cluster's change history.</summary>
 public interface IChangeStore
 {
-    /// <summary>
-    /// False while a scheduler node is of a release that has no change history. Nothing may be sent then.
-    /// </summary>
+    /// <summary>False while any scheduler node runs a release without change history. Send nothing then.</summary>
     bool IsSupported { get; }
 
     /// <exception cref="SchedulerUnavailableException">The scheduler did not respond in time.</exception>

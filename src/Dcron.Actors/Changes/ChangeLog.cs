@@ -5,17 +5,14 @@ using Microsoft.Extensions.Logging;
 
 namespace Dcron.Actors.Changes;
 
-/// <summary>
-/// One API node's access to the change history. Updates are sent in order, and those that arrive during a write share
-/// the next one. A write that fails is repeated. If updates have to be discarded, the history records a gap.
-/// </summary>
+/// <summary>One API node's access to the change history. Updates are sent in order, and those that arrive during a
+/// write are batched into the next. Failed writes are retried. If updates are discarded, the history records a
+/// gap.</summary>
 public sealed class ChangeLog(IChangeStore store, TimeProvider clock, ILogger<ChangeLog> log) : IDisposable
 {
     public const int MaxQueuedBytes = 16 * 1024 * 1024;
 
-    /// <summary>
-    /// The longest that a request waits for its record. After one such wait, none waits until a write succeeds.
-    /// </summary>
+    /// <summary>How long a request waits for its write. After a timeout, none waits until a write succeeds.</summary>
     public static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(2);
 
     public static readonly TimeSpan RetryAfter = TimeSpan.FromMilliseconds(500);

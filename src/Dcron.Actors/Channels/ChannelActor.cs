@@ -6,11 +6,9 @@ using Dcron.Actors.Upgrades;
 
 namespace Dcron.Actors.Channels;
 
-/// <summary>
-/// Keeps the managed channels, and sends them with their keys to every scheduler and API node, including its own. A
-/// change is answered once these have confirmed it. Keys are only in its memory: when it dies, its successor collects
-/// them from the confirmations.
-/// </summary>
+/// <summary>Stores the managed channels and sends them, with their keys, to every scheduler and API node, including its
+/// own. It replies to a change once the nodes confirm it. It keeps keys only in memory: if it dies, its successor
+/// collects them from the nodes' confirmations.</summary>
 internal sealed class ChannelActor(
     long term,
     Func<IReadOnlyList<ChannelNode>> nodes,

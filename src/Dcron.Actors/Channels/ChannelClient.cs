@@ -33,7 +33,7 @@ public sealed class ChannelClient(
     {
         try
         {
-            // A scheduler of release 0.2.0 sends no updates.
+            // A scheduler of release 0.2.0 sends no updates, so do not wait for one.
             if (!copy.Loaded.IsCompleted && UpgradeBlockers.Count == 0)
                 await copy.Loaded.WaitAsync(timeout, clock, cancel);
         }

@@ -2,7 +2,7 @@ using Dcron.Actors.Primitives;
 
 namespace Dcron.Actors.Channels;
 
-/// <summary>The managed channels and the keys that a node has at one moment.</summary>
+/// <summary>A snapshot of a node's managed channels and encryption keys.</summary>
 public sealed record ChannelSet(ImmutableArray<ManagedChannel> Channels, ImmutableArray<ChannelKey> Keys);
 
 /// <summary>
@@ -11,8 +11,8 @@ public sealed record ChannelSet(ImmutableArray<ManagedChannel> Channels, Immutab
 /// </summary>
 public sealed class ChannelCopy
 {
-    // The active scheduler repeats its update well within this time. If only older ones arrive for longer, the store
-    // was restored.
+    // The active scheduler resends its update well within this period. Receiving only older updates for longer means
+    // that the store was restored.
     private static readonly TimeSpan RejectOlderUpdatesFor = TimeSpan.FromSeconds(30);
 
     private readonly Lock gate = new();

@@ -4,11 +4,8 @@ using Microsoft.Extensions.Logging;
 
 namespace Dcron.Actors.Channels;
 
-/// <summary>
-/// A node's key files, and its cache of the managed channels with their credentials encrypted. A file problem is
-/// logged, and stops no alert.
-/// </summary>
-/// <param name="keyDir">Returns the current absolute path of the key directory.</param>
+/// <summary>A node's key files and its cache of the managed channels, with encrypted credentials. File errors are
+/// logged and never block an alert.</summary>
 public sealed class ChannelFiles(string dataDir, Func<string> keyDir, ILogger log)
 {
     private const string KeyExtension = ".key";

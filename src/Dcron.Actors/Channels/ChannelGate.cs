@@ -12,7 +12,8 @@ namespace Dcron.Actors.Channels;
 /// </summary>
 internal sealed class ChannelGate(long term, Props alerts, ChannelCopy copy) : UntypedActor
 {
-    // Reached only while the journal is unavailable. The alerts feature evaluates every job when it starts.
+    // Reached only while the journal is unavailable. Dropping messages is safe, because the alert actor evaluates every
+    // job when it starts.
     private const int MaxHeld = 10_000;
 
     private readonly Queue<(object Message, IActorRef Sender)> held = new();
@@ -27,7 +28,7 @@ internal sealed class ChannelGate(long term, Props alerts, ChannelCopy copy) : U
                 var inner = alerts.Create(term);
                 return Props.Create(() => new ChannelGate(term.Number, inner, copy));
             },
-            // Before the first update, the feature cannot know whether there is a channel that needs these.
+            // Accept job events until the first update, because it is unknown whether a channel needs them.
             Accepts = message =>
                 (copy.Applied.Value is null && message is JobsToEvaluate) || alerts.Accepts?.Invoke(message) == true,
         };

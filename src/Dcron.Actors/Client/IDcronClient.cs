@@ -13,7 +13,6 @@ public interface IDcronClient
     /// <summary>Pauses every job that has a label, or all jobs.</summary>
     Task<PauseAnswer> PauseJobsAsync(SetPause pause, CancellationToken cancel);
 
-    /// <summary>Removes the pause with the given id.</summary>
     Task<PauseAnswer> LiftPauseAsync(string id, CancellationToken cancel);
 
     /// <summary>Lists label and cluster-wide pauses, in request order.</summary>
@@ -117,7 +116,6 @@ public interface IDcronClient
 
     Task<CalendarReply> SendAsync(CalendarCommand command, CancellationToken cancel);
 
-    /// <summary>Returns null if the calendar does not exist.</summary>
     Task<CalendarDefinition?> FindCalendarAsync(CalendarId calendar, CancellationToken cancel);
 
     /// <summary>All calendars, in order of name.</summary>
@@ -147,9 +145,7 @@ public interface IDcronClient
     /// </summary>
     Task<bool> LeaveAsync(string node, bool rejoin, string why, CancellationToken cancel);
 
-    /// <summary>
-    /// Downs these nodes. Their running attempts are lost, and their planned ones move to other nodes.
-    /// </summary>
+    /// <summary>Their running attempts are lost, and their planned attempts move to other nodes.</summary>
     Task DownAsync(IReadOnlyCollection<string> nodes, string why, CancellationToken cancel);
 
     /// <summary>
@@ -160,6 +156,6 @@ public interface IDcronClient
     /// <summary>Drains a node: it finishes its running attempts and gets no new ones, even after a restart.</summary>
     Task<DrainAnswer> DrainNodeAsync(DrainNode drain, CancellationToken cancel);
 
-    /// <summary>Lets a drained node work again.</summary>
+    /// <summary>Lets a drained node receive attempts again.</summary>
     Task<DrainAnswer> UndrainNodeAsync(string node, CancellationToken cancel);
 }

@@ -15,10 +15,8 @@ internal sealed class Acknowledgements(int partitions)
     /// <summary>The time of the next resend, or null if all partitions have recorded the latest version.</summary>
     public DateTimeOffset? NextResendAt => resendAt.Count == 0 ? null : resendAt.Values.Min();
 
-    /// <summary>
-    /// Requests an acknowledgement of this version from every partition, even those that recorded it, because their
-    /// revocations may still be unconfirmed.
-    /// </summary>
+    /// <summary>Includes partitions that already recorded this version, because their revocations may still be
+    /// unconfirmed.</summary>
     public void RequestFromAll(long latest)
     {
         version = latest;

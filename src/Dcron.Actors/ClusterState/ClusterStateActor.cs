@@ -92,7 +92,6 @@ internal abstract class ClusterStateActor(string stateName, long term, TimeProvi
             factsFrom.Tell(new SubscribeToFacts());
     }
 
-    /// <summary>Saves the entire state as a snapshot.</summary>
     protected void SaveState(object state) => SaveSnapshot(new ClusterStateSnapshot(term, state));
 
     private InvalidOperationException TermEndedError(long present) =>

@@ -15,7 +15,7 @@ internal sealed record SchedulerFeature(
     Func<object, bool>? Accepts = null
 )
 {
-    /// <summary>It starts with its first message, and not with the term.</summary>
+    /// <summary>Whether the actor starts on its first message instead of at the start of the term.</summary>
     public bool StartsOnDemand { get; init; }
 }
 

@@ -24,7 +24,7 @@ internal sealed class CrontabSync(string host, long firstNumber)
     private bool hasChanges;
     private bool mustDeclare;
 
-    /// <summary>The scheduler has everything in the outbox up to this entry.</summary>
+    /// <summary>The scheduler has recorded all outbox entries up to and including this one.</summary>
     public long RecordedThrough { get; private set; }
 
     /// <summary>Whether this node has received its pauses and duplicates from the scheduler.</summary>
@@ -32,7 +32,7 @@ internal sealed class CrontabSync(string host, long firstNumber)
 
     public ImmutableArray<string> Problems { get; private set; } = [];
 
-    /// <summary>The time since which no report has been recorded, or null if the last one was.</summary>
+    /// <summary>When the oldest unacknowledged report was sent, or null if the last one was recorded.</summary>
     public DateTimeOffset? FailingSince { get; private set; }
 
     public void MarkChanged(bool linesChanged = false)
@@ -52,7 +52,7 @@ internal sealed class CrontabSync(string host, long firstNumber)
     }
 
     /// <param name="head">The oldest results, read after the planner's last round was saved.</param>
-    /// <param name="isSaved">The planner's state is on disk.</param>
+    /// <param name="isSaved">Whether the planner's state is on disk.</param>
     public CrontabReport CreateReport(
         SchedulerSession current,
         LocalPlanner planner,

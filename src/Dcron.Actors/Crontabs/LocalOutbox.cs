@@ -145,7 +145,5 @@ internal sealed class LocalOutbox
     }
 }
 
-/// <summary>The oldest results that fit one report.</summary>
-/// <param name="Through">The number of their last entry.</param>
-/// <param name="IsAll">Whether the outbox has no further entries.</param>
+/// <summary>The oldest results that fit in one report.</summary>
 internal sealed record OutboxHead(LocalResults Results, long Through, int Bytes, bool IsAll);

@@ -24,8 +24,8 @@ internal sealed class LocalPlanner
     private readonly HashSet<JobId> undeclared = [];
     private ImmutableArray<DeclaredLine> onceLines;
 
-    // The open attempts of an outdated state. The start ledger may be outdated too, so it cannot prove that they never
-    // started.
+    // Attempts that were open in an outdated saved state. The start ledger may be outdated too, so it cannot prove that
+    // they never started.
     private List<AttemptId> inDoubtAttempts = [];
     private bool hasLines;
     private bool isStopping;
@@ -130,9 +130,8 @@ internal sealed class LocalPlanner
         ];
     }
 
-    /// <summary>
-    /// Call it about once a second. The first call must have the lines, which may have changed while the node was down.
-    /// </summary>
+    /// <summary>Call about once a second. The first call must include a scan, because the crontabs may have changed
+    /// while the node was down.</summary>
     /// <param name="messages">Scans, the scheduler's orders, and the local executor link's messages to the
     /// partition.</param>
     public LocalRound RunRound(IReadOnlyList<object> messages, DateTimeOffset clock)
@@ -301,8 +300,8 @@ internal sealed class LocalPlanner
             Duplicates = orders.Duplicates;
     }
 
-    // An earlier process that is not among the executor's predecessors ran before a reboot. What it started is unknown,
-    // regardless of the clock.
+    // An earlier process that is not among the executor's predecessors ran before a reboot. Which attempts it started
+    // is unknown, whatever the clock shows.
     private void HandleNodeReady(PartitionRound round, NodeReady ready)
     {
         foreach (var id in inDoubtAttempts.Except(ready.Entries.Select(entry => entry.Id)))
@@ -331,7 +330,7 @@ internal sealed class LocalPlanner
 
     private LocalResults TakeResults(PartitionRound round)
     {
-        // The mirror derives the records of attempts that never started from the runs.
+        // The scheduler's mirror job derives records for never-started attempts from these runs.
         var skips = ImmutableArray.CreateBuilder<SkipRecord>();
         while (partition.Outbox.Count > 0)
             foreach (var send in partition.Outbox.TakeDue(Now))
@@ -353,6 +352,6 @@ internal sealed class LocalPlanner
         lastEnds[end.Job] = Instants.Later(end.At, lastEnds.GetValueOrDefault(end.Job).AddMilliseconds(1));
 }
 
-/// <param name="Round">Conclude it once the results and the state are on disk, which sends its orders.</param>
-/// <param name="HasChanged">The state must be saved.</param>
+/// <param name="Round">Complete it only once the results and the state are on disk, because completing sends its
+/// orders.</param>
 internal sealed record LocalRound(PartitionRound Round, LocalResults Results, bool HasChanged);

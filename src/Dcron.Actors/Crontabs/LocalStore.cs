@@ -132,8 +132,8 @@ internal sealed class LocalStore : IDisposable
             return;
         }
 
-        // Under its own name, an outdated file would let a process without the copy repeat a due time. A rename needs
-        // no free space.
+        // Rename the outdated state file, or a process without the fallback copy would load it and repeat a due time. A
+        // rename needs no free space.
         if (File.Exists(StateFile) && Try(() => File.Move(StateFile, OutdatedFile, overwrite: true)) is not null)
             Try(() => File.Delete(StateFile));
         var effect =
@@ -144,5 +144,4 @@ internal sealed class LocalStore : IDisposable
     }
 }
 
-/// <param name="Problem">Why the state could not be saved, or null on success.</param>
 internal sealed record CommitResult(OutboxHead? Head, string? Problem);

@@ -24,14 +24,10 @@ internal sealed class AttemptStarter(
     DateTimeOffset createdAt
 )
 {
-    /// <summary>
-    /// The maximum starts per round, so that heartbeats and revocations in the mailbox are not starved.
-    /// </summary>
+    /// <summary>Keeps heartbeats and revocations in the mailbox from being starved.</summary>
     private const int MaxStarts = 10_000;
 
-    /// <summary>
-    /// The maximum number of immediate results that may wait to be recorded while more attempts are due.
-    /// </summary>
+    /// <summary>Limits the immediate results that wait to be recorded while more attempts are due.</summary>
     private const int MaxImmediateResults = 100_000;
 
     // Reused across rounds to avoid allocations.
@@ -47,7 +43,8 @@ internal sealed class AttemptStarter(
     /// </summary>
     public DateTimeOffset LastStart { get; private set; } = createdAt;
 
-    // A node that may not start attempts must not stop others either. Overlap decisions do not depend on free slots.
+    // Also gates overlap decisions: a node that may not start attempts must not stop others. Free slots are not
+    // considered.
     public bool CanStartAttempts => !drain.IsDraining && lease.IsValid && starts.MayStart;
 
     /// <summary>Whether the attempts that were missed during a clock gap have yet to be skipped.</summary>
@@ -225,7 +222,8 @@ internal sealed class AttemptStarter(
         return due.Count > 0;
     }
 
-    // The start ledger would show the next process that these attempts never started, so they must not start.
+    // The start ledger could not be written, so the next process would see these attempts as never started. They must
+    // not start.
     private void FailDueAttempts()
     {
         foreach (var (attempt, at) in due)

@@ -27,8 +27,8 @@ internal sealed class CapacityMonitor(
             return;
         if (files is { } measured)
         {
-            // Attempts that have just started have not opened their files yet, so the node's own use is never taken as
-            // less than when idle.
+            // New attempts have not opened their files yet, so the subtraction may underestimate the node's own open
+            // files. Use the idle count as a minimum.
             if (ledger.SlotsInUse == 0)
                 idleFiles = measured.Open;
             var ofAttempts = ExecutorCapacity.FilesFor(
@@ -39,7 +39,7 @@ internal sealed class CapacityMonitor(
         }
 
         ledger.Capacity = ComputeCapacity(files);
-        // Fewer request slots alone are no reason to warn: hundreds remain, and a request that waits names the limit.
+        // Do not warn if only request slots are reduced: hundreds remain, and a waiting request reports the limit.
         if (warnedOfFileLimit || ledger.Capacity.OpenFileLimit is not { } limit)
             return;
         warnedOfFileLimit = true;

@@ -19,7 +19,6 @@ internal static class Draining
 
     private static readonly TimeSpan FinalReportTimeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>The maximum duration of a drain.</summary>
     public static TimeSpan GetMaxDuration(DcronSettings settings) =>
         settings.DrainTimeout + KillAfter + FinalReportTimeout + TimeSpan.FromSeconds(5);
 
@@ -40,10 +39,8 @@ internal static class Draining
                 return DrainAsync(executor, stop, settings.DrainTimeout, clock);
             });
 
-    /// <summary>
-    /// Reports the executor's stop time as the node leaves. A slow scheduler may not have revoked the armed attempts by
-    /// then; with the stop time it moves the later ones to other nodes instead of recording them as lost.
-    /// </summary>
+    /// <summary>Reports the executor's stop time as the node leaves. A slow scheduler may not have revoked the armed
+    /// attempts yet. With the stop time, it reassigns those due later instead of recording them as lost.</summary>
     public static void RegisterStopTimeReport(
         ActorSystem system,
         IActorRef executor,

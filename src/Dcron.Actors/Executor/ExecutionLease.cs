@@ -3,14 +3,12 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Executor;
 
-/// <summary>
-/// Permission to start armed attempts, valid for a short time after scheduler nodes confirm that this node is a member.
-/// With a membership table, it needs either one scheduler node that has just read both nodes in the table, or all of
-/// them confirming that they have not downed this node. Either way, its work cannot have been reassigned. Without a
-/// table, it needs the side that would survive a split: a majority, or half including the lowest address. The lease
-/// counts from the request, on a clock that includes suspend, so a response that was buffered while this process was
-/// frozen grants nothing.
-/// </summary>
+/// <summary>Permission to start armed attempts, valid for a short time after scheduler nodes confirm that this node is
+/// a member. With a membership table, either one scheduler node must have just found itself and this node in the table,
+/// or all must confirm that they have not downed this node. Either way, this node's work cannot have been reassigned.
+/// Without a table, the side that would survive a split must confirm: a majority, or half including the lowest address.
+/// The lease counts from the request, on a clock that includes suspend, so a response that was buffered while this
+/// process was frozen grants nothing.</summary>
 internal sealed class ExecutionLease(TimeSpan length, IBootClock clock)
 {
     private readonly long length = (long)length.TotalMilliseconds;

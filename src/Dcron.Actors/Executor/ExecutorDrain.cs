@@ -25,9 +25,8 @@ internal sealed class ExecutorDrain(
 {
     private static readonly TimeSpan RevocationTimeout = TimeSpan.FromSeconds(3);
 
-    /// <summary>
-    /// The final part of a drain, in which no per-node line starts. A restart still catches up on a gap of this length.
-    /// </summary>
+    /// <summary>The final part of a drain, in which no per-node line starts. After a restart, due times missed in a gap
+    /// this short still run.</summary>
     private static readonly TimeSpan LineStopWindow = TimeSpan.FromSeconds(30);
 
     private PendingDrain? pendingDrain;
@@ -43,7 +42,8 @@ internal sealed class ExecutorDrain(
 
     public bool IsLeftToSuccessor(AttemptId id) => handsOverCommands && runners.Shims!.IsAdoptable(id);
 
-    // No other node runs per-node lines, so one long run must not block them all for the whole drain timeout.
+    // Per-node lines keep starting while running ones finish. No other node runs them, so one long run must not block
+    // them all for the whole drain timeout.
     public void Begin(StopWork stop, IActorRef asker)
     {
         handsOverCommands = stop != StopWork.Instance && adopter.CanHandOverCommands;

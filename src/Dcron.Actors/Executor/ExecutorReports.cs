@@ -32,7 +32,7 @@ internal sealed class ExecutorReports(
     private readonly List<Report> pending = [];
     private readonly ReportRetry retry = new();
 
-    /// <summary>Whether a pending report answers an order, so that a user's command may be waiting for it.</summary>
+    /// <summary>A user's command may be waiting for such a reply, so it must not be delayed.</summary>
     private bool hasAnswer;
 
     /// <summary>Null if no report is being delayed.</summary>
@@ -72,7 +72,8 @@ internal sealed class ExecutorReports(
         Add(new Report.Finished(attempt.Id, result));
     }
 
-    // Each message causes a durable write, which competes for CPU with attempts that are waiting to start.
+    // Delays reports during a backlog: each message causes a durable write, which competes for CPU with attempts that
+    // are waiting to start.
     public void SendOrDelay()
     {
         var now = clock.Now();
@@ -155,10 +156,8 @@ internal sealed class ExecutorReports(
                 .Tell(new RecordAttempts(self, send.Batch.Number, send.Batch.Attempts), executor);
     }
 
-    /// <summary>
-    /// A shim drops a result only after the start ledger has recorded that it is settled, or a successor would report
-    /// it without output.
-    /// </summary>
+    /// <summary>A shim drops a result only after the start ledger has recorded its acknowledgement. Otherwise the next
+    /// process would report it without output.</summary>
     public void FlushSettled()
     {
         starts.Flush();

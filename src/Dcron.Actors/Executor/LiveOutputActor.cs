@@ -16,10 +16,10 @@ internal sealed class LiveOutputActor : UntypedActor
 {
     public const string Name = ClusterPeers.OutputName;
 
-    /// <summary>The long-poll timeout, after which a reader gets a possibly empty response.</summary>
+    /// <summary>After this time, a reader gets a response even if it is empty.</summary>
     public static readonly TimeSpan LongPollTimeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>Bytes in one part, which must stay well below the frame size of remoting.</summary>
+    /// <summary>Must stay well below the remoting frame size.</summary>
     private const int MaxBytes = 64 * 1024;
 
     // Polling coalesces small writes, because each response is a message.
@@ -64,8 +64,8 @@ internal sealed class LiveOutputActor : UntypedActor
         var isRunning = running.TryGetValue(asked.Attempt, out var output);
         if (isRunning)
             retainedBuffers[asked.Attempt] = (output!, now);
-        // An ended attempt's buffer is only for readers that have begun. Others use the history, where the output may
-        // have been deleted.
+        // An ended attempt's buffer serves only readers that have already started. New readers use the history, where
+        // the output may have been deleted.
         var answer = isRunning || asked.Offset > 0 ? Read(asked) : OutputRead.Nothing;
         if (asked.Wait && answer is { Here: true, Ended: false, Part: null })
             waiting.Add(new Reader(asked, Sender, now + LongPollTimeout));

@@ -20,10 +20,8 @@ public sealed class NodeCrontabs(ILogger? log = null) : IDisposable
 
     public CrontabSettings Settings { get; init; } = new();
 
-    /// <summary>
-    /// The first problem of a <c>dcrond --crontab</c> file without any valid line. Null if it has a valid line or is
-    /// empty.
-    /// </summary>
+    /// <summary>The first error in a <c>dcrond --crontab</c> file that has no valid line. Null if the file has a valid
+    /// line or is empty.</summary>
     public string? WhyNoLineRuns =>
         Settings.File is not null && Scan is { Lines: [], Problems: [var first, ..] } ? first : null;
 

@@ -12,7 +12,7 @@ internal sealed class ReportRetry
     private TimeSpan wait = InitialBackoff;
     private DateTimeOffset nextRetryAt;
 
-    /// <summary>Resets the backoff after everything has been sent.</summary>
+    /// <summary>Called after all results have been sent.</summary>
     public void Restart(DateTimeOffset now)
     {
         wait = InitialBackoff;

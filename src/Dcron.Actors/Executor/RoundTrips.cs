@@ -22,11 +22,11 @@ internal sealed class RoundTrips(IBootClock clock)
         if (!measured.TryGetValue(from, out var last))
             measured[from] = last = new Queue<(long, long)>();
         DropOld(last);
-        // Both readings are rounded down.
+        // Add 1 ms, because both clock readings are rounded down.
         last.Enqueue((asked, took + 1));
     }
 
-    /// <summary>The shortest recent round trip, or null if there is none.</summary>
+    /// <summary>Null if there is no recent sample.</summary>
     public TimeSpan? ShortestTo(Address node)
     {
         if (!measured.TryGetValue(node, out var last))

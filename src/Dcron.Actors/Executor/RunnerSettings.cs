@@ -11,10 +11,10 @@ public static class RunnerSettings
     private const string TrustFolder = "trust",
         OwnCertificate = "dcron.trust.certificate";
 
-    // Not the whole data directory, because under systemd jobs start in it.
+    // Protected from jobs. The whole data directory cannot be, because under systemd it is their working directory.
     private static readonly string[] PathsWithKeys = [TrustFolder, "keys", "store", "node.conf"];
 
-    // Closing a second descriptor of a database would also release SQLite's locks on it.
+    // Protected from jobs. Closing a second descriptor of a database file would also release SQLite's locks on it.
     private static readonly string[] Databases =
     [
         "journal.db",
@@ -104,7 +104,7 @@ public static class RunnerSettings
     private static List<string> CredentialVariables(Config config)
     {
         List<string> credentials = [];
-        // With all signals off, these variables are meant for the jobs.
+        // If all telemetry is disabled, these variables are meant for the jobs.
         if (Signals.Any(signal => config.GetBoolean($"dcron.telemetry.{signal}", true)))
             credentials.AddRange(["OTEL_EXPORTER_OTLP_*HEADERS", "OTEL_EXPORTER_OTLP_*CLIENT_KEY"]);
         if (ConnectionStrings.Any(key => IsPostgreSqlWithoutPassword(config.GetString(key, ""))))
@@ -112,7 +112,7 @@ public static class RunnerSettings
         return credentials;
     }
 
-    // Npgsql then takes the password from the environment.
+    // Without a password in the connection string, Npgsql reads it from the environment.
     private static bool IsPostgreSqlWithoutPassword(string connectionString)
     {
         var keys = connectionString.Split(';').Select(part => part.Split('=')[0].Trim().ToUpperInvariant()).ToList();

@@ -37,7 +37,7 @@ internal sealed class RunningWork(
 
     public LineLog? Lines { get; init; }
 
-    /// <summary>The time until the next timeout, or null if no running attempt has one.</summary>
+    /// <summary>Null if no running attempt has a timeout.</summary>
     public TimeSpan? NextDeadline
     {
         get
@@ -53,10 +53,8 @@ internal sealed class RunningWork(
         }
     }
 
-    /// <summary>
-    /// Starts an attempt. Returns its result if it finishes immediately. Otherwise <c>ended</c> is called later, on any
-    /// thread.
-    /// </summary>
+    /// <summary>Starts an attempt. Returns its result if it finishes immediately. Otherwise the result callback is
+    /// invoked later, on any thread.</summary>
     public WorkEnded? Start(ArmedAttempt attempt, Handover? handover = null, CronLaunch? cron = null)
     {
         // A no-op ends immediately, so it needs no tracking and cannot be stopped.
@@ -144,7 +142,6 @@ internal sealed class RunningWork(
         });
     }
 
-    /// <summary>Asks the attempts that exceeded their timeout to stop.</summary>
     public void StopOverdue()
     {
         while (NextDeadline <= TimeSpan.Zero)
@@ -181,7 +178,7 @@ internal sealed class RunningWork(
             PruneDeadlines();
     }
 
-    // Otherwise an attempt with a one-day timeout that ends in a second would stay queued for a day.
+    // Without pruning, a one-day timeout would stay queued for a day after its attempt ended.
     private void PruneDeadlines()
     {
         var live = deadlines.UnorderedItems.Where(d => running.ContainsKey(d.Element)).ToList();

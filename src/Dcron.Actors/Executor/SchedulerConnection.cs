@@ -16,10 +16,9 @@ internal sealed class SchedulerConnection(
     ILoggingAdapter log
 )
 {
-    /// <summary>Ledger entries per message, which must stay well below the remoting frame size.</summary>
+    /// <summary>Keeps a message well below the remoting frame size.</summary>
     private const int MaxEntries = 5000;
 
-    /// <summary>The maximum number of orders listed in a log line.</summary>
     private const int MaxLoggedOrders = 3;
 
     private (long Term, long Number, NodeProfile? Profile) session;

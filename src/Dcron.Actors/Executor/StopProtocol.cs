@@ -24,10 +24,8 @@ internal sealed class WorkStopped
     public static readonly WorkStopped Instance = new();
 }
 
-/// <summary>
-/// To the executor of this node: start nothing more. Answered by the <see cref="DateTimeOffset"/> after which it has
-/// started nothing.
-/// </summary>
+/// <summary>To this node's executor: start no more attempts. It replies with the <see cref="DateTimeOffset"/> of its
+/// latest start.</summary>
 internal sealed class AskStopTime
 {
     public static readonly AskStopTime Instance = new();

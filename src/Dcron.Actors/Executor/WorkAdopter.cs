@@ -60,9 +60,9 @@ internal sealed class WorkAdopter(
     {
         var held = (runners.Shims?.TakeAdopted() ?? []).ToDictionary(command => command.Id);
         var recorded = starts.Unsettled.ToDictionary(before => before.Id);
-        // The start ledger remembers only the latest processes, but an entry proves that it is complete since that
-        // attempt's owner. A shim alone proves nothing: its owner's other work would be taken as never started, and run
-        // again.
+        // The start ledger lists only the latest processes, but an attempt's entry proves that the ledger is complete
+        // since that attempt's owner ran. A shim without an entry proves nothing: counting its owner as a predecessor
+        // would treat the owner's other attempts as never started, and run them again.
         var owners = held.Values.Where(command => recorded.ContainsKey(command.Id)).Select(command => command.Owner);
         Predecessors = [.. owners.Except(starts.Predecessors), .. starts.Predecessors];
         foreach (var command in held.Values)

@@ -28,7 +28,6 @@ public static class Evidence
         return observed + hasStart;
     }
 
-    /// <summary>Chooses which of two records of the same attempt to keep.</summary>
     public static AttemptRecord ChooseBetter(AttemptRecord earlier, AttemptRecord later) =>
         Score(later) >= Score(earlier) ? later : earlier;
 }

@@ -188,7 +188,7 @@ public sealed class HistoryActor : UntypedActor
             StartNextOperation();
     }
 
-    // Reads do not wait for writes. While the store is being opened they wait for that, and fail with it.
+    // Reads do not wait for writes. They wait for the store to open, and fail if opening fails.
     private void Read(Func<Task<object>> read)
     {
         var opened = opening;

@@ -52,7 +52,6 @@ public sealed class HistoryOutbox
     public OutboxBatch Unacknowledged =>
         CreateBatch(0, [.. inFlight.OrderBy(f => f.Batch.Number).SelectMany(f => f.Entries), .. waiting]);
 
-    /// <summary>The number of records whose output was dropped.</summary>
     public long OutputsDropped { get; private set; }
 
     /// <summary>Queues a record.</summary>

@@ -64,7 +64,7 @@ internal static class HistoryReplies
         if (Fits(execution))
             return execution;
 
-        // Every attempt repeats the request of its run, and views read only the first.
+        // Every attempt repeats the run request, but views read it only from the first, so drop the rest.
         var first = execution.Attempts.FirstOrDefault(a => a.Request is not null);
         var attempts = execution
             .Attempts.Select(a => ReferenceEquals(a, first) ? a : a with { Request = null })

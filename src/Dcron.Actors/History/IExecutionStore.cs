@@ -47,8 +47,8 @@ public interface IExecutionStore
         CancellationToken cancel
     );
 
-    /// <summary>Executions counted by due time. The bounds are as for <see cref="ChartBuilder"/>.</summary>
-    /// <exception cref="ArgumentException">There would be no step, or too many.</exception>
+    /// <summary>Counts executions by due time. The bounds are as for <see cref="ChartBuilder"/>.</summary>
+    /// <exception cref="ArgumentException">The range has no time step, or too many.</exception>
     Task<HistoryChart> ChartAsync(ReadChart request, CancellationToken cancel);
 
     /// <summary>Returns an execution with its output, or null if it is not recorded.</summary>

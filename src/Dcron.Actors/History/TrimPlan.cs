@@ -150,13 +150,10 @@ internal sealed class TrimPlan
     {
         public HistoryPolicy Keep { get; set; } = HistoryPolicy.Default;
 
-        /// <summary>The records written since the job was last trimmed.</summary>
         public int Rows { get; set; }
 
-        /// <summary>When the first of those records was written.</summary>
         public DateTimeOffset Since { get; private set; }
 
-        /// <summary>The due time of the latest attempt, in ticks.</summary>
         public long Due { get; set; }
 
         public bool IsQueued { get; set; }

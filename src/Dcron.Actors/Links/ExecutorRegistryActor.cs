@@ -100,7 +100,7 @@ internal sealed class ExecutorRegistryActor : ClusterStateActor
         gateways[report.From] = Sender;
         if (report.Version == 0 && registration.Registry.Version > 0 && sentFullRegistry.Add(report.From))
             Sender.Tell(new RegistryUpdate(report.From, Term, registration.Registry.ToFullChange()));
-        // A node that gossip has dropped still confirms leases while it finds itself in the membership table.
+        // A node dropped from gossip still confirms leases while the membership table lists it.
         var withoutHub = SchedulerNodes.Where(m => !NodeRoles.SupportsLinks(m.Roles)).Select(ProcessOf);
         registration.SetGateways(
             SchedulerNodes

@@ -4,10 +4,9 @@ using System.Net.Sockets;
 
 namespace Dcron.Actors.Links;
 
-/// <summary>
-/// A port that a linked executor keeps open, so that a closed port proves a crash. It reads nothing and only identifies
-/// its process. This allows verifying it first, because behind NAT or a firewall it may always refuse connections.
-/// </summary>
+/// <summary>A port that a linked executor keeps open, so that a closed port proves a crash. It reads nothing and only
+/// sends its process's signature. A gateway verifies the port first, because behind NAT or a firewall it may always
+/// refuse connections.</summary>
 internal sealed class LivenessPort : IDisposable
 {
     private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(5);

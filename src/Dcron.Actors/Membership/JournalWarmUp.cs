@@ -12,9 +12,8 @@ namespace Dcron.Actors.Membership;
 /// </summary>
 internal sealed class JournalWarmUp(TimeProvider clock) : UntypedActor
 {
-    /// <summary>
-    /// How long a new store is left to the founding node, because concurrent schema creation would conflict.
-    /// </summary>
+    /// <summary>Gives the node that formed the cluster time to create the schema, because concurrent creation would
+    /// conflict.</summary>
     public static readonly TimeSpan DelayAfterFounding = TimeSpan.FromSeconds(15);
 
     private readonly WakeTimer timer = new(clock, Context.Self);

@@ -20,7 +20,7 @@ internal sealed class MembershipActor : UntypedActor
 
     public static readonly TimeSpan BusyPollInterval = TimeSpan.FromMilliseconds(350);
 
-    // The stores' own timeouts are shorter, so that they learn which of their servers to avoid next.
+    // Longer than the stores' own timeouts, so that a store learns which server to avoid next.
     private static readonly TimeSpan StoreTimeout = MembershipCoordinator.StoreTimeout;
     private static readonly TimeSpan RepeatInterval = TimeSpan.FromSeconds(10);
 

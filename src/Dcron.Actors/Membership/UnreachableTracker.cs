@@ -45,8 +45,8 @@ internal sealed class UnreachableTracker(
             return [];
 
         var counted = reachability.GetPersistent(stableAfter, now);
-        // The report from the other end of a broken link arrives later. Count it too, or the end that was never cut off
-        // would be blamed.
+        // The report from the other end of a broken link arrives later. Count it too, or the node that was never cut
+        // off would be considered lost.
         counted =
         [
             .. counted.Union(

@@ -1,9 +1,7 @@
 namespace Dcron.Actors.Nodes;
 
-/// <summary>
-/// Estimates how far each executor's clock is ahead of this node's, from lease pulses. Network delay makes the sender's
-/// clock look slow, never fast, so the highest recent sample is the most accurate.
-/// </summary>
+/// <summary>Estimates how far each executor's clock is ahead of this node's, from lease requests. Network delay makes
+/// the sender's clock look slow, never fast, so the highest recent sample is the most accurate.</summary>
 internal sealed class ClockOffsets
 {
     private const int MaxSamples = 5;
@@ -11,7 +9,6 @@ internal sealed class ClockOffsets
     private readonly Dictionary<Incarnation, Queue<TimeSpan>> measured = [];
     private readonly HashSet<Incarnation> warned = [];
 
-    /// <summary>Adds a sample and returns the best estimate.</summary>
     public TimeSpan Add(Incarnation node, TimeSpan offset)
     {
         if (!measured.TryGetValue(node, out var last))
@@ -31,7 +28,7 @@ internal sealed class ClockOffsets
             return false;
         }
 
-        // After this node was frozen, queued pulses arrive together, each a second less late than the previous one.
+        // After this node was frozen, queued lease requests arrive together, with delays that differ by a second each.
         // Ignore such scattered samples.
         var last = measured[node];
         return last.Count == MaxSamples && last.Max() - last.Min() <= NodeView.MaxClockOffset && warned.Add(node);

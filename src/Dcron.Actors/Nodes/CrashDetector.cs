@@ -140,8 +140,8 @@ internal sealed class CrashDetector : UntypedActor
     internal static DateTimeOffset EstimateStopTime(DateTimeOffset since, NodeClock? measured) =>
         since + (measured is null ? UnmeasuredMargin : MaxClockLead(measured) + DriftMargin);
 
-    // Without a round-trip time, a pulse's delay is unknown. Mistaking it for a slow clock would date the crash before
-    // the node's last starts.
+    // Without a round-trip time, the network delay is unknown. Mistaking the delay for a slow clock would date the
+    // crash before the node's last attempts started.
     private static TimeSpan MaxClockLead(NodeClock measured) =>
         measured.Offset + measured.RoundTrip
         ?? (measured.Offset > TimeSpan.Zero ? measured.Offset : TimeSpan.Zero) + UnknownLatencyMargin;
@@ -208,8 +208,7 @@ internal sealed record AskDead;
 /// <param name="StoppedBy">The process started nothing after this time, by its own clock. Null if unknown.</param>
 internal sealed record NodeDied(Incarnation Node, DateTimeOffset? StoppedBy);
 
-/// <summary>
-/// On the event stream of a scheduler-role node, with each pulse: how far an executor's clock is ahead of this node's.
-/// </summary>
+/// <summary>How far an executor's clock is ahead of this node's. Published on a scheduler node's event stream with each
+/// lease request.</summary>
 /// <param name="RoundTrip">Upper bound of the amount by which the offset may be too low. Null if unknown.</param>
 internal sealed record NodeClock(Incarnation Node, TimeSpan Offset, TimeSpan? RoundTrip);

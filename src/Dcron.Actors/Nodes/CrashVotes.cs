@@ -47,8 +47,8 @@ internal sealed class CrashVotes
         var voters = members.Where(m => votes.ContainsKey((vote.Of, m))).ToList();
         if (schedulers.Count(voters.Contains) * 2 <= schedulers.Count && voters.Count * 2 <= members.Count)
             return null;
-        // Prefer the stop times from scheduler nodes: only they receive pulses, and so have measured the suspect's
-        // clock.
+        // Prefer the stop times from scheduler nodes: only they receive lease requests, and so have measured the
+        // suspect's clock.
         var measured = voters.Where(schedulers.Contains).ToList();
         return new NodeDied(
             vote.Of,

@@ -131,7 +131,7 @@ public sealed class ClusterPeers(ActorSystem system) : IPeers
                 .Select(m => SelectActor(m, Audit.AuditActor.Name)),
         ];
 
-    /// <summary>Watchdogs of all scheduler-role members.</summary>
+    /// <summary>Watchdogs of the reachable scheduler-role members.</summary>
     public IReadOnlyList<ICanTell> Watchdogs() => [.. Schedulers().Select(m => SelectActor(m, WatchdogName))];
 
     public IReadOnlyList<ICanTell> CrashDetectors() => [.. Schedulers().Select(m => SelectActor(m, CrashDetectorName))];

@@ -21,9 +21,8 @@ public sealed class NodeDirectoryActor(TimeProvider clock, IActorRef? membership
         (a, b) => string.CompareOrdinal(a.Name, b.Name)
     );
 
-    /// <summary>
-    /// A node that joins sees the roles of a reloaded member before its profile, and must not warn about them.
-    /// </summary>
+    /// <summary>A joining node sees a member's startup settings before its reloaded profile arrives, and must not warn
+    /// about them.</summary>
     private static readonly TimeSpan MismatchGrace = TimeSpan.FromSeconds(3);
 
     private readonly WakeTimer mismatchTimer = new(clock, Context.Self);

@@ -6,11 +6,9 @@ using Dcron.Actors.Settings;
 
 namespace Dcron.Actors.Nodes;
 
-/// <summary>
-/// Publishes this member's <see cref="NodeProfile"/>, because its roles cannot change. It repeats it each second, so
-/// that a lost message or a member that joins later needs no handling. It sends nothing until a reload fails, or
-/// changes tags or agreed settings.
-/// </summary>
+/// <summary>Publishes this member's <see cref="NodeProfile"/>, because Akka roles cannot change after a reload. It
+/// resends the profile every second, so lost messages and late joiners need no special handling. It sends nothing until
+/// a reload fails, or changes tags or agreed settings.</summary>
 internal sealed class ProfileAnnouncer(TimeProvider clock) : UntypedActor
 {
     private readonly Cluster cluster = Cluster.Get(Context.System);

@@ -69,8 +69,8 @@ internal static class Survivors
         {
             var there = remaining.Select(c => c.Subject).ToImmutableHashSet();
             var suspects = remaining.Where(c => there.Contains(c.Observer)).Select(c => c.Observer).ToHashSet();
-            // No reporter is itself reported. If all members monitor each other, a majority of a side must agree that a
-            // member is unreachable.
+            // No observer is itself unreachable. If all members monitor each other, a majority of a side must agree
+            // that a member is unreachable.
             if (suspects.Count == 0 && members.Count <= watchers + 1)
                 suspects = FindMinorityReporters(
                     remaining,
@@ -90,7 +90,7 @@ internal static class Survivors
         }
     }
 
-    // Members that cannot reach a member that most of their own side can reach.
+    // Observers that cannot reach a member that most of their own side can reach.
     private static HashSet<UniqueAddress> FindMinorityReporters(
         List<UnreachablePair> lasting,
         IReadOnlyCollection<UnreachablePair> complaints,

@@ -12,7 +12,7 @@ internal sealed class PendingNotifications
     /// <summary>Beyond this limit the oldest are dropped, because the recipient has long been unavailable.</summary>
     public const int Max = 10_000;
 
-    // Resend, because a restarted notifier has lost its queue.
+    // Results are resent because a restarted notifier has lost its queue.
     private static readonly TimeSpan RepeatAfter = TimeSpan.FromMinutes(1);
 
     private readonly OrderedDictionary<ExecutionId, OwedEnd> pending = [];
@@ -21,7 +21,7 @@ internal sealed class PendingNotifications
     /// <summary>Oldest first.</summary>
     public ImmutableArray<OwedEnd> All => [.. pending.Values];
 
-    /// <summary>When unacknowledged results are resent. Null if all are acknowledged.</summary>
+    /// <summary>Null if all results are acknowledged.</summary>
     public DateTimeOffset? RepeatAt { get; private set; }
 
     public void Recover(ImmutableArray<OwedEnd> ends)
@@ -42,7 +42,7 @@ internal sealed class PendingNotifications
             RepeatAt = null;
     }
 
-    /// <summary>Returns the results to send now: the unsent ones, or all of them if a resend is due.</summary>
+    /// <summary>Returns the unsent results, or all pending ones if a resend is due.</summary>
     public ImmutableArray<OwedEnd> TakeDue(DateTimeOffset now)
     {
         if (pending.Count == 0)

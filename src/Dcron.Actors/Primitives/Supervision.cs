@@ -9,7 +9,7 @@ internal static class Supervision
     private static readonly TimeSpan MinBackoff = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(10);
 
-    /// <summary>Wraps the actor in a supervisor that restarts it with exponential backoff whenever it stops.</summary>
+    /// <summary>Restarts the actor with exponential backoff whenever it stops.</summary>
     public static Props Supervised(this Props props) =>
         BackoffSupervisor.Props(
             Backoff.OnStop(props, "actor", MinBackoff, MaxBackoff, randomFactor: 0.2, maxNrOfRetries: -1)

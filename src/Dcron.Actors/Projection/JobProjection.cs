@@ -8,7 +8,7 @@ public sealed class JobProjection(TimeSpan firstLoadTimeout, TimeProvider clock)
 {
     private static readonly TimeSpan OwnChangesTimeout = TimeSpan.FromSeconds(2);
 
-    // Rate limit for refreshing withheld jobs while readers keep asking for them.
+    // Rate limit for jobs whose updates the scheduler defers until a reader asks for them.
     private const double ViewsPerSecond = 4000;
 
     private volatile PublishedModel latest = new(JobReadModel.Empty, 0);
@@ -119,7 +119,7 @@ public sealed class JobProjection(TimeSpan firstLoadTimeout, TimeProvider clock)
     {
         public TaskCompletionSource Replaced { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        // Without a scheduler there is nothing to wait for.
+        // Also true if the model is stale: without a scheduler, the change cannot arrive.
         public bool Includes(long change) =>
             ReadModel.Complete && (Change >= change || ReadModel.StaleSince is not null);
     }

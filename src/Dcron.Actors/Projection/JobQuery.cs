@@ -20,10 +20,10 @@ public sealed record JobQuery(
     /// <summary>All jobs by name.</summary>
     public static readonly JobQuery All = new(null, null, null, null, null, JobSort.Name, Descending: false);
 
-    /// <summary>A further condition, for what depends on the nodes or the time.</summary>
+    /// <summary>For conditions that depend on the nodes or the time.</summary>
     public Func<JobView, bool>? Where { get; init; }
 
-    /// <summary>Jobs that come before all others, whatever the order. Only for selections by offset.</summary>
+    /// <summary>Jobs listed before all others in any sort order. Only for paging by offset.</summary>
     public IReadOnlySet<JobId>? First { get; init; }
 }
 
@@ -48,14 +48,12 @@ public enum JobSort
 /// <param name="Total">Number of matches across all pages.</param>
 public sealed record JobSelection(IReadOnlyList<JobView> Items, int Total)
 {
-    /// <summary>Cursor for the next page. Null on the last page.</summary>
+    /// <summary>Null on the last page.</summary>
     public JobPlace? Next { get; init; }
 }
 
-/// <summary>
-/// A pagination cursor: a job's position in a sort order. It stays valid when other jobs are added or removed.
-/// </summary>
-/// <param name="Key">The sort key. 0 when sorting by name.</param>
+/// <summary>A job's position in a sort order. It stays valid when other jobs are added or removed.</summary>
+/// <param name="Key">0 when sorting by name.</param>
 public readonly record struct JobPlace(long Key, JobId Job);
 
 /// <summary>A query prepared for matching many jobs.</summary>

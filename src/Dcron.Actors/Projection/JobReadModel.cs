@@ -49,7 +49,7 @@ public sealed class JobReadModel
     /// <summary>Jobs with a running attempt, sorted by name.</summary>
     public IReadOnlyList<JobView> Running => running ??= FindRunning();
 
-    /// <summary>Nodes with awaited attempts, by name.</summary>
+    /// <summary>Disconnected nodes whose attempts may still be running, sorted by name.</summary>
     public IReadOnlyList<AwaitedNode> AwaitedNodes => field ??= AwaitedNode.FromExecutions(Open);
 
     /// <summary>Entries exist only for the few jobs with leftover or unrecorded executions.</summary>
@@ -101,8 +101,8 @@ public sealed class JobReadModel
         IsOpen(execution)
         || (Remains.TryGetValue(execution.Job, out var remains) && remains.Unrecorded.Contains(execution));
 
-    /// <summary>Unsettled executions due in [from, to), latest first, of one job or (if null) of all jobs.</summary>
-    /// <inheritdoc cref="IsUnsettled"/>
+    /// <summary>Executions due in [from, to), latest first, of one job or (if null) of all jobs.
+    /// <inheritdoc cref="IsUnsettled"/></summary>
     public ImmutableArray<ExecutionId> FindUnsettled(JobId? job, DateTimeOffset from, DateTimeOffset to, int limit)
     {
         // The history has no record of an execution that no node has received yet.
@@ -122,10 +122,9 @@ public sealed class JobReadModel
         ];
     }
 
-    /// <summary>All open executions, including those of deleted jobs.</summary>
+    /// <summary>Includes those of deleted jobs.</summary>
     public IEnumerable<ExecutionView> Open => Jobs.SelectMany(job => job.Open).Concat(OpenOfDeletedJobs);
 
-    /// <summary>Executions of deleted jobs that are still running.</summary>
     public IEnumerable<ExecutionView> OpenOfDeletedJobs => Remains.Values.SelectMany(remains => remains.Left);
 
     /// <summary>Returns a page of matching jobs by offset.</summary>
@@ -154,8 +153,7 @@ public sealed class JobReadModel
         Position? cursor = after is { } place
             ? new Position(place.Key, InSortDirection(GetDoubledIndex(place.Job)))
             : null;
-        // A bounded heap of the first matches, with the last of them on top. Most jobs of a long list need only one
-        // comparison.
+        // A bounded heap of the first matches, with the last on top. Most jobs need one comparison.
         var first = new PriorityQueue<JobView, Position>();
         var wanted = (int)Math.Min((long)offset + limit, rows.Count);
         var total = 0;

@@ -2,12 +2,11 @@ using System.Runtime.CompilerServices;
 
 namespace Dcron.Actors.Projection;
 
-/// <summary>
-/// Filters a node's read models for a caller with restricted access. Only changed blocks are filtered again.
-/// </summary>
+/// <summary>Filters a node's read models for a caller with restricted access. Only changed blocks are filtered
+/// again.</summary>
 /// <param name="show">Returns the caller's view of a job, or null to hide it. It must not change the fields that lists
 /// search and sort by.</param>
-/// <param name="showRemains">Does the same for a job's remains. The second argument is whether the job is
+/// <param name="showRemains">Does the same for a job's leftover executions. The second argument is whether the job is
 /// visible.</param>
 public sealed class JobReadModelFilter(
     IJobProjection source,

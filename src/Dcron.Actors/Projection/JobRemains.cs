@@ -1,7 +1,6 @@
 namespace Dcron.Actors.Projection;
 
 /// <summary>A job's executions that its view does not include.</summary>
-/// <param name="Left">Executions that are still running although the job is deleted.</param>
 /// <param name="Unrecorded">Finished executions whose history record may still be incomplete.</param>
 public sealed record JobRemains(ImmutableArray<ExecutionView> Left, ImmutableArray<ExecutionId> Unrecorded)
 {

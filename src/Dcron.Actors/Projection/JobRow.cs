@@ -4,10 +4,10 @@ namespace Dcron.Actors.Projection;
 
 /// <summary>A job with the values that lists filter and sort by, computed once per change.</summary>
 /// <remarks>A class, because on a busy node each version of the read model copies every block of rows.</remarks>
-/// <param name="Text">The searchable text in lower case, one field per line.</param>
+/// <param name="Text">Lower case, one field per line.</param>
 /// <param name="State">Index in <see cref="JobView.States"/>.</param>
-/// <param name="Next">Ticks of the next due time, or 0 if there is none.</param>
-/// <param name="Last">Ticks of the end of the latest execution, or 0 if there is none.</param>
+/// <param name="Next">0 if the job has no next due time.</param>
+/// <param name="Last">0 if no execution has ended.</param>
 internal sealed record JobRow(
     JobId Name,
     JobView Job,

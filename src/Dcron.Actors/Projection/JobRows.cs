@@ -12,7 +12,6 @@ internal sealed class JobRows
     // No block is empty.
     private readonly JobRow[][] blocks;
 
-    // The index of the first row of each block.
     private readonly int[] starts;
 
     private JobRows(JobRow[][] blocks)
@@ -87,7 +86,7 @@ internal sealed class JobRows
     public JobRows MapBlocks(Func<JobRow[], JobRow[]> map) =>
         new([.. blocks.Select(map).Where(block => block.Length > 0)]);
 
-    // Fast path for runs, which are nearly all changes and need one copy of the block. Returns null if a job was added
+    // Fast path for changes to existing jobs (nearly all), which copies the block once. Returns null if a job was added
     // or removed.
     private static JobRow[]? Replace(JobRow[] rows, ReadOnlySpan<KeyValuePair<JobId, JobView?>> changes)
     {

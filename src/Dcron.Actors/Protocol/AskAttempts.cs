@@ -1,9 +1,8 @@
 namespace Dcron.Actors.Protocol;
 
-/// <summary>
-/// Client to executor: list the pending and running attempts. Answered by <see cref="NodeAttempts"/>.
-/// </summary>
-/// <param name="Most">Attempts beyond this limit are counted but not listed.</param>
+/// <summary>Client to executor: list the pending and running attempts. Answered by
+/// <see cref="NodeAttempts"/>.</summary>
+/// <param name="Max">Attempts beyond this limit are counted but not listed.</param>
 public sealed record AskAttempts(int Max)
 {
     /// <summary>

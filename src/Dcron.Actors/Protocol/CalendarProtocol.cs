@@ -14,7 +14,6 @@ public sealed record CalendarEntry(
 {
     public static CalendarEntry FromCatalogue(CalendarCatalogue all) => new(all.Version, [.. all.All.Values], []);
 
-    /// <summary>The difference between two catalogues.</summary>
     public static CalendarEntry Between(CalendarCatalogue from, CalendarCatalogue to) =>
         new(
             to.Version,
@@ -56,5 +55,4 @@ internal sealed record CalendarsRecorded(int Partition, long Version, IReadOnlyL
 /// </summary>
 internal sealed record AskCalendarUsers(CalendarId Calendar, IActorRef ReplyTo);
 
-/// <param name="First">The first few of the jobs.</param>
 internal sealed record CalendarUsers(int Partition, CalendarId Calendar, int Count, IReadOnlyList<JobId> First);

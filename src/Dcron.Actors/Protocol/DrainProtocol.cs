@@ -10,7 +10,7 @@ public sealed record DrainNode(string Node, string Reason, string By)
     public DateTimeOffset? At { get; init; }
 }
 
-/// <summary>Client to scheduler: the node may work again. Answered by <see cref="DrainAnswer"/>.</summary>
+/// <summary>Client to scheduler: end the node's drain. Answered by <see cref="DrainAnswer"/>.</summary>
 public sealed record UndrainNode(string Node);
 
 /// <summary>Sent once the change is durable.</summary>

@@ -1,4 +1,4 @@
 namespace Dcron.Actors.Protocol;
 
-/// <summary>Part of a partition's snapshot: an execution that ended shortly before.</summary>
+/// <summary>A recently ended execution, as stored in a partition's snapshot.</summary>
 public sealed record EndedExecution(OpenExecution Execution, DateTimeOffset At);

@@ -23,7 +23,7 @@ public sealed record SearchExecutions(ExecutionQuery Query, string? Cursor, int 
 /// <param name="Job">Null for all jobs.</param>
 public sealed record ReadChart(DateTimeOffset From, DateTimeOffset To, TimeSpan Step, JobId? Job)
 {
-    /// <summary>The most that fit in one message, and in one statement of every store.</summary>
+    /// <summary>Limited by the size of a message, and of a statement in every store.</summary>
     public const int MaxExcept = 5_000;
 
     /// <summary>Executions to exclude, because their history records may be incomplete.</summary>
@@ -56,13 +56,11 @@ public sealed record RangeRead(RecordedRange Range);
 /// <param name="Behind">The previous <see cref="SummaryRead.Next"/>. Null for the first page.</param>
 public sealed record ReadSummary(DateTimeOffset After, DateTimeOffset Through, JobId? Behind);
 
-/// <param name="Next">Cursor for the jobs that did not fit in this message. Null on the last page.</param>
+/// <param name="Next">Null on the last page.</param>
 public sealed record SummaryRead(ImmutableArray<JobSummary> Jobs, JobId? Next);
 
-/// <summary>
-/// Client to a history actor: delete everything that is recorded of a job; answered by <see cref="HistoryDeleted"/>
-/// when it is gone, or by <see cref="HistoryFailed"/>.
-/// </summary>
+/// <summary>Client to a history actor: delete a job's entire history. Answered by <see cref="HistoryDeleted"/> on
+/// completion, or by <see cref="HistoryFailed"/>.</summary>
 public sealed record DeleteHistory(JobId Job);
 
 public sealed record HistoryDeleted(JobId Job);

@@ -18,7 +18,7 @@ internal sealed record AskLinked(string Node, object Question, bool IsPassedOn =
 /// <param name="Term">The highest term that the gateway has seen.</param>
 internal sealed record LinkedNodes(long Term, ImmutableArray<NodeView> Nodes)
 {
-    /// <summary>See <see cref="Core.Links.NameClashes.Problems"/>. The name may also be that of a member.</summary>
+    /// <summary>See <see cref="Core.Links.NameClashes.Problems"/>. A clashing name may be a member's.</summary>
     public ImmutableDictionary<string, string> Clashes { get; init; } = ImmutableDictionary<string, string>.Empty;
 }
 

@@ -16,6 +16,6 @@ internal sealed record LocalState(
     /// <summary>Replaces <see cref="Boot"/> when lines may have run since this state was saved.</summary>
     public const string Outdated = "outdated";
 
-    /// <summary>The <c>once</c> lines with their pauses, which a line keeps when it becomes another job.</summary>
+    /// <summary>The <c>once</c> lines and their pauses. A line stays paused when it maps to a new job.</summary>
     public ImmutableArray<DeclaredLine> OnceLines { get; init; } = [];
 }

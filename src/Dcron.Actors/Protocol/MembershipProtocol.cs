@@ -33,7 +33,6 @@ internal sealed record RemovalRequested(IReadOnlyCollection<Incarnation> Nodes, 
 internal sealed record MembershipMode(bool TableDecides);
 
 /// <summary>Published on a scheduler node's event stream: another scheduler node's port refuses connections.</summary>
-/// <param name="IsCertain">True if a majority of nodes has observed it, and not only this one.</param>
 /// <param name="StoppedBy">If the node is dead, it did nothing after this time, by its own clock.</param>
 internal sealed record SchedulerPortClosed(Incarnation Node, bool IsCertain, DateTimeOffset? StoppedBy);
 

@@ -5,9 +5,8 @@ public sealed record AskNodes;
 
 public sealed record NodesShown(ImmutableArray<NodeView> Nodes);
 
-/// <summary>
-/// A member to the directories of other members, each second after a reload has changed its tags or agreed settings.
-/// </summary>
+/// <summary>Member to the other members' node directories. Sent every second once a reload has changed its tags or
+/// cluster-wide settings.</summary>
 public sealed record MemberReloaded(Incarnation From, NodeProfile Profile);
 
 /// <summary>Scheduler to the directory of its own node: a term has begun.</summary>

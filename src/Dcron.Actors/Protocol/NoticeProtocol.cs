@@ -23,5 +23,4 @@ public sealed record NotificationsSettled(ImmutableArray<ExecutionId> Executions
     : INoSerializationVerificationNeeded,
         IDeadLetterSuppression;
 
-/// <param name="Outcome">The final outcome.</param>
 public sealed record OwedEnd(ExecutionId Id, Outcome Outcome, DateTimeOffset At);

@@ -13,6 +13,5 @@ public sealed record AskOutput(AttemptId Attempt, long Offset, bool Wait);
 /// <param name="Part">Null if there is no output at the offset, or none yet.</param>
 public sealed record OutputRead(bool Here, bool Ended, long Written, OutputPart? Part)
 {
-    /// <summary>The reply for an attempt that is not on the node.</summary>
     public static readonly OutputRead Nothing = new(Here: false, Ended: false, 0, null);
 }

@@ -32,15 +32,14 @@ public sealed record JobsUpdate(
     /// <summary>True once every job of the partition has been sent since number 1.</summary>
     public bool Whole { get; init; }
 
-    /// <summary>Number of very frequent jobs whose runs are sent only in response to a new mark.</summary>
+    /// <summary>Number of very frequent jobs whose runs are sent only when the projection sends a new
+    /// <see cref="FollowJobs.Mark"/>.</summary>
     public int Withheld { get; init; }
 
     /// <summary>The highest <see cref="FollowJobs.Mark"/> whose changes have all been sent.</summary>
     public long Mark { get; init; }
 
-    /// <summary>
-    /// Whether the job belongs to this partition. Schedulers of version 0.1.0 also list other partitions' jobs as
-    /// <see cref="Gone"/>, which matters during a rolling upgrade.
-    /// </summary>
+    /// <summary>Schedulers of version 0.1.0 also list other partitions' jobs as <see cref="Gone"/>, which matters
+    /// during a rolling upgrade.</summary>
     internal bool Owns(JobId job) => job.PartitionOf(Partitions) == Partition;
 }

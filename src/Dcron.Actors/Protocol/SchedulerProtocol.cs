@@ -6,13 +6,13 @@ public sealed record PartitionEvents(ImmutableArray<JobEvent> Events)
     /// <summary>Changes in executor availability since the previous entry.</summary>
     public ImmutableArray<RosterChange> Roster { get; init; } = [];
 
-    /// <summary>The return graces that have changed since the entry before.</summary>
+    /// <summary>Changes in how long each executor process's attempts wait for its node to return.</summary>
     public ImmutableArray<AdoptingProcess> Adopting { get; init; } = [];
 
     /// <summary>Whether the executions that end in this entry need an external notification.</summary>
     public bool NeedsNotification { get; init; }
 
-    /// <summary>Executions whose pending notifications are settled.</summary>
+    /// <summary>Executions that need no further notification.</summary>
     public ImmutableArray<ExecutionId> SettledNotifications { get; init; } = [];
 
     /// <summary>Disables compression regardless of size. The flag is not stored.</summary>
@@ -34,10 +34,9 @@ public sealed record PartitionSnapshot(
     /// <summary>Which executors were available to the partition's jobs, and when.</summary>
     public Roster Roster { get; init; } = Roster.None;
 
-    /// <summary>The return graces of the processes that are connected or have open attempts.</summary>
+    /// <summary>For each process that is connected or has open attempts, how long its return is awaited.</summary>
     public ImmutableArray<AdoptingProcess> Adopting { get; init; } = [];
 
-    /// <summary>Executions that ended shortly before.</summary>
     public ImmutableArray<EndedExecution> Ended { get; init; } = [];
 
     /// <summary>Deleted jobs that can be restored, oldest deletion first.</summary>

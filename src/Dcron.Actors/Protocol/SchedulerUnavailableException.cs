@@ -9,7 +9,7 @@ public sealed class SchedulerUnavailableException(string message, Exception? inn
     /// <summary>True if the command was certainly not sent.</summary>
     public bool ChangedNothing { get; init; }
 
-    /// <summary>Sends a request that is not idempotent, such as a manual run without an idempotency key.</summary>
+    /// <summary>For requests such as a manual run without an idempotency key.</summary>
     /// <param name="risk">Says what may have happened, and what to check.</param>
     public static async Task<T> SendOnceAsync<T>(Func<Task<T>> request, string risk)
     {

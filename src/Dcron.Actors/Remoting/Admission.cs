@@ -6,11 +6,9 @@ using Dcron.Actors.Nodes;
 
 namespace Dcron.Actors.Remoting;
 
-/// <summary>
-/// Inspects the frames of one connection. The handshake identifies the peer, and <see cref="PeerAuthorization"/> checks
-/// the later frames.
-/// </summary>
-/// <param name="dialled">The address that this node dialled. Null for an inbound connection.</param>
+/// <summary>Inspects the frames of one connection. The handshake identifies the peer, and
+/// <see cref="PeerAuthorization"/> checks the later frames.</summary>
+/// <param name="dialled">Null for an inbound connection.</param>
 internal sealed class Admission(
     ActorSystem system,
     TlsSession session,
@@ -40,7 +38,7 @@ internal sealed class Admission(
         if (FindMemberMismatch() is { } mismatch)
             throw new AuthenticationException(mismatch);
 
-        // Only scheduler nodes may send this, because it makes a joining node shut down.
+        // Only scheduler nodes may send a quarantine frame: it makes a joining node shut down.
         if (frame is Frame.Quarantine)
             return session.Peer.HasRole(NodeRoles.Scheduler);
         if (frame is not Frame.Delivery delivery)

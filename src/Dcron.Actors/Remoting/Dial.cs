@@ -5,7 +5,6 @@ using Dcron.Actors.Trust;
 
 namespace Dcron.Actors.Remoting;
 
-/// <summary>The result of connecting to a gateway address.</summary>
 internal abstract record Dial(string Address)
 {
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(3);

@@ -44,7 +44,7 @@ internal sealed class LinkConnection : IDisposable
 
     public PeerSocket Peer { get; }
 
-    /// <summary>Seconds between the executor's pulses.</summary>
+    /// <summary>Seconds between the executor's lease renewal requests.</summary>
     public int PulseIntervalSeconds { get; set; } = 1;
 
     /// <summary>Seconds since data last arrived, minus the expected gap between pulses.</summary>
@@ -98,7 +98,7 @@ internal sealed class LinkConnection : IDisposable
         }
     }
 
-    /// <summary>Call once per second, to send heartbeats and detect a dead connection.</summary>
+    /// <summary>Call once per second.</summary>
     /// <param name="brokenAfter">Seconds of silence after which the connection is closed.</param>
     public void Tick(int brokenAfter)
     {

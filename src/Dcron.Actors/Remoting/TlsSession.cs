@@ -21,7 +21,7 @@ internal sealed class TlsSession(Socket socket, NodeTrust trust)
     /// <summary>Known after the handshake.</summary>
     public NodeIdentity Peer { get; private set; } = null!;
 
-    /// <summary>False once the peer has been revoked.</summary>
+    /// <summary>False once the peer's certificate has been revoked.</summary>
     public bool IsTrusted => trust.Current.MayKeepConnection(certificate!);
 
     private SslStreamCertificateContext OwnCertificateContext =>

@@ -6,10 +6,8 @@ using Dcron.Actors.Wire;
 
 namespace Dcron.Actors.Scheduler;
 
-/// <summary>
-/// Makes the scheduler's answers about jobs and alerts fit into one message. Pages end early, and a job's executions
-/// are abridged. A definition is never abridged, because a client might save it back.
-/// </summary>
+/// <summary>Makes the scheduler's responses about jobs and alerts fit into one message. Pages end early, and a job's
+/// executions are truncated. A definition is never truncated, because a client might save it back.</summary>
 internal static class AnswerLimit
 {
     private const int MaxReasonLength = 200;
@@ -106,7 +104,7 @@ internal static class AnswerLimit
         );
         var deleted = MessageBudget.Take(sendable, MessageSize.Of, MessageSize.MaxBytes);
         var more = listed.More || isCut || deleted.Length < sendable.Length;
-        // A client continues after the last name of a page, so an empty page cannot have a successor.
+        // A client pages by the last name it received, so it cannot continue after an empty page.
         return more && jobs.Count + deleted.Length == 0
             ? TooLarge
             : new JobsListed(jobs.DrainToImmutable(), more) { Deleted = deleted };

@@ -13,7 +13,7 @@ internal sealed class ClusterStart
     private bool hasNode;
     private bool isSettled;
 
-    /// <summary>When to decide. Null before the cluster has settled, and after the decision.</summary>
+    /// <summary>Null until a node and all partitions are up, and again after the decision.</summary>
     public DateTimeOffset? Next { get; private set; }
 
     /// <summary>Records an earlier term that a process has seen, or 0 if it has seen none.</summary>
@@ -21,7 +21,7 @@ internal sealed class ClusterStart
 
     public void RecordNodeUp() => hasNode = true;
 
-    /// <summary>Starts the settle timer once a node and all partitions are up.</summary>
+    /// <summary>Schedules the decision once a node and all partitions are up.</summary>
     public void ScheduleIfReady(bool allPartitions, DateTimeOffset now)
     {
         if (isSettled || !hasNode || !allPartitions)

@@ -111,12 +111,13 @@ internal static class CrontabExchange
         ];
 }
 
-/// <summary>Link to each partition. Answered by <see cref="CrontabsAnswered"/> when its effects are durable.</summary>
+/// <summary>Executor link to each partition. Answered by <see cref="CrontabsAnswered"/> when its effects are
+/// durable.</summary>
 internal sealed record CrontabsReported(NodeInfo Node, CrontabReport Report, int Partitions, IActorRef Asker);
 
 internal sealed record CrontabsAnswered(CrontabOrders Orders)
 {
-    /// <summary>The revisions of the node's mirror jobs.</summary>
+    /// <summary>The revisions of the jobs that mirror the node's per-node lines.</summary>
     public ImmutableDictionary<JobId, long> Revisions { get; init; } = ImmutableDictionary<JobId, long>.Empty;
 
     /// <summary>

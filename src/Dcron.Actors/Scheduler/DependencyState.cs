@@ -44,7 +44,6 @@ internal sealed class DependencyState(NotedParents noted)
 
     public void HandleParentsSaved(ParentsSaved saved) => graph.Commit(saved.Job, saved.Reservation, saved.Parents);
 
-    /// <summary>Returns a refusal if the job may not depend on these parents, otherwise null.</summary>
     public JobReply.Refused? Validate(JobId job, ImmutableArray<JobId> parents) => graph.RefuseIfCyclic(job, parents);
 
     /// <summary>Reserves the dependencies of a job that is about to be saved.</summary>
@@ -57,7 +56,7 @@ internal sealed class DependencyState(NotedParents noted)
             partitions.TellAll(known);
     }
 
-    /// <summary>The changes that the partitions have not received yet. Null if there are none.</summary>
+    /// <summary>Null if the partitions have received every change.</summary>
     public DependentsKnown? TakeChanges()
     {
         if (!noted.IsKnown || ReferenceEquals(lastPublished, graph.Dependents))

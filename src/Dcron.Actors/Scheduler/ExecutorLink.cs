@@ -185,7 +185,7 @@ internal sealed class ExecutorLink : UntypedActor
         };
         for (var i = 0; i < partitions.Count; i++)
             partitions[i].Tell(ready with { Entries = [.. parts[i]] });
-        // A local planner is both the parent and the partition, and would take this for an empty ledger.
+        // A local planner is both parent and partition, and would read this message as an empty ledger.
         if (term != LocalTerm)
             Context.Parent.Tell(ready);
         if (isLinked && !reachable)
@@ -336,7 +336,7 @@ internal sealed class ExecutorLink : UntypedActor
         ReachabilityChanged(gateway is not null);
     }
 
-    // The link sends these itself, so that no partition receives its ledger afterwards.
+    // The link sends these messages itself, so that no partition gets the ledger after them.
     private void CloseLink(NodeGone? gone)
     {
         TellPartitions(new NodeUnavailable(node.Incarnation, Removed: true));

@@ -41,7 +41,7 @@ internal sealed class ExecutorLinks(
     public void OnMember(ClusterEvent.IMemberEvent e)
     {
         var member = e.Member;
-        // The directories of scheduler nodes serve the node list, so they need the drains.
+        // Scheduler nodes serve the node list, so their node directories need the drains.
         if (e is ClusterEvent.MemberUp && member.HasRole(NodeRoles.Scheduler))
             context
                 .ActorSelection(new RootActorPath(member.Address) / "user" / ClusterPeers.DirectoryName)

@@ -28,10 +28,8 @@ internal sealed class ExecutorMembers
         leaseExpiries[incarnation] = dead.ContainsKey(incarnation) ? DateTimeOffset.MinValue : leaseEnds;
     }
 
-    /// <summary>
-    /// Records a certain death, which needs no wait for the lease. A process that is still a member counts as gone once
-    /// it is removed.
-    /// </summary>
+    /// <summary>Records a confirmed death, so the lease need not expire first. A process that is still a member counts
+    /// as gone once it is removed.</summary>
     public void RecordDeath(NodeDied died)
     {
         dead[died.Node] = died.StoppedBy;
@@ -41,7 +39,6 @@ internal sealed class ExecutorMembers
 
     public DateTimeOffset? NextGone => leaseExpiries.Count == 0 ? null : leaseExpiries.Values.Min();
 
-    /// <summary>Removes and returns the former members whose last lease has expired.</summary>
     /// <param name="list">The membership table. Null if the cluster has none.</param>
     public IReadOnlyList<NodeGone> TakeGone(DateTimeOffset now, MemberList? list)
     {

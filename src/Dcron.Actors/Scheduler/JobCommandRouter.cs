@@ -5,7 +5,8 @@ using Dcron.Actors.Upgrades;
 
 namespace Dcron.Actors.Scheduler;
 
-/// <summary>Checks the storage format and the dependencies before it routes a put, delete or mark.</summary>
+/// <summary>Checks the storage format and the dependencies before it routes a put, delete or mark-succeeded
+/// command.</summary>
 /// <param name="persistAndRoute">Writes a job's parents to the scheduler's journal, then routes its command.</param>
 internal sealed class JobCommandRouter(
     IActorRef self,
@@ -89,7 +90,8 @@ internal sealed class JobCommandRouter(
         return true;
     }
 
-    // Release 0.2.0 cannot read the event of a mark, so the store gets format 3 before a partition gets the command.
+    // Release 0.2.0 cannot read a MarkedSucceeded event, so the store is upgraded to format 3 before a partition gets
+    // the command.
     public void AwaitFormat(JobCommand.MarkSucceeded mark, IActorRef asker, FormatGate gate)
     {
         var asked = new RoutedCommand(mark, asker);

@@ -62,7 +62,7 @@ internal sealed record NodeGone(Incarnation On, DateTimeOffset? StoppedBy = null
 /// <summary>To partitions: these executors are members; any other that an open attempt names is gone.</summary>
 internal sealed record NodesKnown(ImmutableHashSet<Incarnation> Members)
 {
-    /// <summary>The membership table, which determines whose attempts may run elsewhere. If null, all may.</summary>
+    /// <summary>Determines whose attempts may be reassigned to another node. If null, all may.</summary>
     public MemberList? List { get; init; }
 }
 
@@ -78,7 +78,6 @@ internal sealed record ClusterStarted;
 /// <summary>Partition to scheduler: it has recovered, fenced its journal, and needs the executors' state.</summary>
 internal sealed record PartitionUp(int Index)
 {
-    /// <summary>The parents of each of its dependent jobs.</summary>
     public ImmutableDictionary<JobId, ImmutableArray<JobId>> Parents { get; init; } =
         ImmutableDictionary<JobId, ImmutableArray<JobId>>.Empty;
 }
@@ -118,7 +117,7 @@ internal sealed record NodeLoads(ImmutableArray<NodeView> Nodes);
 /// <param name="LastAppliedGrant">The last grant that the partition has applied.</param>
 internal sealed record SlotsReported(int Index, long? Began, long LastAppliedGrant, ImmutableArray<JobSlots> Jobs)
 {
-    /// <summary>The limits by which the partition counted, compared by reference.</summary>
+    /// <summary>The limits that the partition used to count slots, compared by reference.</summary>
     public SlotLimits? Limits { get; init; }
 }
 
@@ -128,12 +127,10 @@ internal sealed record SlotsReported(int Index, long? Began, long LastAppliedGra
 /// </summary>
 internal sealed record LimitsChanged(SlotLimits Limits);
 
-/// <summary>
-/// Scheduler to partition: these attempts have been granted a slot. Answered by <see cref="SlotsReported"/>.
-/// </summary>
-/// <param name="Began">The start that the partition last reported. If it has restarted since, the slots may have gone
-/// to other attempts.</param>
-/// <param name="Number">The number of the last of these grants.</param>
+/// <summary>Scheduler to partition: these attempts have been granted a slot. Answered by
+/// <see cref="SlotsReported"/>.</summary>
+/// <param name="Began">As the partition last reported it. If it has restarted since, the slots may have gone to other
+/// attempts.</param>
 internal sealed record SlotsGranted(long Began, long Number, ImmutableArray<AttemptId> Attempts);
 
 /// <summary>Partition to scheduler, with each heartbeat: its journal statistics.</summary>

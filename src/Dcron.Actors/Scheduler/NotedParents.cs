@@ -22,7 +22,6 @@ internal sealed class NotedParents
             ? null
             : [.. edges.GroupBy(n => n.Dependent, n => n.Parent).Select(g => new ParentsNoted(g.Key, [.. g]))];
 
-    /// <summary>Whether enough entries have accumulated to justify a snapshot.</summary>
     public bool IsSaveDue => edges is not null && entriesSinceSave >= Math.Max(SaveAfterNotes, edges.Count / 10);
 
     public bool Has(JobId job, ImmutableArray<JobId> parents) =>
@@ -42,7 +41,7 @@ internal sealed class NotedParents
         entriesSinceSave++;
     }
 
-    /// <summary>Drops obsolete dependencies before a snapshot. One that returns is recorded again.</summary>
+    /// <summary>Call before a snapshot. A dependency that reappears is recorded again.</summary>
     /// <param name="present">The current parents of all jobs.</param>
     public void KeepOnly(IEnumerable<KeyValuePair<JobId, ImmutableArray<JobId>>> present)
     {

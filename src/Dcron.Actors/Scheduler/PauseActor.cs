@@ -18,7 +18,7 @@ internal sealed class PauseActor(
     TimeProvider clock
 ) : ClusterStateActor("pauses", term, clock, factsFrom: scheduler)
 {
-    /// <summary>All pauses travel in the scheduler's status, and the rest of that message needs room too.</summary>
+    /// <summary>The scheduler's status message carries all pauses, and needs room for its other fields.</summary>
     private const int MaxBytes = MessageSize.MaxBytes - MessageSize.BatchBytes;
 
     private readonly IActorRef scheduler = scheduler;
@@ -130,7 +130,7 @@ internal sealed class PauseActor(
             AnswerWhenApplied(asker, change, rule);
         });
 
-    // Wait even if nothing changed: the request may be a retry of one whose revocations are still unconfirmed.
+    // Wait even without a change: this may retry a request whose revocations are unconfirmed.
     private void AnswerWhenApplied(IActorRef asker, JobChange change, PauseRule? rule)
     {
         SendToAllPartitions();

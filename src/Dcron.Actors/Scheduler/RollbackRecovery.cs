@@ -4,14 +4,12 @@ using Dcron.Actors.Settings;
 
 namespace Dcron.Actors.Scheduler;
 
-/// <summary>
-/// Moves a store rollback from this node's file into the journal, where each term passes it on to the next.
-/// </summary>
+/// <summary>Moves a store rollback from this node's file to the journal, for all later terms.</summary>
 internal sealed class RollbackRecovery(DcronSettings settings, ILoggingAdapter log)
 {
     private RollbackNotice? rollbackNotice;
 
-    // Requested from the pause actor, also after its restart, until every partition has recorded it.
+    // Sent to the pause actor, again after its restart, until all partitions have stored it.
     public SetPause? InitialPause { get; private set; }
 
     /// <summary>The rollback that the new term records. Null if there has never been one.</summary>

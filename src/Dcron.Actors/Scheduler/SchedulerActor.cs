@@ -87,7 +87,7 @@ internal sealed class SchedulerActor : UntypedPersistentActor
         base.PostStop();
     }
 
-    // A rejected entry may be the one that begins the term, and only a restart retries it.
+    // The rejected entry may be the term's first, and only a restart retries it.
     protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr)
     {
         log.Error(cause, "Scheduler: the journal rejected entry {0}; restarting.", sequenceNr);
@@ -134,7 +134,7 @@ internal sealed class SchedulerActor : UntypedPersistentActor
 
     private void BeginTerm()
     {
-        // A process that has seen an earlier term distinguishes a failover from a start of the whole cluster.
+        // A process that has seen an earlier term shows that this is a failover, not a cluster start.
         Directory.Tell(new AskTerm());
         var now = clock.Now();
         if (state.Partitions == 0)
@@ -288,7 +288,7 @@ internal sealed class SchedulerActor : UntypedPersistentActor
             case ReadBackup { Part: BackupPart.Drains }:
                 Sender.Tell(new BackupPage { Drains = state.Drains.Nodes });
                 break;
-            // Until the pauses have been read from the journal, the answer would claim that there are none.
+            // Wait until the pauses are recovered, or the status would wrongly show none.
             case ShowScheduler when features.AwaitsStatusOf(PauseActor.Feature):
                 Stash.Stash();
                 break;
@@ -517,7 +517,7 @@ internal sealed class SchedulerActor : UntypedPersistentActor
 
     private void OnNodeReady(NodeReady ready)
     {
-        // An executor that reconnects within this term reports the current term, which says nothing about earlier ones.
+        // An executor that reconnects in this term reports this term, which proves no earlier one.
         if (ready.PreviousTerm < state.Term)
             start.RecordEarlierTerm(ready.PreviousTerm);
         executors.RecordReady(ready.Node.Incarnation);
@@ -571,8 +571,8 @@ internal sealed class SchedulerActor : UntypedPersistentActor
             {
                 Terms = state.Terms,
                 Members = executors.MembershipTable,
-                // Null would mean a release without stall detection. No symptom can have lasted long enough before the
-                // monitor's first report.
+                // Not null, which means a release without stall detection. Empty is correct until the monitor's first
+                // report: no stall can be old enough yet.
                 Stalls = [],
                 Journals =
                 [

@@ -104,11 +104,9 @@ internal sealed class SchedulerHeartbeat : UntypedActor
     }
 }
 
-/// <summary>
-/// A ping to the scheduler or a partition. Answered by <see cref="HeartbeatPong"/> only if it processes messages and
-/// its journal accepts writes.
-/// </summary>
+/// <summary>The scheduler or a partition answers with <see cref="HeartbeatPong"/> only if it processes messages and its
+/// journal accepts writes.</summary>
 internal sealed record HeartbeatPing(int Index, long Number);
 
-/// <param name="Expected">The partition's next due time, if it is soon.</param>
+/// <param name="Expected">Null unless the partition has a due time soon.</param>
 internal sealed record HeartbeatPong(int Index, long Number, ExpectedDue? Expected);

@@ -8,7 +8,7 @@ internal sealed class SchedulerState
     /// <summary>0 for a new cluster.</summary>
     public int Partitions { get; private set; }
 
-    /// <summary>The last terms, oldest first.</summary>
+    /// <summary>Oldest first.</summary>
     public ImmutableArray<TermBegan> Terms { get; private set; } = [];
 
     /// <summary>The latest term, or 0 if there has been none.</summary>

@@ -5,7 +5,7 @@ using Dcron.Actors.Telemetry;
 
 namespace Dcron.Actors.Scheduler;
 
-/// <summary>Enforces the concurrency limits that the active node configures, regardless of the standbys'.</summary>
+/// <summary>Enforces the active scheduler's concurrency limits. Those of standbys are ignored.</summary>
 internal sealed class SlotAllocator(
     SlotLimits limits,
     SchedulerState state,
@@ -33,7 +33,7 @@ internal sealed class SlotAllocator(
         });
     }
 
-    // As after a failover, the new queue grants nothing until every partition has reported what is running.
+    // As after a failover, no slot is granted until all partitions report their running attempts.
     public void OnLimitsChanged(LimitsChanged changed)
     {
         if (ReferenceEquals(changed.Limits, Limits))
@@ -45,7 +45,7 @@ internal sealed class SlotAllocator(
 
     public void OnSlotsReported(SlotsReported report)
     {
-        // The partition reports everything again when it has the current limits.
+        // Ignore a report for outdated limits: the partition resends everything for the new ones.
         if (!ReferenceEquals(report.Limits, Limits))
             return;
         Grants.ApplyReport(report);

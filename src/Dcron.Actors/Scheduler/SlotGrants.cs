@@ -41,9 +41,7 @@ internal sealed class SlotGrants(SlotLimits limits, int partitions)
             )
         );
 
-    /// <summary>
-    /// The head of the queue, as far as it fits into a message. The limits count all waiting attempts.
-    /// </summary>
+    /// <summary>As many queued attempts as fit into a message. The per-limit counts include all of them.</summary>
     public QueueShown BuildQueueView(AskQueue asked, DateTimeOffset now)
     {
         var shown = new QueueShown(queue.Limits, []);

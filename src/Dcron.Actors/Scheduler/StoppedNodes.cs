@@ -12,7 +12,7 @@ internal sealed class StoppedNodes(TimeSpan longestStop)
 
     private readonly Dictionary<string, Stop> byName = new(StringComparer.Ordinal);
 
-    /// <summary>The last result and its validity period. Cached because every round needs it.</summary>
+    /// <summary>The last result and its validity period. Cached because every scheduling round needs it.</summary>
     private (ImmutableArray<StoppedNode> Nodes, DateTimeOffset From, DateTimeOffset Through)? cached;
 
     public void MarkStopping(NodeInfo node, DateTimeOffset now)

@@ -33,18 +33,14 @@ public sealed record DcronSettings
     public string? ShimFolder =>
         StartsFile is null ? null : Path.GetFullPath(Path.ChangeExtension(StartsFile, "shims"));
 
-    /// <summary>
-    /// Holds the start ledger and the shim's socket while their disk is failing. Null if there is no fallback.
-    /// </summary>
+    /// <summary>Holds the start ledger and shim socket while their disk is failing. Null if there is none.</summary>
     public FallbackFolder? Fallback { get; init; }
 
     /// <summary>Whether commands outlive this process, so that the scheduler must await them.</summary>
     public bool IsAdoptionEnabled => Orphans == OrphanPolicy.Adopt && !ShimProgram.IsEmpty && StartsFile is not null;
 
-    /// <summary>
-    /// Whether the journal is on this node's disk, so that no job can start elsewhere while it is down. Its commands
-    /// then need no fence.
-    /// </summary>
+    /// <summary>Whether the journal is on this node's disk. No job can then start elsewhere while the node is down, so
+    /// its commands need no fencing.</summary>
     public bool IsOnlyScheduler { get; init; }
 
     /// <summary>Completes when this node has loaded <c>dcron.first-start.crontab</c>, or has decided not to.</summary>
@@ -63,13 +59,10 @@ public sealed record DcronSettings
     public SlotLimits Limits { get; init; } = SlotLimits.None;
     public RunawayLimits Runaway { get; init; } = RunawayLimits.Off;
 
-    /// <summary>
-    /// Whether this node runs the membership actor, because a membership table in its shared store lists the scheduler
-    /// nodes.
-    /// </summary>
+    /// <summary>Whether a membership table in the shared store lists the scheduler nodes. This node then runs the
+    /// membership actor.</summary>
     public bool UsesMembershipTable { get; init; }
 
-    /// <summary>Whether this node runs a gateway for linked executors.</summary>
     public bool AcceptsLinks { get; init; }
 
     /// <summary>Records a store rollback until a scheduler has applied it. Null without a data directory.</summary>

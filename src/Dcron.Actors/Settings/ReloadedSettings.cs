@@ -4,9 +4,7 @@ using Dcron.Runners.Policy;
 
 namespace Dcron.Actors.Settings;
 
-/// <summary>
-/// Settings that were reloaded since the actor system started. A null value means that the startup value still applies.
-/// </summary>
+/// <summary>Settings reloaded since the actor system started. Null means the startup value applies.</summary>
 public sealed class ReloadedSettings : IExtension
 {
     public Reloadable<NodeProfile?> Profile { get; } = new(null);

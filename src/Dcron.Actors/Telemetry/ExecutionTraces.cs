@@ -23,9 +23,8 @@ public sealed class ExecutionTraces(string cluster, double ratio)
 
     private static readonly ActivitySource Source = new(Name);
 
-    /// <summary>
-    /// The W3C <c>traceparent</c> value that makes the work's own spans children of its <c>run</c> span.
-    /// </summary>
+    /// <summary>The W3C <c>traceparent</c> that nests the job's own spans under the attempt's <c>run</c>
+    /// span.</summary>
     internal string TraceParentOf(AttemptId attempt)
     {
         var hash = HashOf(attempt.Execution.ToString());
@@ -63,7 +62,7 @@ public sealed class ExecutionTraces(string cluster, double ratio)
         );
         // Otherwise the root span would become a child of the request that woke this thread.
         Activity.Current = null;
-        // The start and end may come from different clocks, so the start may be the later one.
+        // Start and end may come from different clocks, so the start may be later than the end.
         using var activity = Source.StartActivity(
             span.Name,
             ActivityKind.Internal,
@@ -110,9 +109,7 @@ public sealed class ExecutionTraces(string cluster, double ratio)
 
 internal sealed record SampledExecution(ExecutionId Id, ActivityTraceId Trace, ActivitySpanId Root);
 
-/// <summary>
-/// The data of a span. It deliberately has no command, URL, output or reason, which may contain secrets.
-/// </summary>
+/// <summary>Deliberately omits the command, URL, output and reason, which may contain secrets.</summary>
 internal readonly record struct TraceSpan(string Name, DateTimeOffset From, DateTimeOffset To)
 {
     /// <summary>Null for a random ID.</summary>

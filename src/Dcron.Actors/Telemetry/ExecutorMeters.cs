@@ -106,9 +106,7 @@ internal sealed class ExecutorMeters : IDisposable
         );
     }
 
-    /// <summary>
-    /// Initializes the job's counters to 0, because Prometheus sees no increase in a series that begins at 1.
-    /// </summary>
+    /// <summary>Starts the job's counters at 0: Prometheus sees no increase in a series that begins at 1.</summary>
     public void RecordArmed(ArmedAttempt attempt)
     {
         var job = new KeyValuePair<string, object?>("job_name", attempt.Id.Execution.Job.Value);

@@ -1,9 +1,6 @@
 namespace Dcron.Actors.Telemetry;
 
-/// <summary>
-/// The scheduler's spans for one partition round. They are collected during the round, and emitted once its events are
-/// durable.
-/// </summary>
+/// <summary>Collects the spans of a partition's round, and emits them once its events are durable.</summary>
 internal sealed class RoundSpans(ExecutionTraces traces)
 {
     private readonly List<(SampledExecution Of, JobEvent Event, OpenExecution? Before)> pending = [];

@@ -7,7 +7,7 @@ internal sealed class StallMeters : IDisposable
 {
     private readonly Meter meter = new("Dcron.Health");
 
-    // A resolved stall stays at 0: an exporter may repeat the last value of a series that is no longer observed.
+    // A resolved stall stays at 0, because exporters may repeat a removed series' last value.
     private volatile ImmutableDictionary<(string Node, string Cause), int> series;
 
     /// <param name="ownNode">Its series exist from the start, so that a healthy cluster differs from one that is not

@@ -2,9 +2,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Dcron.Actors.Trust;
 
-/// <summary>
-/// The credentials of a running node, which can be replaced at run time. Thread-safe, and never reads a file.
-/// </summary>
+/// <summary>A running node's replaceable credentials. Thread-safe, and never reads a file.</summary>
 public sealed class NodeTrust(NodeCredentials first, TimeProvider clock)
 {
     private volatile NodeCredentials current = first;
@@ -22,7 +20,7 @@ public sealed class NodeTrust(NodeCredentials first, TimeProvider clock)
         ?? throw new ArgumentException("This is not a node certificate.", nameof(first));
 
     /// <summary>The CA fingerprint that new tokens carry. Null if the cluster has no CA of its own.</summary>
-    // During a rotation, use the old CA until it is removed, because all certificates chain to it.
+    // During a rotation, use the old CA until it is removed: all certificates chain to it.
     public string? Fingerprint =>
         current is { RolesByName: null, Roots: [var oldest, ..] } ? Fingerprints.Compute(oldest) : null;
 

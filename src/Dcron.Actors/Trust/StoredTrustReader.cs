@@ -18,10 +18,8 @@ internal static class StoredTrust
     }
 }
 
-/// <summary>
-/// Replays the journal of the <see cref="TrustActor"/> once and stops. It never writes, so it needs neither a term nor
-/// a cluster.
-/// </summary>
+/// <summary>Replays the <see cref="TrustActor"/> journal and stops. Read-only, so it needs no term or
+/// cluster.</summary>
 internal sealed class StoredTrustReader(TaskCompletionSource<ClusterTrust?> result) : UntypedPersistentActor
 {
     private ClusterTrust? latest;

@@ -42,8 +42,7 @@ internal sealed class TrustActor(long term, IActorRef scheduler, NodeTrust trust
         return true;
     }
 
-    // The node's file is ahead of the journal after a restore from a backup, or after the jobs were moved to a new
-    // cluster.
+    // The node's trust file is newer than the journal after a restore or a move to a new cluster.
     protected override void OnTermEntered()
     {
         var own = trust.Current.Cluster;

@@ -8,7 +8,6 @@ namespace Dcron.Actors.Trust;
 /// <summary>Client of the trust actor. It performs no authorization.</summary>
 public interface ITrustClient
 {
-    /// <summary>The name of this node.</summary>
     string Node { get; }
 
     /// <exception cref="SchedulerUnavailableException"/>

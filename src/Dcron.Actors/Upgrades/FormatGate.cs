@@ -13,11 +13,9 @@ public interface IFormatMark
     Task RaiseFormatAsync(StoreFormat format, CancellationToken cancel);
 }
 
-/// <summary>
-/// Decides whether this node may store or send data that an older release cannot read. All members must accept the
-/// format, and the store is marked first. Otherwise a node of that release would start, and fail only at a failover.
-/// </summary>
-/// <param name="members">The roles of each member.</param>
+/// <summary>Decides whether this node may store or send data that an older release cannot read. All members must accept
+/// the format, and the store's format version is raised first. Otherwise a node of the older release would start, and
+/// fail only at a failover.</summary>
 public sealed class FormatGate(
     IFormatMark mark,
     Func<IEnumerable<IReadOnlySet<string>>> members,
@@ -30,9 +28,7 @@ public sealed class FormatGate(
     private readonly Lock gate = new();
     private readonly Dictionary<StoreFormat, (Task<bool> Done, long Started)> markings = [];
 
-    /// <summary>
-    /// The members that prevent the format: those of an earlier release, and scheduler nodes with <c>keep-way-back</c>.
-    /// </summary>
+    /// <summary>The members that run an earlier release, and scheduler nodes with <c>keep-way-back</c>.</summary>
     public IReadOnlyList<string> GetBlockingNodes(StoreFormat format) => FindBlockingNodes(members(), format);
 
     internal static IReadOnlyList<string> FindBlockingNodes(
@@ -45,17 +41,12 @@ public sealed class FormatGate(
                 .Select(roles => NodeRoles.NameOf(roles) ?? ""),
         ];
 
-    /// <summary>
-    /// Whether all members accept the format. False outside a cluster, where the members are unknown. Does not change
-    /// the store.
-    /// </summary>
+    /// <summary>False outside a cluster, where the members are unknown. Does not change the store.</summary>
     public bool AllMembersAccept(StoreFormat format) => GetBlockingNodes(format).Count == 0 && members().Any();
 
-    /// <summary>
-    /// Whether the format may be written. Call it only when there is something to write, because enabling a format
-    /// rules out a rollback. It never blocks: the first call starts marking the store, and the result is false until
-    /// that is done.
-    /// </summary>
+    /// <summary>Whether the format may be written. Call it only when there is something to write, because enabling a
+    /// format rules out a rollback. It never blocks: the first call starts the store upgrade, and the result is false
+    /// until that is done.</summary>
     public bool TryEnable(StoreFormat format)
     {
         if (!AllMembersAccept(format))
@@ -71,7 +62,7 @@ public sealed class FormatGate(
         }
     }
 
-    /// <summary>Like <see cref="TryEnable"/>, but waits until the store is marked. It never throws.</summary>
+    /// <summary>Like <see cref="TryEnable"/>, but waits until the store is upgraded. It never throws.</summary>
     public Task<bool> EnableAsync(StoreFormat format)
     {
         if (TryEnable(format))
@@ -99,10 +90,7 @@ public sealed class FormatGate(
                 + $"Upgrade all nodes and turn dcron.cluster.keep-way-back off. {action} then rules out a rollback to 0.2.0"
             : "The store could not be upgraded to it. Check the active scheduler's log, and try again";
 
-    /// <summary>
-    /// The format of the store, the releases to which a rollback is possible, and the nodes that hold back newer
-    /// formats.
-    /// </summary>
+    /// <summary>Describes the store's format, the possible rollbacks, and the nodes blocking newer formats.</summary>
     public async Task<string> DescribeAsync(CancellationToken cancel)
     {
         var stored = await mark.ReadFormatAsync(cancel);

@@ -5,7 +5,7 @@ namespace Dcron.Actors.Watchdog;
 /// <summary>Computes the due times that passed while a scheduler was unresponsive.</summary>
 internal static class MissedDueTimes
 {
-    /// <summary>An alarm needs no exact count.</summary>
+    /// <summary>Counting stops here, because an alarm needs no exact count.</summary>
     private const int MaxPerJob = 1000;
 
     /// <summary>

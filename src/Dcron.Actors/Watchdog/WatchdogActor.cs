@@ -15,7 +15,7 @@ internal sealed class WatchdogActor : UntypedActor
     /// <summary>Heartbeats are sent every second, so this means that more than two are missing.</summary>
     public static readonly TimeSpan HeartbeatTimeout = TimeSpan.FromSeconds(3);
 
-    /// <summary>Longer, because a new node may still have to join, and the scheduler to recover.</summary>
+    /// <summary>Longer, because at startup the node may still be joining and the scheduler recovering.</summary>
     public static readonly TimeSpan FirstHeartbeatTimeout = TimeSpan.FromSeconds(60);
 
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);

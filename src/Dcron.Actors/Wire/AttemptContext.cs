@@ -2,13 +2,10 @@ using Google.Protobuf;
 
 namespace Dcron.Actors.Wire;
 
-/// <summary>
-/// Serializes an attempt for a shim, which keeps it for the node's next process. That process may be of another
-/// release.
-/// </summary>
+/// <summary>Serializes an attempt for its shim to hand to the node's next process, of any release.</summary>
 internal static class AttemptContext
 {
-    /// <summary>Omits the command, its input and its variables, since it is never started again.</summary>
+    /// <summary>Omits the command, input and variables, because an adopted attempt is never started again.</summary>
     public static byte[] Encode(ArmedAttempt attempt) => (
             attempt with
             {

@@ -4,7 +4,7 @@ using static Dcron.Actors.Wire.Values;
 
 namespace Dcron.Actors.Wire;
 
-// Job definitions. A new field that is not `optional` needs no code here.
+// Job definitions. A new Protobuf field needs code here only if it is <c>optional</c>.
 internal static partial class WireMapper
 {
     [MapProperty(nameof(JobDefinition.Schedule), nameof(Proto.JobDefinition.After))]

@@ -26,7 +26,7 @@ internal static partial class WireMapper
 
     private static Proto.Alert? Element(Alert value) => ToProto(value);
 
-    // Whole lists are read here, so that an empty one is the shared instance: records compare their lists by reference.
+    // Map whole lists so that all empty ones share an instance: records compare lists by reference.
     private static ImmutableArray<JobId> JobIds(RepeatedField<string?> items) => items.Read(ToJobId);
 
     private static ImmutableArray<CalendarId> CalendarIds(RepeatedField<string?> items) => items.Read(CalendarName);

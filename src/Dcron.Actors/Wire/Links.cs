@@ -70,8 +70,7 @@ internal static partial class WireMapper
         };
     }
 
-    // Allow only the listed queries: the executor trusts this as coming from a scheduler node, so it must not carry
-    // orders.
+    // Allow only the listed queries, never orders: the executor trusts the message as if a scheduler node had sent it.
     public static AskLinked ToCore(Proto.AskLinked asked) =>
         WireTable.ByManifest.TryGetValue(asked.Manifest, out var row) && AskLinked.Questions.Contains(row.Type)
             ? new(asked.Node, row.Read(asked.Question.ToByteArray()), asked.IsPassedOn)

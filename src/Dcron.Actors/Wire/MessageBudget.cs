@@ -17,7 +17,7 @@ internal sealed class MessageBudget(int maxBytes = MessageSize.BatchBytes)
         return true;
     }
 
-    /// <summary>The leading items that fit into one message.</summary>
+    /// <summary>Returns the leading items that fit into one message.</summary>
     public static ImmutableArray<T> Take<T>(IEnumerable<T> items, Func<T, int> sizeOf, int maxBytes)
     {
         var budget = new MessageBudget(maxBytes);

@@ -16,12 +16,9 @@ internal static class MessageSize
     /// </summary>
     public const int MaxBytes = 3_900_000;
 
-    /// <summary>
-    /// The target size of a batch in a stream. Heartbeats share the connection, and must not wait behind a full frame.
-    /// </summary>
+    /// <summary>Kept small, because heartbeats share the connection and must not wait behind a full frame.</summary>
     public const int BatchBytes = 512 * 1024;
 
-    /// <summary>The maximum size of a repeated field's tag.</summary>
     private const int TagBytes = 2;
 
     /// <summary>The size of a whole message, which must be a type of <see cref="WireTable"/>.</summary>

@@ -232,8 +232,8 @@ internal static partial class WireMapper
         };
     }
 
-    // 0 means that the count follows from the stored outcomes, as in data of older releases. -1 means that a mark or a
-    // resume has reset it without adding an outcome.
+    // 0 means that the count is derived from the stored outcomes, as in data of older releases. -1 means that
+    // mark-succeeded or resume reset the count without adding an outcome.
     private static int WriteFailures(int failures, ImmutableArray<LastOutcome> last, RecentOutcomes recent)
     {
         if (failures == FailureStreak.FromOutcomes(last, recent))

@@ -66,10 +66,7 @@ internal static class Values
     public static AttemptState ToAttemptState(string word) =>
         AttemptStates.Parse(word) ?? throw UnknownKindError("State of an attempt", word);
 
-    /// <summary>
-    /// Rejects an undefined enum value. It comes from a newer version or from corruption, and guessing would be worse
-    /// than failing.
-    /// </summary>
+    /// <summary>An undefined value comes from a newer version or corruption. Failing is safer than guessing.</summary>
     public static T RequireDefined<T>(T value)
         where T : struct, Enum =>
         Enum.IsDefined(value)
@@ -103,7 +100,7 @@ internal static class Values
         return array;
     }
 
-    // Mapperly treats the types that protoc generates as nullable, and uses a method only if its signature matches.
+    // Nullable because Mapperly treats protoc's types as nullable and needs an exact signature.
     public static ImmutableSortedDictionary<string, string> Read(this MapField<string?, string?> map) =>
         map.Count == 0
             ? ImmutableSortedDictionary<string, string>.Empty

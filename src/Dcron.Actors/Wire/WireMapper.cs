@@ -41,7 +41,7 @@ internal static partial class WireMapper
         return new ExecutionId(ToJobId(id.Job, within), ToDueTime(id.Due), id.Suffix);
     }
 
-    // For nullable members, because Mapperly does not use a method that accepts null for them.
+    // Mapperly needs this for nullable members, where it ignores a method that accepts null.
     private static ExecutionId ToCoreNonNull(Proto.ExecutionId id) => id.ToCore();
 
     public static Proto.AttemptId ToProto(this AttemptId id) => id.ToProto(default);

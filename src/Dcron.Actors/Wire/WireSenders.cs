@@ -167,7 +167,7 @@ internal static class WireSenders
         typeof(AlertEntry),
     ];
 
-    /// <summary>Any one of a type's roles is sufficient. Empty if the type is in no list.</summary>
+    /// <summary>A sender needs any one of the type's roles. Empty if the type is in no list.</summary>
     public static readonly FrozenDictionary<Type, string[]> Roles = WireTable.Rows.ToFrozenDictionary(
         row => row.Type,
         row => RolesOf(row.Type)

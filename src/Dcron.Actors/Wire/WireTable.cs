@@ -3,9 +3,7 @@ using Google.Protobuf;
 
 namespace Dcron.Actors.Wire;
 
-/// <summary>
-/// A type that may be sent between nodes or persisted, with its manifest and its serialization functions.
-/// </summary>
+/// <summary>A type that may be sent between nodes or persisted, with its manifest and serializers.</summary>
 internal sealed record WireType(string Manifest, Type Type, Func<object, byte[]> Write, Func<byte[], object> Read)
 {
     public static bool IsMalformed(Exception e) =>

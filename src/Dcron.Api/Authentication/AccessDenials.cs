@@ -5,7 +5,7 @@ namespace Dcron.Api.Authentication;
 
 internal static class AccessDenials
 {
-    /// <summary>Also sets the response headers that belong to a denial.</summary>
+    /// <summary>Also sets the WWW-Authenticate or Retry-After header.</summary>
     public static ApiProblem ToProblem(this RefusalException refusal, HttpResponse response)
     {
         // Never offer Basic: a browser would prompt for the token, and then send it with any request that a page

@@ -3,9 +3,7 @@ using System.Net.Sockets;
 
 namespace Dcron.Api.Authentication;
 
-/// <summary>
-/// Counts failed authentication attempts per IP address. Counting per name would let anyone lock out any user.
-/// </summary>
+/// <summary>Counts failed authentications per IP address. Per name, anyone could lock out any user.</summary>
 public sealed class FailedAttempts(TimeProvider clock)
 {
     public const int MaxFailures = 10;

@@ -8,9 +8,7 @@ public sealed record AuthenticationResult(Caller? Caller, string? Refusal)
     public static AuthenticationResult Refused(string why) => new(null, why);
 }
 
-/// <summary>
-/// An authentication method other than a token in a header. Authenticators are tried in registration order.
-/// </summary>
+/// <summary>An authentication method other than a header token. They are tried in registration order.</summary>
 public interface IAuthenticator
 {
     /// <summary>Returns null if the request has no credentials of this kind.</summary>

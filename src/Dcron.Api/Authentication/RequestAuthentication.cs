@@ -22,10 +22,8 @@ public sealed class RequestAuthentication(
             ? mapped.MapToIPv4()
             : http.Connection.RemoteIpAddress ?? IPAddress.None;
 
-    /// <summary>
-    /// Sets the caller of the request's <see cref="CallerContext"/>. Null: the request has no credentials.
-    /// </summary>
-    /// <inheritdoc cref="CheckTokenAsync"/>
+    /// <summary>Sets the caller in <see cref="CallerContext"/>. Returns null if the request has no credentials.
+    /// <inheritdoc cref="CheckTokenAsync"/></summary>
     public async ValueTask<AuthenticationResult?> IdentifyAsync(HttpContext http)
     {
         var result = settings.Required ? await AuthenticateAsync(http) : AuthenticationResult.Success(Caller.Anonymous);

@@ -9,9 +9,7 @@ internal static class RequestCredentials
 {
     public const string DkronHeader = "X-Dkron-Token";
 
-    /// <summary>
-    /// Null if no header has one. A Dcron token takes precedence, because the other header may be meant for a proxy.
-    /// </summary>
+    /// <summary>Null without credentials. Prefers a Dcron token: the other header may be meant for a proxy.</summary>
     public static string? FromHeaders(HttpRequest request)
     {
         string?[] shown =

@@ -29,7 +29,7 @@ internal static class RouteGuard
         var authentication = await services.GetRequiredService<RequestAuthentication>().IdentifyAsync(http);
         if (!HttpMethods.IsGet(http.Request.Method))
         {
-            // A console keeps its connection for many unrelated commands.
+            // The ops console uses one connection for unrelated commands, so do not group its changes.
             var isConsole = services.GetRequiredService<CallerContext>().Interface == "ops";
             services
                 .GetRequiredService<ChangeRecorder>()
@@ -57,8 +57,8 @@ internal static class RouteGuard
         var right = route.Metadata.GetMetadata<IAccessRequirement>()?.Right
             ?? throw access.RecordDenial(asked, "Access denied: this route declares no permission.");
         access.Demand(right, asked);
-        // Routes without rate limiting are streams. Abort them when access ends, so that the client does not mistake
-        // that for the end of the data.
+        // Routes without rate limiting are streams. Abort them when the credentials expire, so that the client does not
+        // assume the data is complete.
         await using var abortOnAccessEnd = route.Metadata.GetMetadata<DisableRateLimitingAttribute>() is null
             ? default
             : access.CredentialsExpired.Register(http.Abort);

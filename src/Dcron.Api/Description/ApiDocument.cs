@@ -89,7 +89,7 @@ internal static class ApiDocument
             ["security"] = right is null
                 ? new JsonArray()
                 : new JsonArray(new JsonObject { ["token"] = new JsonArray() }),
-            // The noun that the path begins with.
+            // The tag is the resource name at the start of the path.
             ["tags"] = new JsonArray(
                 ToSentenceCase(path.Split('/', ':')[path.StartsWith("/api/", StringComparison.Ordinal) ? 2 : 1])
             ),

@@ -2,13 +2,10 @@ using Dcron.Api.Http;
 
 namespace Dcron.Api.Description;
 
-/// <summary>
-/// The OpenAPI description of one endpoint, declared next to its mapping. <see cref="ApiDocument"/> adds the parts
-/// common to all endpoints: path parameters, and the errors for unknown parameters, an unavailable scheduler or an
-/// unreadable body.
-/// </summary>
-/// <param name="Id">The operation ID that generated clients use, such as <c>runJob</c>. Never change it.</param>
-/// <param name="Text">One or a few sentences.</param>
+/// <summary>The OpenAPI description of one endpoint, declared next to its mapping. <see cref="ApiDocument"/> adds the
+/// parts common to all endpoints: path parameters, and the errors for unknown parameters, an unavailable scheduler or
+/// an unreadable body.</summary>
+/// <param name="Id">Used by generated clients, such as <c>runJob</c>. Never change it.</param>
 internal sealed record EndpointDescription(string Id, string Text)
 {
     public List<Parameter> Parameters { get; } = [];

@@ -4,9 +4,7 @@ using Scalar.AspNetCore;
 
 namespace Dcron.Api.Description;
 
-/// <summary>
-/// Serves the API reference page at <c>/docs</c>. All assets come from this node, because many have no internet access.
-/// </summary>
+/// <summary>Serves the API reference at <c>/docs</c>, with all assets: many nodes have no internet access.</summary>
 internal static class ReferencePage
 {
     public static void Map(IEndpointRouteBuilder app) =>

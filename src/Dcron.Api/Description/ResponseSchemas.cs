@@ -46,7 +46,7 @@ internal static class ResponseSchemas
     {
         var member = context.PropertyInfo;
         var declared = member?.FindAttribute<SchemaAttribute>();
-        // An optional member is omitted instead of null. The schema Next already allows null.
+        // An optional member is omitted, not written as null. The "Next" schema already allows null.
         var nullable =
             member is { IsGetNullable: true }
             && member.FindAttribute<OmitEmptyAttribute>() is null or { With: not null }

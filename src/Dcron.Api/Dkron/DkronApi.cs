@@ -14,7 +14,7 @@ namespace Dcron.Api.Dkron;
 /// </summary>
 public static class DkronApi
 {
-    // Liveness probes call /health, and commonly time out after a second. They must succeed during a failover.
+    // Liveness probes of /health often time out after 1 s, and must succeed during a failover.
     private static readonly TimeSpan LeaderTimeout = TimeSpan.FromMilliseconds(250);
 
     public static IServiceCollection AddDkronApi(this IServiceCollection services, DkronSettings settings) =>
@@ -65,7 +65,6 @@ public static class DkronApi
 
     private static void Map(IEndpointRouteBuilder app)
     {
-        // These routes are excluded from the native OpenAPI document.
         app.MapGet("/health", HealthAsync).ExcludeFromDescription().WithoutAuthentication();
         app.MapGet("/debug/vars", GetDebugVarsAsync).ExcludeFromDescription().Needs(Right.See);
         // Redirects bookmarks of Dkron's web UI.

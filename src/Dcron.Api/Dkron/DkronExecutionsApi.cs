@@ -8,18 +8,16 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Api.Dkron;
 
-/// <summary>Execution endpoints of the Dkron API.</summary>
 internal static class DkronExecutionsApi
 {
     /// <summary>Dkron keeps 100 executions per job, regardless of the number of nodes.</summary>
     private const int MaxListedExecutions = 100;
 
-    // Limits how far the history is searched for a single execution.
     private const int MaxPages = 100;
 
     private const int MaxParallelReads = 8;
 
-    /// <summary>Bytes of output per execution in <c>/busy</c>. Like Dkron, it shows the most recent output.</summary>
+    /// <summary>Per execution in <c>/busy</c>. As in Dkron, the most recent output is kept.</summary>
     private const int MaxBusyOutput = 4096;
 
     private const int MaxDays = 366;
@@ -167,7 +165,7 @@ internal static class DkronExecutionsApi
     ) =>
         Paging.ReadItemsAsync(cursor => client.ListExecutionsAsync(job, cursor, MaxListedExecutions, cancel), MaxPages);
 
-    // Lists omit output. Each output is truncated as it is read, because together they may not fit in memory.
+    // History lists omit output. Truncate each as it is read: together they may not fit in memory.
     private static async Task<List<DkronExecution>> LoadOutputAsync(
         List<ExecutionView> firings,
         int? limit,

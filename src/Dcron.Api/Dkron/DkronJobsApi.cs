@@ -5,13 +5,10 @@ using Dcron.Application.Migration;
 
 namespace Dcron.Api.Dkron;
 
-/// <summary>Job endpoints of the Dkron API.</summary>
 internal static class DkronJobsApi
 {
-    /// <summary>
-    /// Dkron responds after the run ends, and its clients then read the result. This wait covers short runs. A longer
-    /// one could make a client time out and start the job twice.
-    /// </summary>
+    /// <summary>Dkron responds after the run ends, and its clients then read the result. This wait covers short runs. A
+    /// longer wait could make a client time out and start the job twice.</summary>
     private static readonly TimeSpan MaxRunWait = TimeSpan.FromMilliseconds(500);
 
     private static readonly string[] PostOrPatch = [HttpMethods.Post, HttpMethods.Patch];

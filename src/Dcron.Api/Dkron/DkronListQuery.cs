@@ -75,7 +75,7 @@ internal static class DkronListQuery
         return disabled.Length == 0 || disabled == (job.Disabled ? "true" : "false");
     }
 
-    // Some generated clients send "metadata[]" for a list. It is not a filter.
+    // Some generated clients send the key "metadata[]", which is not a filter.
     private static string? MetadataName(string key)
     {
         const string start = "metadata[";

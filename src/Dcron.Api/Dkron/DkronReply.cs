@@ -30,7 +30,6 @@ internal sealed class DkronReply : IResult
     /// <summary>The item count before paging, for <c>X-Total-Count</c>. Null omits the header.</summary>
     public int? Total { get; init; }
 
-    /// <summary>The <c>Location</c> header, or null to omit it.</summary>
     public string? Location { get; init; }
 
     /// <summary>Additional information for the client, sent as <c>X-Dcron-Note</c> headers.</summary>

@@ -3,9 +3,7 @@ using Dcron.Application.Access;
 
 namespace Dcron.Api.Dkron;
 
-/// <summary>
-/// Pauses job creation and updates through the Dkron API. As in Dkron, the flag is per node and resets on restart.
-/// </summary>
+/// <summary>Pauses job saves through the Dkron API. As in Dkron, it is per node and ends on restart.</summary>
 internal sealed class DkronSubmissions
 {
     private volatile bool paused;

@@ -27,9 +27,7 @@ public sealed record ApiProblem(ProblemKind Kind, string Detail, IReadOnlyList<P
     public static ApiProblem InvalidChannelName(string name) =>
         InvalidName(name, "channel", ChannelRules.NameRule, "ops-slack");
 
-    /// <summary>
-    /// If false, <c>Retry-After</c> is omitted, because some clients retry automatically when they see it.
-    /// </summary>
+    /// <summary>If false, <c>Retry-After</c> is omitted, because it makes some clients retry automatically.</summary>
     public bool IsSafeToRetry { get; init; } = true;
 
     public static ApiProblem InvalidQuery(IReadOnlyList<Problem> fields) =>

@@ -49,12 +49,12 @@ internal sealed class BrowserGuard(ApiSettings settings)
         return null;
     }
 
-    /// <summary>Whether the origin is that of <c>dcron.http.public-url</c>, the node's own behind a proxy.</summary>
+    /// <summary>Whether the origin matches <c>dcron.http.public-url</c>, this node's URL behind a proxy.</summary>
     public bool IsPublicOrigin(string? origin) =>
         settings.PublicUrl is { } url
         && string.Equals(origin, url.GetLeftPart(UriPartial.Authority), StringComparison.OrdinalIgnoreCase);
 
-    // The scheme is not compared: behind a TLS-terminating proxy, the page is https and the request is http.
+    // Ignores the scheme: behind a TLS-terminating proxy, the page is https and the request http.
     public static bool IsSameHost(string? origin, HostString host) =>
         Uri.TryCreate(origin, UriKind.Absolute, out var page)
         && page.Scheme is "http" or "https"

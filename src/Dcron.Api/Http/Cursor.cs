@@ -18,7 +18,7 @@ public static class Cursor
 {
     private const int MaxLength = 2048;
 
-    // Hides the length of a job's name.
+    // Padding hides the length of a job's name in an encrypted cursor.
     private const int PaddedLength = 192;
 
     public static string Write(string list, string place)

@@ -31,7 +31,6 @@ internal static class JobETag
                     + "before retrying."
         );
 
-    /// <summary>Returns false if the tag is not a valid job ETag.</summary>
     public static bool TryRead(EntityTagHeaderValue tag, out JobVersion version)
     {
         version = default;

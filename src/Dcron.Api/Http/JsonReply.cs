@@ -17,9 +17,7 @@ internal sealed class JsonReply(byte[] body, int status, string contentType) : I
         },
     };
 
-    /// <summary>
-    /// Serializes the whole response before sending it, so that an error can still be reported as problem details.
-    /// </summary>
+    /// <summary>Serializes everything before sending, so that an error can still become problem details.</summary>
     public static JsonReply Create<T>(
         T response,
         int status = StatusCodes.Status200OK,

@@ -28,7 +28,7 @@ internal sealed record NoteBody(OperatorNote Note, TextMembers Members)
 
     private static DateTimeOffset? ReadUntil(string text, List<Problem> problems)
     {
-        // The journal has millisecond precision.
+        // Truncate to milliseconds, the journal's precision.
         if (Instants.TryParseInSafeRange(text, out var until))
             return until.AddTicks(-(until.Ticks % TimeSpan.TicksPerMillisecond));
         problems.Add(

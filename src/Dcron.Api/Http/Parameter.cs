@@ -83,7 +83,7 @@ public sealed record Parameter(string Name, string In, string Description, strin
     public static Parameter Choice(string name, string text, IReadOnlyList<string> words) =>
         new(name, "query", text, $$"""{"type": "string", "enum": {{JsonSerializer.Serialize(words)}} }""", words[0]);
 
-    /// <summary>A choice that may be repeated.</summary>
+    /// <summary>A query parameter with fixed values that may be given several times.</summary>
     public static Parameter MultipleChoice(string name, string text, IReadOnlyList<string> words) =>
         new(
             name,

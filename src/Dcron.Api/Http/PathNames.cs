@@ -1,8 +1,6 @@
 namespace Dcron.Api.Http;
 
-/// <summary>
-/// Parses names in a request path. Each method returns the error to send, or null if the name is valid.
-/// </summary>
+/// <summary>Parses names in a request path. Each method returns an error, or null if valid.</summary>
 internal static class PathNames
 {
     public static ApiProblem? Validate(string name, out JobId job) =>

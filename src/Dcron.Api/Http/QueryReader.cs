@@ -2,10 +2,7 @@ using System.Globalization;
 
 namespace Dcron.Api.Http;
 
-/// <summary>
-/// Reads a request's query parameters and collects all errors. The values are valid only if <see cref="Refusal"/> is
-/// null.
-/// </summary>
+/// <summary>Reads query parameters. The values are valid only if <see cref="Refusal"/> is null.</summary>
 internal sealed class QueryReader
 {
     private readonly HttpContext http;

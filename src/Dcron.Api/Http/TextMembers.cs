@@ -3,9 +3,7 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace Dcron.Api.Http;
 
-/// <summary>
-/// An optional request body: a JSON object of optional strings. A request that has no fields still accepts <c>{}</c>.
-/// </summary>
+/// <summary>An optional JSON request body of optional string fields. <c>{}</c> is always accepted.</summary>
 internal sealed class TextMembers
 {
     private readonly Dictionary<string, string> texts = [];

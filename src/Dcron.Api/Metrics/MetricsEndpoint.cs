@@ -11,7 +11,7 @@ namespace Dcron.Api.Metrics;
 /// <summary>Serves Dcron, .NET runtime and web server metrics to Prometheus at <c>/metrics</c>.</summary>
 public static class MetricsEndpoint
 {
-    // Subscribed by name, because the executor has a separate meter.
+    // Meters are subscribed to by name, because the executor has its own meter.
     private static readonly string[] Meters =
     [
         "Dcron.*",

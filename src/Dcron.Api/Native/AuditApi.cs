@@ -104,7 +104,7 @@ internal static class AuditApi
         if (Validate(query, audit) is { } refusal)
             return refusal;
 
-        // Read the first page before responding, so that a store outage returns an error instead of an empty file.
+        // Read a page first, so that a store outage returns an error instead of an empty file.
         var cancel = http.RequestAborted;
         var csv = format == "csv";
         var page = await audit.ListAsync(wanted, null, Parameter.MaxLimit, cancel);

@@ -33,7 +33,7 @@ internal static class AuditCsv
         return string.Join(',', cells.Select(cell => EscapeCell(cell ?? ""))) + "\r\n";
     }
 
-    // Prevents formula injection: callers control these values, and a spreadsheet would evaluate them.
+    // Prevents formula injection: a spreadsheet would evaluate caller-supplied values.
     private static string EscapeCell(string text) =>
         $"\"{(text.TrimStart() is ['=' or '+' or '-' or '@', ..] ? "'" : "")}{text.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
 }

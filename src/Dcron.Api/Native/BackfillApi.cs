@@ -6,7 +6,6 @@ using Dcron.Application.Jobs;
 
 namespace Dcron.Api.Native;
 
-/// <summary>Endpoints for backfills, which run past due times that have no execution.</summary>
 internal static class BackfillApi
 {
     public static void Map(IEndpointRouteBuilder api)

@@ -2,8 +2,7 @@ using System.Text.Json;
 
 namespace Dcron.Api.Native;
 
-/// <summary>The body of a backfill request.</summary>
-/// <param name="Problems">Validation errors. If there are any, the other values are meaningless.</param>
+/// <summary>A backfill request body. Its values are valid only if there are no problems.</summary>
 internal sealed record BackfillRequest(
     DateTimeOffset From,
     DateTimeOffset To,

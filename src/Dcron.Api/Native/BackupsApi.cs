@@ -6,7 +6,6 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace Dcron.Api.Native;
 
-/// <summary>Endpoints that create and restore backups.</summary>
 internal static class BackupsApi
 {
     private const long MaxBytes = 1L << 30;

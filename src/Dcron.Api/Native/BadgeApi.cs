@@ -8,9 +8,7 @@ using Dcron.Core.Findings;
 
 namespace Dcron.Api.Native;
 
-/// <summary>
-/// Serves an SVG status badge for the jobs with a label, for a wiki or README. It reveals no job names.
-/// </summary>
+/// <summary>Serves an SVG status badge for the jobs with a label. It reveals no job names.</summary>
 internal static class BadgeApi
 {
     private const string Svg = "image/svg+xml";
@@ -87,7 +85,7 @@ internal static class BadgeApi
         };
     }
 
-    // An image embedded in another site cannot send a token.
+    // Unauthenticated, because an image embedded in another site cannot send a token.
     private static async Task<IResult> ShowPublicAsync(
         HttpContext http,
         ApiSettings settings,

@@ -9,7 +9,6 @@ using Microsoft.Net.Http.Headers;
 
 namespace Dcron.Api.Native;
 
-/// <summary>Endpoints that manage, import and preview calendars.</summary>
 internal static class CalendarsApi
 {
     public static void Map(IEndpointRouteBuilder api)
@@ -189,7 +188,6 @@ internal static class CalendarsApi
             ? QueryReader.ValidateNoParameters(http.Request)
             : ApiProblem.InvalidCalendarName(name);
 
-    /// <summary>Responds with the calendar's state after a command.</summary>
     private static async Task<IResult> RespondWithCalendarAsync(
         HttpContext http,
         IDcronClient client,

@@ -7,7 +7,7 @@ using Dcron.Application.Jobs;
 
 namespace Dcron.Api.Native;
 
-/// <summary>Endpoints for the cluster's status (active scheduler, terms, members) and for clock resets.</summary>
+/// <summary>Endpoints for cluster status (active scheduler, terms, members) and clock resets.</summary>
 internal static class ClusterApi
 {
     public static void Map(IEndpointRouteBuilder api)

@@ -7,7 +7,6 @@ using Dcron.Application.Jobs;
 
 namespace Dcron.Api.Native;
 
-/// <summary>Endpoints that list and restore deleted jobs.</summary>
 internal static class DeletedJobsApi
 {
     private const string CursorScope = "deleted jobs";

@@ -4,7 +4,6 @@ using Dcron.Application.Nodes;
 
 namespace Dcron.Api.Native;
 
-/// <summary>Draining and undraining nodes.</summary>
 internal static class DrainsApi
 {
     private static readonly TimeSpan MaxWait = TimeSpan.FromHours(24);
@@ -23,7 +22,7 @@ internal static class DrainsApi
             return refusal;
         var (note, _) = await NoteBody.ReadAsync(http.Request, "reason", "by");
 
-        // The drained node may be this one. Stop waiting when it shuts down, so that this request does not delay it.
+        // The drained node may be this one. Stop waiting on shutdown, so as not to delay it.
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(
             http.RequestAborted,
             lifetime.ApplicationStopping

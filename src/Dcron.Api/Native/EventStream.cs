@@ -3,11 +3,9 @@ using Dcron.Application.Events;
 
 namespace Dcron.Api.Native;
 
-/// <summary>
-/// Streams server-sent events to one client until it disconnects or the node stops. It resumes after
-/// <c>Last-Event-ID</c> if the ring buffer still has the later events. Otherwise a <c>missed</c> event tells the client
-/// to reload its state.
-/// </summary>
+/// <summary>Streams server-sent events to one client until it disconnects or the node stops. Resumes after
+/// <c>Last-Event-ID</c> if the later events are still buffered; otherwise a <c>missed</c> event tells the client to
+/// reload.</summary>
 /// <param name="visible">Null if the client may see all jobs.</param>
 internal sealed class EventStream(
     UpdateRing ring,
@@ -17,9 +15,7 @@ internal sealed class EventStream(
     CancellationToken stopping
 ) : IResult
 {
-    /// <summary>
-    /// Interval of keep-alive lines on an idle stream, so that both ends and any proxy see a live connection.
-    /// </summary>
+    /// <summary>Keep-alive lines stop clients and proxies from closing an idle stream.</summary>
     public static readonly TimeSpan Heartbeat = TimeSpan.FromSeconds(15);
 
     // Updates arrive in bursts. Batching them saves packets.

@@ -10,7 +10,7 @@ internal static class ExecutionsApi
 {
     private static readonly TimeSpan DefaultWindow = TimeSpan.FromHours(24);
 
-    // Short enough that a job due every second stays under the accounting limit.
+    // Short enough that a job due every second stays under the limit of due times.
     private static readonly TimeSpan FallbackWindow = TimeSpan.FromHours(2);
 
     internal static readonly string RangeTooLongMessage =

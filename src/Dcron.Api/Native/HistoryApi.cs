@@ -101,7 +101,7 @@ internal static class HistoryApi
         if (state == "open" && !wanted.Outcomes.IsEmpty)
             query.AddError("outcome", "applies only to finished executions and cannot be combined with state=open");
         var limit = query.GetNumber("limit", Parameter.DefaultLimit, 1, Parameter.MaxLimit);
-        // A cursor into the open executions is invalid for a list without them, so that list has its own scope.
+        // Lists of only finished executions get their own scope: other cursors are invalid there.
         var list = state == "ended" || !wanted.Outcomes.IsEmpty ? "ended " + CursorScope : CursorScope;
         var position = query.GetCursorPosition(list);
         if (query.Refusal is { } refusal)

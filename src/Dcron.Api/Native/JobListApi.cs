@@ -107,7 +107,7 @@ internal static class JobListApi
         return null;
     }
 
-    // The cursor's checksum shows that this API wrote it, so it needs no further validation.
+    // The cursor's checksum has been verified, so the position needs no validation.
     private static JobPlace? ParsePosition(string place) =>
         place.Split(' ') is [var key, var job]
             ? new JobPlace(long.Parse(key, CultureInfo.InvariantCulture), JobId.Of(job))

@@ -193,7 +193,6 @@ internal static class JobsApi
         return await RespondWithJobAsync(http, client, warner, job, reply);
     }
 
-    /// <summary>Responds with the job's state after a command.</summary>
     internal static async Task<IResult> RespondWithJobAsync(
         HttpContext http,
         IDcronClient client,

@@ -5,9 +5,7 @@ using Dcron.Application.Nodes;
 
 namespace Dcron.Api.Native;
 
-/// <summary>
-/// Endpoints that remove or down nodes and hand over the scheduler. Unsafe requests are rejected unless forced.
-/// </summary>
+/// <summary>Endpoints for node removal and scheduler handover. Unsafe requests require <c>force</c>.</summary>
 internal static class MembershipApi
 {
     private static readonly Parameter Force = Parameter.Flag(

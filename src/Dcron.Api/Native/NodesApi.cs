@@ -8,7 +8,7 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Api.Native;
 
-/// <summary>Endpoints for nodes, as seen by the responding node. Reads work without an active scheduler.</summary>
+/// <summary>Endpoints for nodes, as this node sees them. Reads need no active scheduler.</summary>
 internal static class NodesApi
 {
     private static readonly Parameter[] Filters =

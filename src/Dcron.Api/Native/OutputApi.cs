@@ -49,7 +49,7 @@ internal static class OutputApi
         return new OutputStream(attempt, parts, clock, ended.Token);
     }
 
-    // Prefers the matching attempt that started last, so a retry wins over the attempt that it repeats.
+    // Returns the matching attempt that started last, so a retry is preferred.
     private static AttemptView? FindAttempt(ExecutionView execution, string? node, int? number)
     {
         var placed = execution.Attempts.Where(a => a.Id.Node.Length > 0);
@@ -64,7 +64,7 @@ internal static class OutputApi
 
     private static long ReadOffset(HttpRequest request, QueryReader query)
     {
-        // A reconnecting browser repeats the original query, so Last-Event-ID takes precedence over 'offset'.
+        // Last-Event-ID overrides 'offset', because a reconnecting browser repeats its query.
         if (
             request.Headers["Last-Event-ID"].ToString() is { Length: > 0 } last
             && long.TryParse(last, NumberStyles.None, CultureInfo.InvariantCulture, out var seen)

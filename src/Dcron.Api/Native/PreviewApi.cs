@@ -10,9 +10,7 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Api.Native;
 
-/// <summary>
-/// Previews an unsaved job: its due times under the current calendars, and the nodes that could run it.
-/// </summary>
+/// <summary>Previews an unsaved job: its due times and the nodes that could run it.</summary>
 internal static class PreviewApi
 {
     public static void Map(IEndpointRouteBuilder api) =>
@@ -73,10 +71,7 @@ internal static class PreviewApi
         );
     }
 
-    /// <summary>
-    /// Reads a job document in which name and work are optional. Only 'H' and jitter use the name, and the work affects
-    /// neither due times nor nodes.
-    /// </summary>
+    /// <summary>Name and work are optional: only 'H' and jitter use the name, and a preview ignores the work.</summary>
     internal static bool TryRead(
         JsonElement root,
         [NotNullWhen(true)] out JobDefinition? job,

@@ -129,7 +129,7 @@ internal static class RunsApi
     {
         var values = request.Headers[KeyHeader];
         key = values.Count == 0 ? null : values.ToString();
-        // The draft standard quotes the value, but most clients do not.
+        // The IETF draft for this header quotes the value, but most clients do not.
         if (key is ['"', .. var inner, '"'])
             key = inner;
         if (

@@ -26,7 +26,7 @@ internal static class ScheduleApi
         "2026-11-24T07:00:00Z"
     );
 
-    // The job name to use when the request has none. It affects only the value of 'H'.
+    // Used when the request has no name. It affects only the schedule's hashed 'H' fields.
     internal static readonly JobId DefaultName = JobId.Of("preview");
 
     public static void Map(IEndpointRouteBuilder api)

@@ -6,9 +6,7 @@ using Serilog.Formatting.Display;
 
 namespace Dcron.Api.Ops;
 
-/// <summary>
-/// Keeps this node's latest log lines, with passwords masked, for operators who cannot read its standard output.
-/// </summary>
+/// <summary>Buffers recent log lines, with passwords masked, for operators without access to stdout.</summary>
 public sealed class LogRing() : NumberedRing<LogLine>(Capacity), ILogEventSink
 {
     public const int Capacity = 1000;

@@ -4,10 +4,7 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Api.Ops;
 
-/// <summary>
-/// Ops commands that change membership or drain nodes. Unsafe requests are rejected; only <c>dcron cluster ...
-/// --force</c> overrides that.
-/// </summary>
+/// <summary>Ops commands for membership and draining. Only the CLI's <c>--force</c> overrides safety checks.</summary>
 internal static class MemberCommands
 {
     private static readonly OpsArgument Node = new("node", "-n", "node name");
@@ -70,7 +67,7 @@ internal static class MemberCommands
         return [$"joining {address}; run 'cluster status' to check progress"];
     }
 
-    // Unlike the HTTP API, this command succeeds for an unknown node, and scripts may rely on that.
+    // Unlike the HTTP API, this succeeds for an unknown node. Scripts may rely on that.
     private static async Task<IEnumerable<string>> UndrainAsync(
         IDcronClient client,
         string node,

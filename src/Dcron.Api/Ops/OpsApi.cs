@@ -27,7 +27,6 @@ internal static class OpsApi
             .ReturnsProblems(ProblemKind.OpsRefused);
     }
 
-    /// <summary>Creates the console with all command palettes.</summary>
     public static OpsConsole CreateConsole(IServiceProvider services)
     {
         var client = services.GetRequiredService<IDcronClient>();

@@ -14,10 +14,9 @@ public sealed record OpsCommand(
     Func<OpsValues, CancellationToken, IAsyncEnumerable<string>> Run
 )
 {
-    /// <summary>Whether the command runs until the client disconnects.</summary>
     public bool IsEndless { get; init; }
 
-    /// <summary>The required permission. Defaults to the highest.</summary>
+    /// <summary>Defaults to the highest permission.</summary>
     public Right Right { get; private init; } = Right.Administer;
 
     public OpsCommand Needs(Right right) => this with { Right = right };
@@ -47,7 +46,6 @@ public sealed class OpsValues(IReadOnlyDictionary<string, string> values)
     /// <summary>The value of a required argument.</summary>
     public string this[string name] => values[name];
 
-    /// <summary>Returns null if the argument was omitted.</summary>
     public string? Find(string name) => values.GetValueOrDefault(name);
 
     /// <exception cref="OpsRefusedException">The value is not a number from 1 to <paramref name="most"/>.</exception>

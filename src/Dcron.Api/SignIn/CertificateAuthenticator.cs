@@ -16,10 +16,8 @@ internal sealed class CertificateAuthenticator(ClientCertificateSettings setting
         ["2.5.4.11"] = "OU",
     };
 
-    /// <summary>
-    /// Makes the TLS handshake accept any client certificate, or none. Validation happens per request, where the error
-    /// response can give the reason.
-    /// </summary>
+    /// <summary>The handshake accepts any client certificate, or none. Each request validates it, so that the error
+    /// response can give the reason.</summary>
     public static void RequestClientCertificate(SslServerAuthenticationOptions handshake)
     {
         handshake.ClientCertificateRequired = true;
@@ -78,7 +76,7 @@ internal sealed class CertificateAuthenticator(ClientCertificateSettings setting
         if (settings.Revoked.Contains(ClientCertificateSettings.NormalizeSerial(certificate.SerialNumber)))
             return "its certificate is revoked";
         var uses = certificate.Extensions.OfType<X509EnhancedKeyUsageExtension>().FirstOrDefault()?.EnhancedKeyUsages;
-        // Node certificates have both usages. That keeps them out even if one corporate CA signs for nodes and users.
+        // Node certificates have both usages, so they are rejected even if users share their CA.
         return uses?[Chains.ClientAuthOid.Value!] is null || uses[Chains.ServerAuthOid.Value!] is not null
             ? "a user certificate must have the extended key usage clientAuth but not serverAuth, which is reserved for nodes"
             : null;

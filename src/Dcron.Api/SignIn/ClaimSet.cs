@@ -3,9 +3,7 @@ using System.Text.Json;
 
 namespace Dcron.Api.SignIn;
 
-/// <summary>
-/// A user's claims from an identity provider. The first document that contains a claim supplies its value.
-/// </summary>
+/// <summary>A user's identity provider claims. The first document that has a claim supplies it.</summary>
 internal sealed class ClaimSet(params IReadOnlyList<JsonElement> documents)
 {
     /// <param name="payload">The payload segment of a validated JWT.</param>

@@ -5,10 +5,7 @@ using Microsoft.Extensions.Options;
 
 namespace Dcron.Api.SignIn;
 
-/// <summary>
-/// Registers the authentication methods besides API tokens: browser sessions, OpenID Connect, JWTs and client
-/// certificates.
-/// </summary>
+/// <summary>Registers authentication by session, OpenID Connect, JWT and client certificate.</summary>
 public static class DcronSignIn
 {
     /// <param name="cluster">Distinguishes this cluster from others on the same host.</param>

@@ -5,7 +5,7 @@ using Microsoft.IdentityModel.Tokens;
 
 namespace Dcron.Api.SignIn;
 
-/// <summary>Authenticates a machine client by a JWT from the identity provider, sent like an API token.</summary>
+/// <summary>Authenticates a machine client by a JWT, which is sent like an API token.</summary>
 internal sealed class JwtAuthenticator(JwtSettings settings, OidcProvider provider, TimeProvider clock) : IAuthenticator
 {
     private const int MaxIssuerLength = 200;
@@ -15,7 +15,7 @@ internal sealed class JwtAuthenticator(JwtSettings settings, OidcProvider provid
 
     private readonly KeyRefreshingTokenHandler handler = new(provider.Discovery);
 
-    // Times are checked below, by the node's TimeProvider.
+    // The lifetime is validated separately, with the node's TimeProvider.
     private readonly TokenValidationParameters rules = new()
     {
         ConfigurationManager = provider.Discovery,

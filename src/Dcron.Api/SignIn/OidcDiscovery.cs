@@ -4,11 +4,9 @@ using Microsoft.IdentityModel.Tokens;
 
 namespace Dcron.Api.SignIn;
 
-/// <summary>
-/// Caches the provider's endpoints and signing keys. The library's own cache refreshes either in the background, which
-/// rejects the first token of a new key, or blocks every request while the provider is down. Here only the requests
-/// that need the refresh wait for it.
-/// </summary>
+/// <summary>Caches the provider's endpoints and signing keys. Only requests that need a refresh wait for it. The
+/// library's cache either refreshes in the background, rejecting the first token of a new key, or blocks every request
+/// while the provider is down.</summary>
 public sealed class OidcDiscovery(Uri issuer, IDocumentRetriever documents, TimeProvider clock, ILogger log)
     : BaseConfigurationManager,
         IConfigurationManager<OpenIdConnectConfiguration>
@@ -76,7 +74,7 @@ public sealed class OidcDiscovery(Uri issuer, IDocumentRetriever documents, Time
         }
         catch (Exception e)
         {
-            // Network, TLS and parsing errors have no common type. Without a cache the caller reports the failure.
+            // Network, TLS and parse errors share no type. If nothing is cached, the caller reports it.
             if (cached is not null && !failing)
                 log.LogWarning(
                     "Cannot refresh the signing keys of {Issuer}; the cached keys stay in use: {Reason}",

@@ -47,7 +47,6 @@ public sealed class OidcFlow(
         return null;
     }
 
-    /// <summary>Handles the callback from the provider.</summary>
     public static async Task<OidcResult> FinishAsync(HttpContext http)
     {
         await (await CreateHandlerAsync(http)).HandleRequestAsync();

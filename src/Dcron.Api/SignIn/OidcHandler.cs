@@ -8,10 +8,8 @@ using Microsoft.IdentityModel.Protocols.OpenIdConnect;
 
 namespace Dcron.Api.SignIn;
 
-/// <summary>
-/// ASP.NET's handler, except that it calls the user info endpoint only for a claim that the ID token lacks, and goes on
-/// if that call fails. AD FS, and Entra ID with an API scope, reject the access token there.
-/// </summary>
+/// <summary>Calls the user info endpoint only for a claim that the ID token lacks, and continues if the call fails. AD
+/// FS, and Entra ID with an API scope, reject the access token there.</summary>
 public sealed class OidcHandler(
     IOptionsMonitor<OpenIdConnectOptions> options,
     ILoggerFactory logs,

@@ -3,10 +3,7 @@ using Microsoft.IdentityModel.Protocols;
 
 namespace Dcron.Api.SignIn;
 
-/// <summary>
-/// The identity provider's endpoints and keys. They are fetched on first use, so a node can start while the provider is
-/// down.
-/// </summary>
+/// <summary>Fetches the provider's endpoints and keys lazily, so a node can start while it is down.</summary>
 public sealed class OidcProvider : IDisposable
 {
     private readonly Uri issuer;
@@ -37,7 +34,7 @@ public sealed class OidcProvider : IDisposable
 
     public OidcDiscovery Discovery { get; }
 
-    /// <summary>Returns why the provider cannot be used, or null if it can.</summary>
+    /// <summary>Returns null if the provider is available.</summary>
     public async Task<string?> WhyUnavailableAsync(CancellationToken cancel)
     {
         try

@@ -25,7 +25,7 @@ public sealed class SessionCookie(string cluster, NodeOrigin site, FailedAttempt
         var result = await http.RequestServices.GetRequiredService<RequestAuthentication>().CheckTokenAsync(http, text);
         if (result.Caller is not null)
             return result;
-        // An ended session does not count as a failed attempt, because many open tabs may still send it.
+        // An expired or revoked session is not a failed attempt: many open tabs may still send it.
         if (result.Refusal == TokenState.UnknownTokenMessage)
             failed.RecordFailure(http);
         Remove(http);
@@ -79,7 +79,5 @@ public sealed class SessionCookie(string cluster, NodeOrigin site, FailedAttempt
         };
 }
 
-/// <summary>
-/// Marks a UI page: an unauthenticated request is redirected to the sign-in page instead of being rejected.
-/// </summary>
+/// <summary>Marks a UI page that redirects unauthenticated requests to the sign-in page.</summary>
 public sealed class RedirectsToSignIn;

@@ -3,7 +3,6 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Api.Views;
 
-/// <summary>Maps calendars to responses.</summary>
 internal static class CalendarResponses
 {
     public static CalendarResponse ToResponse(this CalendarDefinition calendar) =>

@@ -3,7 +3,6 @@ using Dcron.Core.Changes;
 
 namespace Dcron.Api.Views;
 
-/// <summary>Maps forecasts and changes to responses.</summary>
 internal static class ChangeResponses
 {
     public static ForecastResponse ToForecast(

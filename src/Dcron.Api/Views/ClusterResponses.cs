@@ -6,7 +6,6 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Api.Views;
 
-/// <summary>Maps nodes and the cluster to responses.</summary>
 internal static class ClusterResponses
 {
     public static NodeResponse ToResponse(this NodeView node) =>

@@ -3,7 +3,6 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Api.Views;
 
-/// <summary>Maps executions and the accounting of due times to responses.</summary>
 internal static class ExecutionResponses
 {
     public static ExecutionResponse ToResponse(this ExecutionView execution, bool withOutput) =>

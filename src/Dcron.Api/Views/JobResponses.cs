@@ -2,7 +2,6 @@ using System.Text.Json;
 
 namespace Dcron.Api.Views;
 
-/// <summary>Maps jobs, their pauses and their backfills to responses.</summary>
 internal static class JobResponses
 {
     /// <param name="accepted">The reply to the command that changed the job, or null for a read.</param>

@@ -5,7 +5,6 @@ using Dcron.Core.RunReports;
 
 namespace Dcron.Api.Views;
 
-/// <summary>Maps the run report to its response.</summary>
 internal static class RunReportResponses
 {
     public static NightResponse ToResponse(this RunReport report) =>

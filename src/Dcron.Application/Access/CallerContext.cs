@@ -97,9 +97,7 @@ public sealed class CallerContext(
         return new RefusalException(kind ?? ProblemKind.Forbidden, why);
     }
 
-    /// <summary>
-    /// The author to record for a pause, run or drain: the authenticated name, then any name that the request supplied.
-    /// </summary>
+    /// <summary>The author of a pause, run or drain: the authenticated name, then any supplied name.</summary>
     public string FormatAuthor(string supplied)
     {
         if (Caller is not { Kind: not CallerKind.Anonymous, Name: var name })
@@ -111,7 +109,6 @@ public sealed class CallerContext(
         );
     }
 
-    /// <summary>Returns the note with the caller's name added.</summary>
     /// <exception cref="RefusalException">The note is invalid.</exception>
     public OperatorNote Sign(OperatorNote note)
     {

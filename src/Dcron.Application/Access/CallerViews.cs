@@ -13,10 +13,7 @@ namespace Dcron.Application.Access;
 /// <param name="Client">A client with the viewer role.</param>
 public sealed record CallerView(IDcronClient Client, IJobProjection Jobs, Timeline Timeline, JobWarner Warner);
 
-/// <summary>
-/// Shares one <see cref="CallerView"/> among callers with the same visibility, so that filtering and aggregation are
-/// done once.
-/// </summary>
+/// <summary>Shares views among callers with the same visibility, so that filtering is done once.</summary>
 public sealed class CallerViews(
     [FromKeyedServices(Unguarded.Key)] IDcronClient client,
     [FromKeyedServices(Unguarded.Key)] IJobProjection jobs,

@@ -16,7 +16,6 @@ public sealed class ChangeRecorder(ChangeLog log, CallerContext access)
     private ChangeHeader? bulkChange;
     private int steps;
 
-    /// <summary>The number of recorded steps.</summary>
     public int Steps => Volatile.Read(ref steps);
 
     /// <summary>Makes all commands of this request one change.</summary>

@@ -3,12 +3,10 @@ using Dcron.Actors.Projection;
 
 namespace Dcron.Application.Access;
 
-/// <summary>
-/// Lists the executions of all jobs: first the open ones from the read model, then the finished ones from the history.
-/// </summary>
+/// <summary>Lists unfinished executions from the read model, then finished ones from the history.</summary>
 public sealed class ExecutionList(IDcronClient client, IJobProjection jobs)
 {
-    // A position starts with one of these prefixes, which says which part of the list it points into.
+    // A cursor's prefix says which part of the list it points into.
     private const string OpenPrefix = "open ";
     private const string HistoryPrefix = "ended ";
 

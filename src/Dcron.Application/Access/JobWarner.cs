@@ -48,7 +48,7 @@ public sealed class JobWarner(
             .. GetHealthWarnings(jobs.Current.Find(job.Name)),
         ];
 
-        // Only the stored job's upstream jobs count, so that a preview cannot probe for the names of hidden jobs.
+        // Only the stored job's upstream jobs count, so a preview cannot probe for hidden jobs.
         bool Exists(JobId name) =>
             parents.Any(parent => parent?.Definition.Name == name)
             || (
@@ -102,7 +102,7 @@ public sealed class JobWarner(
     public async Task<JobBlockers> ReadBlockersAsync(CancellationToken cancel) =>
         CreateBlockers(await GetCachedNodesAsync(cancel));
 
-    /// <summary>Does not wait: uses the cached nodes, and refreshes them in the background for the next call.</summary>
+    /// <summary>Returns at once, and refreshes the cached nodes in the background for the next call.</summary>
     public JobBlockers LatestBlockers()
     {
         _ = GetCachedNodesAsync(CancellationToken.None);

@@ -4,7 +4,7 @@ using Dcron.Application.Errors;
 
 namespace Dcron.Application.Access;
 
-/// <summary>Reads that several use cases share.</summary>
+/// <summary>Node and calendar lookups that several services share.</summary>
 public static class Lookups
 {
     /// <exception cref="RefusalException">No node has that name.</exception>
@@ -36,7 +36,7 @@ public static class Lookups
         const string listNodes = "list nodes with dcron node list or GET /api/nodes";
         if (NearestWord.Find(name, [.. nodes.Select(node => node.Name)]) is not { } near)
             return listNodes;
-        // Nodes are usually numbered, so another number is more likely a node that has left than a typo.
+        // If only the digits differ, a node that has left is more likely than a typo.
         return WithoutDigits(near).SequenceEqual(WithoutDigits(name))
             ? $"it may have left or be restarting; {listNodes}"
             : $"did you mean '{near}'?";

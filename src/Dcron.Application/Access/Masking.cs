@@ -100,7 +100,7 @@ public static class Masking
             .Concat(JobFields.Secret.Texts(job))
             .Concat(job.Inputs.Where(HasSecret).Select(input => ($"inputs.{input.Name}.default", input.Default!)));
 
-    // Only text inputs are masked. For any other kind, the mask is an invalid value and the document would not parse.
+    // Only text inputs are masked: for other kinds, the mask would not parse as a value.
     private static bool HasSecret(JobInput input) =>
         input is { Kind: InputKind.Text, Default.Length: > 0 } && SecretNames.IsSecret(input.Variable);
 }

@@ -5,10 +5,9 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Application.Access;
 
-/// <summary>
-/// Keeps the hashes of valid API tokens in a file. They grant only one thing: reading why the node runs without its
-/// store. Only a cluster's sole scheduler node may keep them, because no token can be revoked while that node is down.
-/// </summary>
+/// <summary>Stores the hashes of valid API tokens in a file. They only authorize reading why the node runs without its
+/// store. Only a cluster's sole scheduler node may store them, because no token can be revoked while that node is
+/// down.</summary>
 public sealed class OfflineTokens(string dataDir, TimeProvider clock)
 {
     private readonly Lock gate = new();
@@ -44,7 +43,7 @@ public sealed class OfflineTokens(string dataDir, TimeProvider clock)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // Without the file, callers are referred to the log for details.
+            // Without the file, no token is accepted offline, and callers must read the log instead.
         }
     }
 

@@ -7,7 +7,7 @@ internal sealed class SignInWatch : IDisposable
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
-    // Not disposed: it holds no resources, and a check may still be running when the watch is disposed.
+    // Not disposed: it holds no resources, and a check may still run after Dispose.
     private readonly CancellationTokenSource ended = new();
     private readonly Func<bool> hasEnded;
     private readonly TokenCopy tokens;

@@ -4,9 +4,7 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Application.Access;
 
-/// <summary>
-/// Counts runs per time step: past ones from the history, and future ones from the schedules in the read model.
-/// </summary>
+/// <summary>Counts runs per time step: past ones from the history, future ones from schedules.</summary>
 public sealed class Timeline(IDcronClient client, IJobProjection jobs, TimeProvider clock)
 {
     // Each calendar costs a request. They rarely change, and a chart may be slightly stale.
@@ -104,12 +102,9 @@ public sealed class Timeline(IDcronClient client, IJobProjection jobs, TimeProvi
     private sealed record CachedCalendars(CalendarCatalogue All, DateTimeOffset At);
 }
 
-/// <param name="JobsLeftOut">How many jobs are missing from the planned counts because there were too many due
-/// times.</param>
+/// <param name="JobsLeftOut">Jobs omitted from the future counts because there were too many due times.</param>
 public sealed record TimelineView(TimeSpan Step, ImmutableArray<TimelineStep> Steps, int JobsLeftOut);
 
-/// <param name="Past">The recorded executions.</param>
-/// <param name="Planned">The number of future due times in this step.</param>
 public sealed record TimelineStep(ChartStep Past, int Planned)
 {
     public DateTimeOffset From => Past.From;

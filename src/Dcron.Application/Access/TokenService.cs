@@ -28,10 +28,7 @@ public sealed class TokenService(CallerContext access, ITokenClient tokenClient,
         return new IssuedToken(secret.Text, answer.Tokens[0]);
     }
 
-    /// <summary>
-    /// Lists the caller's tokens, or all tokens for an administrator. Includes sessions, and tokens that expired or
-    /// were revoked recently.
-    /// </summary>
+    /// <summary>Includes sessions and recently expired or revoked tokens. Administrators see everyone's.</summary>
     public async Task<ImmutableArray<AccessToken>> ListAsync(CancellationToken cancel)
     {
         var caller = access.Demand(Right.OwnTokens);
@@ -42,7 +39,7 @@ public sealed class TokenService(CallerContext access, ITokenClient tokenClient,
 
     public Task<TokenAnswer> RevokeAsync(string idOrName, CancellationToken cancel)
     {
-        // A user who found a leaked token may pass all of it. Keep its secret out of messages and the audit log.
+        // The user may pass a whole leaked token. Keep its secret out of messages and the audit log.
         var named = Token.TryParse(idOrName, out var token, out _) ? token.Id : Excerpt.Shorten(idOrName);
         return ChangeAsync(
             new Change("token.revoke", $"token/{named}"),

@@ -10,8 +10,6 @@ namespace Dcron.Application.Access;
 /// </summary>
 public static class Unguarded
 {
-    /// <summary>
-    /// The keyed-service key. Resolving without it returns the services of the current <see cref="CallerContext"/>.
-    /// </summary>
+    /// <summary>Resolving without this key returns the services of the current <see cref="CallerContext"/>.</summary>
     public const string Key = "unguarded";
 }

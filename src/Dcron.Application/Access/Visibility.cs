@@ -2,7 +2,7 @@ using Dcron.Actors.Projection;
 
 namespace Dcron.Application.Access;
 
-/// <summary>Filters and masks data for a caller. A null result means that the caller may not see the item.</summary>
+/// <summary>Filters and masks data for a caller. Null means that the caller may not see the item.</summary>
 public static class Visibility
 {
     public static JobView? FilterVisible(this Caller caller, JobView? job)
@@ -75,10 +75,9 @@ public static class Visibility
         JobView job
     ) => caller.IsLimitedToLabels ? [.. entries.Where(entry => ExistedAt(job, entry.Due))] : entries;
 
-    /// <summary>
-    /// A summary that reaches back before its job was created is omitted: it may describe an earlier job of that name.
-    /// </summary>
-    /// <inheritdoc cref="FilterVisible(Caller, ExecutionView?, JobView?)"/>
+    /// <summary>Omits a summary with data from before the job's creation, which may belong to an earlier job of that
+    /// name.
+    /// <inheritdoc cref="FilterVisible(Caller, ExecutionView?, JobView?)"/></summary>
     public static JobSummary? FilterVisible(this Caller caller, JobSummary summary, JobView? job)
     {
         if (!caller.IsLimitedToLabels)
@@ -92,9 +91,7 @@ public static class Visibility
         return isOwn ? summary : JobSummary.Omitted(summary.Job);
     }
 
-    /// <summary>
-    /// Crontab problems name the files and jobs of every team, and a broken line has no labels to filter by.
-    /// </summary>
+    /// <summary>Crontab problems name every team's files and jobs, and have no labels to filter by.</summary>
     public static ImmutableArray<NodeView> FilterVisible(this Caller caller, ImmutableArray<NodeView> nodes) =>
         caller.IsLimitedToLabels
             ?
@@ -108,7 +105,7 @@ public static class Visibility
             ]
             : nodes;
 
-    // The history is keyed by job name, and an earlier job with this name may have belonged to another team.
+    // History is keyed by job name, and an earlier job of this name may be another team's.
     private static bool OwnsRun(JobView job, ExecutionView run) => run.BelongsToJobCreatedAt(job.CreatedAt);
 
     // Due times are whole seconds.

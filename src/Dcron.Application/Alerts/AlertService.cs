@@ -10,9 +10,7 @@ public sealed class AlertService(CallerContext access, IAlertClient alertClient,
     private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(40);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>
-    /// A label-restricted caller sees their own jobs' alerts and delivery states, but no names of other jobs.
-    /// </summary>
+    /// <summary>A label-restricted caller sees only their jobs' alerts, with no names of other jobs.</summary>
     public async Task<AlertsShown> ShowAsync(
         JobId? job,
         string? before,
@@ -75,8 +73,8 @@ public sealed class AlertService(CallerContext access, IAlertClient alertClient,
         return (tests, tests.IsEmpty ? WhyNothingSent(test, [.. made.Channels.Select(one => one.Name)]) : null);
     }
 
-    // The cause of a dependency skip names upstream jobs. Earlier releases stored no reason; their only other skips
-    // were misfires and overlaps.
+    // The cause of a dependency skip names upstream jobs. Alerts from earlier releases have no reason, so any skip but
+    // a misfire or an overlap counts as a dependency skip.
     internal static Alert HideOtherJobs(Alert alert) =>
         alert with
         {

@@ -4,32 +4,27 @@ using MimeKit;
 
 namespace Dcron.Application.Alerts;
 
-/// <summary>
-/// The <c>dcron.alerts</c> settings. These types are not records, because a record's ToString would print secrets.
-/// </summary>
+/// <summary>The <c>dcron.alerts</c> settings. Not records, whose ToString would print secrets.</summary>
 public sealed class AlertSettings
 {
     public const string Section = "dcron.alerts";
 
     public required AlertPolicy Policy { get; init; }
 
-    /// <summary>Keyed by channel name.</summary>
     public required IReadOnlyDictionary<string, HttpTarget> Targets { get; init; }
 
-    /// <inheritdoc cref="Targets"/>
     public required IReadOnlyDictionary<string, DigestSettings> Digests { get; init; }
 
-    /// <summary>The time zone for times in notifications, keyed by channel name.</summary>
     public required IReadOnlyDictionary<string, TimeZoneInfo> Zones { get; init; }
 
     /// <summary>Keyed by the name of the email channel or digest.</summary>
     public required IReadOnlyDictionary<string, SmtpSettings> MailServers { get; init; }
 
-    /// <summary>Why a managed channel cannot send, keyed by channel name.</summary>
+    /// <summary>Why each broken managed channel cannot send.</summary>
     public IReadOnlyDictionary<string, string> BrokenChannels { get; init; } =
         ImmutableDictionary<string, string>.Empty;
 
-    /// <summary>The directory with the encryption keys of managed channels, relative to the data directory.</summary>
+    /// <summary>Holds the keys of managed channels. Relative to the data directory.</summary>
     public required string KeyDir { get; init; }
 
     /// <summary>Reads a managed channel with the rules and defaults of these settings.</summary>
@@ -56,13 +51,13 @@ public sealed class HttpTarget
     public HttpMethod Method { get; init; } = HttpMethod.Post;
     public ImmutableArray<(string Name, string Value)> Headers { get; init; } = [];
 
-    /// <summary>The signing key, or empty for unsigned requests.</summary>
+    /// <summary>Empty for unsigned requests.</summary>
     public string Secret { get; init; } = "";
 
-    /// <summary>The body template. If null, the channel type determines the format.</summary>
+    /// <summary>If null, the channel type determines the format.</summary>
     public DkronTemplate? Body { get; init; }
 
-    /// <summary>The request body limit in bytes, or 0 for no limit.</summary>
+    /// <summary>0 means no limit.</summary>
     public int MaxSize { get; init; }
 
     /// <summary>Whether the body of an error response is a short code, as with Slack.</summary>
@@ -81,7 +76,7 @@ public sealed class SmtpSettings
     public required string User { get; init; }
     public required string Password { get; init; }
 
-    /// <summary>CA certificates in PEM format that are trusted besides the system's. May be empty.</summary>
+    /// <summary>Trusted in addition to the system's CAs. May be empty.</summary>
     public required string Authorities { get; init; }
 
     /// <summary>The host name or IP address for EHLO. Detected if empty.</summary>

@@ -17,8 +17,8 @@ public sealed class JobMeters(IJobProjection jobs, Func<JobWarner> createWarner,
     /// <summary>The metrics library reserves memory for this many series of each gauge.</summary>
     public const int MaxJobs = 20_000;
 
-    // Reading the read model makes the scheduler build views of its most frequent jobs, which costs more than running
-    // them.
+    // Caches samples: each read of the read model makes the scheduler build views of its most frequent jobs, which
+    // costs more than running them.
     private static readonly TimeSpan SampleLifetime = TimeSpan.FromSeconds(10);
 
     private readonly Meter meter = new(Name);
@@ -52,9 +52,7 @@ public sealed class JobMeters(IJobProjection jobs, Func<JobWarner> createWarner,
         return Task.CompletedTask;
     }
 
-    /// <summary>
-    /// Refreshes the node list. Otherwise a scrape would evaluate jobs against the previous scrape's nodes.
-    /// </summary>
+    /// <summary>Refreshes the node list, so that jobs are not evaluated against the last scrape's nodes.</summary>
     public Task PrepareAsync(CancellationToken cancel) =>
         RecentSample is null ? warner.Value.ReadBlockersAsync(cancel) : Task.CompletedTask;
 

@@ -39,7 +39,7 @@ public sealed class OutageProbe(
     // An idle cluster writes nothing, so it needs a query to notice that its store is down.
     private static readonly ExecutionQuery ProbeQuery = new() { Job = JobId.Of("dcron-store-probe") };
 
-    /// <summary>One of the reachable nodes notifies: the oldest scheduler node, or else the oldest API node.</summary>
+    /// <summary>True on the oldest reachable scheduler node, or else the oldest reachable API node.</summary>
     public bool IsNotifyingNode
     {
         get

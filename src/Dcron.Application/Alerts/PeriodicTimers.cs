@@ -2,9 +2,7 @@ namespace Dcron.Application.Alerts;
 
 internal static class PeriodicTimers
 {
-    /// <summary>
-    /// Setting the period restarts the timer, so frequent reloads would otherwise keep it from ever firing.
-    /// </summary>
+    /// <summary>Setting the period restarts the timer, so frequent reloads could keep it from firing.</summary>
     public static void SetPeriodIfChanged(this PeriodicTimer timer, TimeSpan period)
     {
         if (timer.Period != period)

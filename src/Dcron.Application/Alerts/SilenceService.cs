@@ -92,8 +92,7 @@ public sealed class SilenceService(CallerContext access, IAlertClient alerts, Gu
         );
     }
 
-    /// <param name="note">Null: remove the acknowledgement.</param>
-    /// <returns>The firing alerts of that job or node.</returns>
+    /// <summary>Returns the firing alerts of the job or node. A null note removes the acknowledgement.</summary>
     public async Task<ImmutableArray<Alert>> AcknowledgeAsync(
         string subject,
         bool isNode,

@@ -44,7 +44,7 @@ internal static class AuditDetails
             ),
             CalendarReply.Accepted accepted => WithChangeOutcome(entry, accepted.Change),
             CalendarReply.Refused refused => entry.WithOutcome(AuditOutcome.Failed, refused.Reason),
-            // The request named only the pause's id.
+            // The request has only the pause's id, so take the label from the reply.
             PauseAnswer { Change: JobChange.Deleted, Rule: { } lifted } => entry.WithOutcome(
                 AuditOutcome.Done,
                 DescribeLabel(lifted.Label)

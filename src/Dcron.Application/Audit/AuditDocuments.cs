@@ -17,7 +17,7 @@ internal static class AuditDocuments
         if (before is null || after is null)
             return entry;
 
-        // Compare the unmasked documents, or a changed password would look like no change.
+        // Compare the unmasked documents, so that a changed password is detected.
         var changed = string.Join(
             ", ",
             ChangedPaths("", JsonNode.Parse(JobDocument.ToJson(before)), JsonNode.Parse(JobDocument.ToJson(after)))

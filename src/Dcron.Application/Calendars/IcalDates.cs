@@ -6,9 +6,8 @@ using Ical.Net.Evaluation;
 
 namespace Dcron.Application.Calendars;
 
-/// <summary>The days that an iCalendar file's all-day events cover within a period.</summary>
-/// <param name="Timed">The number of events that were skipped because they have a time of day.</param>
-/// <param name="Cancelled">The number of cancelled events, which were skipped.</param>
+/// <summary>The days that an iCalendar file's all-day events cover within a period. Timed and cancelled events are only
+/// counted.</summary>
 public sealed record IcalDates(ImmutableSortedSet<DateOnly> Dates, int Timed, int Cancelled)
 {
     /// <summary>
@@ -16,10 +15,8 @@ public sealed record IcalDates(ImmutableSortedSet<DateOnly> Dates, int Timed, in
     /// </summary>
     private const int MaxUnmatchedIncrements = 1000;
 
-    /// <summary>
-    /// The number of days examined. A timeout is not enough, because it cannot be checked before a series' first
-    /// occurrence is found.
-    /// </summary>
+    /// <summary>The most days examined per series. A timeout is not enough, because it cannot be checked before the
+    /// first occurrence is found.</summary>
     private const int MaxSeriesCost = 500_000;
 
     private const int MaxOccurrences = 20_000;

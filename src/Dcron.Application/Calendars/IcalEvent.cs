@@ -116,7 +116,7 @@ internal sealed partial class IcalEvent(int line, string? calendarZone)
             .AddSeconds((GetUnit("h") * 3600) + (GetUnit("m") * 60) + GetUnit("s"));
     }
 
-    // A period is represented by its start.
+    // For an iCalendar period ("start/end"), returns the start date.
     private string ToDateText(IcalLine source, string value)
     {
         var text = value.Split('/')[0].Trim();

@@ -10,7 +10,8 @@ namespace Dcron.Application.Calendars;
 /// <param name="start">The first day of the event.</param>
 internal sealed class IcalRule(int line, string value, DateOnly start)
 {
-    // RFC 5545 ignores times of day in a rule for dates. They would multiply the work, as would repeated values.
+    // Omits times of day, which RFC 5545 ignores in a rule for dates, and duplicate values. Both would multiply the
+    // work.
     private readonly List<(string Name, string Value)> parts =
     [
         .. from part in value.Split(';', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)

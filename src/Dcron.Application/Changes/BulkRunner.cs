@@ -1,9 +1,7 @@
 namespace Dcron.Application.Changes;
 
-/// <summary>
-/// Sends the commands of a bulk operation in batches, so that a partition writes many in one journal entry. Sent
-/// individually, only about four share an entry. The next batch is read while the previous one is written.
-/// </summary>
+/// <summary>Sends the commands of a bulk operation in batches, so that a partition writes many in one journal entry
+/// instead of about four. The next batch is read while the previous one is written.</summary>
 internal sealed class BulkRunner
 {
     // A small document has weight 1. Two batches fit in the 1,000 messages that are buffered during a failover. At most

@@ -52,7 +52,7 @@ public sealed class ChangeRun
             if (stopped)
                 return;
             var result = results[i] = await execute(i);
-            // More timeouts than one failover causes mean that there is no scheduler. Stop, or every remaining step
+            // One failover cannot cause this many timeouts, so there is no scheduler. Stop, or every remaining step
             // would time out too.
             if (result.Unanswered && Interlocked.Increment(ref unanswered) > MaxInFlight)
                 Stop();

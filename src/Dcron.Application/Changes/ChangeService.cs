@@ -58,8 +58,7 @@ public sealed class ChangeService(
     )
     {
         var executor = CreateExecutor(proposal, client.DryRun(await jobs.FreshAsync(cancel)));
-        // A dry run keeps no definitions, so it would wrongly find a calendar still used by jobs that the same undo
-        // reverts.
+        // A dry run does not save the reverted jobs, so their calendars would wrongly appear to be still in use.
         var freesCalendars = proposal.IsUndo && proposal.Steps.Any(step => step is ChangeStep.Job);
         var run = new ChangeRun(proposal.Steps, step =>
             freesCalendars && step is ChangeStep.Calendar { After: null }
@@ -115,7 +114,7 @@ public sealed class ChangeService(
         ChangeUpdate Report(ChangeProgress progress) =>
             new(header) { Doing = (progress with { LeftOut = proposal.LeftOut }).ToTruncated() };
 
-        // Not read from the change log, because the change has succeeded even if that is down.
+        // Built locally, because the change has succeeded even if the change log is unavailable.
         ChangeSummary Summarize(ChangeProgress progress) =>
             new(header)
             {

@@ -113,7 +113,7 @@ internal sealed class StepExecutor(GuardedClient client, TimeProvider clock, boo
         var name = step.Node;
         if ((await client.ListNodesAsync(NeverCancelled)).FirstOrDefault(one => one.Name == name) is not { } node)
             return new StepResult("the node is not currently in the cluster");
-        // The node list lags behind drains, so the absence of a drain there proves nothing.
+        // The node list is updated late, so a node listed without a drain may still be drained.
         if (
             (node.Drain is not null || step.After is not null)
             && ResolveWithoutCommand(ref step, Holds.FromDrain(node.Drain)) is { } settled

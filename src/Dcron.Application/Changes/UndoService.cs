@@ -172,7 +172,7 @@ public sealed class UndoService(
                 return result;
             if (reversal.Conflict is { } why)
                 return result with { Refusal = why, IsPartial = reversal.Step is not null };
-            // No need to await this: the final report is queued after it, and is awaited.
+            // Not awaited: the final report is queued after this update, and is awaited.
             _ = log.AddAsync(new ChangeUpdate(header) { Reverted = [.. item.Steps.Select(recorded => recorded.Id)] });
             return result;
         });

@@ -143,7 +143,7 @@ internal static class DkronConnectors
             .Where(line => line.Length > 0)
             .Select(line => line.Split(':', 2, StringSplitOptions.TrimEntries))
             .ToList();
-        // Otherwise the error, which viewers can see, would quote the value of a header that lacks its colon.
+        // Reject here: a later error would reveal to viewers the value of a header with no colon.
         if (headers.Exists(parts => parts[0].Contains(' ')))
             throw new FormatException("headers must each be a name, a colon and a value");
         if (headers.RemoveAll(parts => ConnectorRules.IsSetByGrpc(parts[0])) > 0)

@@ -8,7 +8,6 @@ namespace Dcron.Application.Dkron;
 /// day field.</param>
 internal readonly record struct DkronCronField(string Text, bool IsStar)
 {
-    /// <summary>The six fields with their bounds and names.</summary>
     public static readonly Bounds[] Fields =
     [
         new(0, 59, []),

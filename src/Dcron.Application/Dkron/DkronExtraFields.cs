@@ -100,7 +100,6 @@ internal sealed class DkronExtraFields
         );
     }
 
-    /// <summary>Returns the definition with these fields stored in it.</summary>
     public JobDefinition StoreIn(JobDefinition definition) =>
         definition with
         {

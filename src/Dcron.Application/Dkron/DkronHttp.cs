@@ -150,7 +150,7 @@ internal static partial class DkronHttp
             : reason;
     }
 
-    // Viewers and the audit log show the error, so quote only text that looks like a header name.
+    // Keeps only what looks like a header name: viewers and auditors can read the error.
     private static string MaskHeaderValue(string line)
     {
         if (line.Split([' ', '='], 2) is not [{ Length: > 0 } name, .. var rest])

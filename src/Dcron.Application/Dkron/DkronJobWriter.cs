@@ -10,7 +10,7 @@ public static class DkronJobWriter
 {
     public static void Write(Utf8JsonWriter json, DkronJob job) => Write(json, job, noProcessors: false);
 
-    /// <summary>Writes the response to a save, in which processors are <c>null</c> if the client sent none.</summary>
+    /// <summary>Writes processors as <c>null</c> if the client sent none.</summary>
     public static void WriteSaved(Utf8JsonWriter json, DkronJob job, DkronJob sent) =>
         Write(json, job, noProcessors: sent.Processors is null);
 

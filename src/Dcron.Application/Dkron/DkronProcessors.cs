@@ -49,7 +49,7 @@ internal static class DkronProcessors
     /// </summary>
     public static Processors? Merge(Processors? written, ImmutableArray<OutputCopy> copies)
     {
-        // BodyOnly is ignored in the comparison, because copies stored by the first release include the whole response.
+        // Ignore BodyOnly: copies stored by the first release include the whole response.
         if (written is null || Read(written).SequenceEqual(copies.Select(copy => copy with { BodyOnly = true })))
             return written ?? ToProcessors(copies);
         return written

@@ -90,7 +90,7 @@ public sealed record DkronTranslation(JobDefinition Definition, ImmutableArray<s
         return sent.ParentJob == sent.Name ? throw Invalid("the job can not have itself as parent") : name;
     }
 
-    // Dkron's executor_config cannot express these, so an edit of the command must not reset them.
+    // Dkron's executor_config lacks these fields, so an edit must not reset them.
     private static WorkSpec WithNativeFields(WorkSpec sent, WorkSpec? stored) =>
         (sent, stored) switch
         {

@@ -6,9 +6,7 @@ namespace Dcron.Application.Dkron;
 /// </summary>
 internal static class DkronView
 {
-    /// <summary>
-    /// The metadata key that marks a watched job, so that a copy or a backup of it is never saved as an ordinary job.
-    /// </summary>
+    /// <summary>Marks a watched job, so that a copy or backup of it is never saved as an ordinary job.</summary>
     public const string CrontabKey = "watched-crontab";
 
     public static DkronJob FromJob(JobView view, DateTimeOffset now)

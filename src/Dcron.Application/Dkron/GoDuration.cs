@@ -8,7 +8,6 @@ internal static class GoDuration
     /// <summary>Go's limit of about 292 years.</summary>
     private const decimal MaxTicks = long.MaxValue / 100;
 
-    // Longer names first: "ms" is not "m".
     private static readonly (string Unit, decimal Ticks)[] Units =
     [
         ("ns", 0.01m),

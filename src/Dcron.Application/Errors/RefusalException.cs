@@ -7,7 +7,7 @@ public class RefusalException(ProblemKind kind, string message) : Exception(mess
 {
     public ProblemKind Kind => kind;
 
-    /// <summary>The invalid fields. Empty if the error is not about a field.</summary>
+    /// <summary>Empty if the error is not about a field.</summary>
     public IReadOnlyList<Problem> Fields { get; init; } = [];
 
     /// <summary>Whether the error is a failed safety check, which the caller may override.</summary>

@@ -9,7 +9,6 @@ internal static class ClusterChecks
 {
     private const string StoreRemedy = "Check the store (disk, database or etcd)";
 
-    /// <summary>The finding for a check that got no response.</summary>
     public static Finding NoResponse(string check, string why) =>
         new(
             check,

@@ -132,7 +132,7 @@ public sealed class HealthReader(
         );
     }
 
-    // This read is the only check that touches the store, so it is how an idle cluster notices an outage.
+    // The only check that reads the store, so an idle cluster needs it to notice an outage.
     private async Task<IEnumerable<Finding>> ReadStoreAsync(TimeSpan timeout, CancellationToken cancel)
     {
         List<Finding> found = services.GetService<StoreHealth>()?.Latest is { } store

@@ -2,11 +2,10 @@ using Dcron.Contracts.Responses;
 
 namespace Dcron.Application.Health;
 
-/// <summary>Maps findings to responses.</summary>
 public static class HealthResponses
 {
-    // Only these checks affect readiness. Other problems are repaired through the API, so it must stay in the load
-    // balancer.
+    // Only these checks affect readiness. Other problems are repaired through the API, so the node must stay in the
+    // load balancer.
     private static readonly string[] ReadinessChecks = ["cluster", "scheduler", "journal", "cron"];
 
     public static FindingsResponse ToResponse(this HealthReport report) =>

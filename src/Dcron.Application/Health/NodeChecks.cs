@@ -169,7 +169,7 @@ internal static class NodeChecks
 
     private static IEnumerable<Finding> DescribeReportedProblem(string check, List<NodeView> affected)
     {
-        // Each machine has its own files, so one example is not enough.
+        // These problems concern each node's own files, so list every distinct one.
         if (check is "crontabs" or NodeProblems.Security)
         {
             // A node with a security problem still runs work, so this is only advice.

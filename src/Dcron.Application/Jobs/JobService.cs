@@ -10,7 +10,7 @@ public sealed class JobService(GuardedClient client, CallerContext access)
 {
     private const int MaxParallelResets = 100;
 
-    /// <summary>A rerun inherits the values of the execution that it replaces, unless it sets them.</summary>
+    /// <summary>A rerun inherits the overrides of the execution it replaces, unless it sets its own.</summary>
     public async Task<JobReply> RunAsync(JobCommand.Run run, CancellationToken cancel)
     {
         if (
@@ -40,7 +40,7 @@ public sealed class JobService(GuardedClient client, CallerContext access)
         );
     }
 
-    /// <summary>Resets the jobs that a wrong clock has moved far ahead, and returns them.</summary>
+    /// <summary>Resets and returns the jobs whose schedule position a wrong clock moved far ahead.</summary>
     public async Task<List<JobId>> ResetClockAsync(IReadOnlyList<JobView> jobs, CancellationToken cancel)
     {
         List<JobId> reset = [];
@@ -111,7 +111,7 @@ public sealed class JobService(GuardedClient client, CallerContext access)
         );
     }
 
-    /// <summary>Creates or updates the jobs of a crontab. Existing jobs keep the fields that it does not set.</summary>
+    /// <summary>Creates or updates a crontab's jobs, keeping fields that the crontab does not set.</summary>
     public ChangeRun ImportAll(IReadOnlyList<CrontabJob> lines) =>
         ChangeRun.Start(lines, line => line.Definition.Name.Value, AsOneChange().ImportAsync);
 

@@ -25,17 +25,15 @@ public sealed class JobsApply(
 {
     public const string OwnerLabel = "owner";
 
-    /// <summary>The member that marks a document as a calendar.</summary>
+    /// <summary>The JSON property that marks a document as a calendar.</summary>
     public const string CalendarMember = "calendar";
 
     private const int MaxParallelDeletes = 64;
     private const int PageSize = 1000;
     private const int MaxAttempts = 3;
 
-    /// <summary>
-    /// The limit across all documents, because errors are kept for the response. A body with more does not contain
-    /// jobs.
-    /// </summary>
+    /// <summary>The limit across all documents, because errors are buffered for the response. A body with more errors
+    /// is unlikely to contain jobs.</summary>
     private const int MaxProblems = 10_000;
 
     private static readonly TimeSpan SchedulerWaitTimeout = TimeSpan.FromSeconds(30);
@@ -235,7 +233,7 @@ public sealed class JobsApply(
 
     private async Task<AppliedJob> PutAsync(int item, CalendarDefinition calendar, CancellationToken cancel)
     {
-        // Any caller's export may include calendars, so it can be applied again as long as they are unchanged.
+        // Any caller's export may include calendars, so accept unchanged ones without permission.
         if (!caller.HasRight(Right.EditAll))
         {
             return calendar.Equals(
@@ -303,8 +301,8 @@ public sealed class JobsApply(
         return null;
     }
 
-    // With an owner, the job is checked first and saved conditionally. It may change in between, even through this
-    // request after a lost reply.
+    // With an owner, checks the job's label and then saves conditionally. Retries if the job changed in between, which
+    // this request's own save can cause if its reply was lost.
     private async Task<AppliedJob> PutAsync(
         int item,
         JobDefinition definition,

@@ -11,7 +11,6 @@ public sealed class DkronImporter(DkronJobs jobs, CallerContext access)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
-    /// <param name="Refusal">Why the job cannot be imported, or null if it can.</param>
     /// <param name="Notes">How the job would behave differently in Dcron.</param>
     public sealed record JobPreview(DkronJob Job, string? Refusal, ImmutableArray<string> Notes);
 

@@ -81,7 +81,7 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
         if (DkronAfter.FromJob(sent) is not { } after || !after.ShouldRunNow(saved, now) || !IsSavedLate(after))
             return OneOffs.Warnings(saved.Definition.Schedule, saved, now);
 
-        // Repeated and concurrent requests share the suffix, and so are one run.
+        // Repeated and concurrent requests get the same suffix, so they start only one run.
         var run = new JobCommand.Run(
             saved.Definition.Name,
             RunSuffix.FromIdempotencyKey(DkronAfter.Prefix + Instants.Text(after.At))
@@ -283,7 +283,7 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
         }
     }
 
-    /// <returns>Nodes that may still start the old work.</returns>
+    /// <summary>Returns the nodes that may still start the previous definition.</summary>
     private async Task<IReadOnlyList<string>> PutAsync(
         JobDefinition job,
         JobView? stored,

@@ -2,9 +2,9 @@ using Dcron.Core.Trust;
 
 namespace Dcron.Application.Nodes;
 
-/// <summary>The nodes of a cluster and their certificates, as API and UI show them.</summary>
-/// <param name="Authority">The CA's fingerprint. Null if the cluster has no CA of its own.</param>
-/// <param name="Rotation">A description of the CA rotation's progress. Null if no rotation is in progress.</param>
+/// <summary>The nodes of a cluster and their certificates, as the API and UI show them.</summary>
+/// <param name="Authority">Null if the cluster has no CA of its own.</param>
+/// <param name="Rotation">Null if no rotation is in progress.</param>
 public sealed record CertificateList(string? Authority, string? Rotation, ImmutableArray<CertificateView> Nodes)
 {
     public static CertificateList FromTrustState(TrustState trust, DateTimeOffset now) =>

@@ -195,7 +195,7 @@ public sealed record NodeInvitation(
     ImmutableArray<string> Notes
 )
 {
-    /// <summary>The command to run on the new machine. An IPv6 address is quoted to prevent shell globbing.</summary>
+    /// <summary>An IPv6 address is quoted to prevent shell globbing.</summary>
     public string Command =>
         Address.StartsWith('[') ? $"dcrond join \"{Address}\" {Token}" : $"dcrond join {Address} {Token}";
 }

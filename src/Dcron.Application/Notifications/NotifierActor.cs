@@ -44,7 +44,7 @@ public sealed class NotifierActor(IExecutionNotifier notifier) : UntypedActor
         stopping.Dispose();
     }
 
-    // A multi-node execution starts on each node, but is notified only once.
+    // A multi-node execution reports a start per node, but only one notification is sent.
     private Task NotifyStart(ExecutionId id)
     {
         if (started.TryGetValue(id, out var begun))

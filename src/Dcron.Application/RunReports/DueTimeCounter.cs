@@ -119,7 +119,7 @@ internal sealed class DueTimeCounter(
                     count += series.Count;
             }
 
-            // Newest first, because older records are often trimmed.
+            // Widen the step when records are sparse. Older ones, read last, are often trimmed.
             if (count < RecordsPerRequest / 4)
                 seconds *= 4;
             through = after;

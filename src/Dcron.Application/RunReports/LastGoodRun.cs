@@ -91,8 +91,8 @@ internal sealed class LastGoodRun(IDcronClient client, JobAuditSource? audit, bo
         }
     }
 
-    // A revision that is missing between retained ones differs from the next only in descriptive fields. One older than
-    // all of them may have been dropped.
+    // A gap between retained revisions means that only descriptive fields changed, so the next retained one is used.
+    // Returns null if the revision may have been discarded as too old.
     private static JsonObject? FindDocument(long revision, JobView job, ImmutableArray<EarlierDefinition> earlier)
     {
         if (earlier.Length >= EarlierDefinition.MaxKept && earlier[^1].Revision > revision)

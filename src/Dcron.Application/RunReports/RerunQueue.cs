@@ -84,7 +84,7 @@ public sealed class RerunQueue(
         }
         catch
         {
-            // The caller gets an error, so the later due times must not run without their knowledge.
+            // The caller gets an error, so remove the queued reruns, which would run unnoticed.
             lock (gate)
                 results.FindAll(result => result.IsQueued).ForEach(result => queued.Remove(result.DueTime));
             throw;
@@ -103,7 +103,6 @@ public sealed class RerunQueue(
         return results;
     }
 
-    /// <summary>Starts the next due time of each workflow that is ready for it.</summary>
     internal async Task AdvanceAsync(CancellationToken cancel)
     {
         var jobs = await allJobs.FreshAsync(cancel);
@@ -234,7 +233,7 @@ public sealed class RerunQueue(
         }
     }
 
-    // After a crash, this is the only trace of the queue.
+    // After a crash, this log line is the only trace of the queue.
     private void LogQueued(List<Rerun> results)
     {
         foreach (

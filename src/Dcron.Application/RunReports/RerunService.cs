@@ -137,7 +137,7 @@ public sealed class RerunService(
         return (done, planned);
     }
 
-    // The earlier run may have had its own or inherited inputs. Without them, the rerun would do something different.
+    // A rerun needs the earlier run's own or inherited inputs to do the same work.
     private async Task<RunOverrides> GetEarlierOverridesAsync(JobView job, DueFate due, CancellationToken cancel) =>
         due.Entry.Execution is { } id
         && (id.Suffix is { Length: > 0 } || !job.Definition.Inputs.IsEmpty)
@@ -174,7 +174,8 @@ public sealed class RerunService(
             _ => job.Backfill?.Left.Contains(due.Due) == true ? "it is already queued" : null,
         };
 
-    // If a finished run has this suffix and the failure remains, that run never started. Hash again to get a new id.
+    // If a finished run has this suffix and the failure remains, that rerun never started its command. Hash again to
+    // get a new id.
     private static string CreateSuffix(JobView job, List<DueFate> failures)
     {
         var suffix = string.Join(' ', failures.Select(due => due.Entry.Execution ?? due.RerunTarget));

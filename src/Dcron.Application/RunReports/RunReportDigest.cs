@@ -9,7 +9,6 @@ using Dcron.Core.Audit;
 namespace Dcron.Application.RunReports;
 
 /// <summary>The run report as an email digest.</summary>
-/// <param name="IsQuiet">Whether nothing in it needs attention.</param>
 public sealed record RunReportDigest(string Subject, string Text, string Html, bool IsQuiet)
 {
     /// <summary>
@@ -58,7 +57,6 @@ public sealed record RunReportDigest(string Subject, string Text, string Html, b
         );
     }
 
-    /// <summary>Returns a permanent link to the same report.</summary>
     public static string Link(Uri site, RunReportQuestion question) =>
         $"{site.AbsoluteUri.TrimEnd('/')}/{GetPagePath(question.Window.AbsoluteRangeText, question.Label?.ToString(), question.Owner)}";
 

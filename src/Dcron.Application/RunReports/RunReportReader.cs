@@ -27,7 +27,7 @@ public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, 
     /// </summary>
     public bool MaskSecrets { get; init; }
 
-    /// <summary>Whether the caller is label-restricted, so that causes must not name other jobs.</summary>
+    /// <summary>If true, causes must not name jobs that the caller cannot see.</summary>
     public bool IsLimited { get; init; }
 
     /// <summary>Used to find resolved SLA alerts. If null, only firing alerts are reported.</summary>
@@ -74,7 +74,7 @@ public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, 
         if (selected.Count == 0 && question.Scope.Length > 0)
             notes.Add("No job has this label or owner.");
 
-        // An open run has its own card, so its alerts do not count as additional problems.
+        // An unfinished run has its own group, so its alerts are not counted as extra problems.
         var open = groups.Where(group => group.Root.Fate == Fate.Open).SelectMany(group => group.Jobs).ToHashSet();
         var otherAlerts = alerts.FindAll(alert => !alert.Jobs.All(open.Contains));
         return new RunReport(

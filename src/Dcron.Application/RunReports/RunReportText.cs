@@ -51,7 +51,7 @@ public static class RunReportText
         return OutputLines.StripControlSequences(string.Join('\n', lines)) + "\n";
     }
 
-    // A join continues only when all of its failed branches have run again.
+    // A job with several upstream jobs continues only when all failed ones have been rerun.
     private static IEnumerable<JobId> GetJobsToRerun(RunReportGroup group) =>
         (group.Blocked.IsEmpty ? group.Reruns.Take(1) : group.Repairs)
             .Select(due => due.Job)

@@ -24,7 +24,7 @@ public sealed class WorkflowReader(IDcronClient client, TimeProvider clock)
         if (string.IsNullOrEmpty(place.Suffix))
             return scheduled;
 
-        // Accounting omits manual runs.
+        // The due time outcomes omit manual runs, so query the executions.
         var recorded = await client.FindExecutionsAsync(
             new ExecutionQuery
             {

@@ -30,9 +30,7 @@ public sealed record DkronWebhook(Uri Url, DkronTemplate Payload, ImmutableArray
     }
 }
 
-/// <summary>Dkron's two webhooks.</summary>
-/// <param name="Before">Called when an execution starts. Null if not configured.</param>
-/// <param name="After">Called when an execution ends. Null if not configured.</param>
+/// <summary>Dkron's webhooks for an execution's start and end. Each is null if not configured.</summary>
 public sealed record DkronWebhooks(DkronWebhook? Before, DkronWebhook? After)
 {
     public static readonly DkronWebhooks None = new(null, null);

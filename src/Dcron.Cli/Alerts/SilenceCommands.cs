@@ -6,7 +6,7 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Cli.Alerts;
 
-/// <summary>The commands that mute notifications: <c>dcron alert silence</c> and <c>dcron alert ack</c>.</summary>
+/// <summary>The <c>dcron alert silence</c> and <c>dcron alert ack</c> commands.</summary>
 internal static class SilenceCommands
 {
     public static Command Build(GlobalOptions options) =>

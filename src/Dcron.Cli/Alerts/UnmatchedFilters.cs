@@ -2,7 +2,7 @@ using System.IO.Enumeration;
 
 namespace Dcron.Cli.Alerts;
 
-/// <summary>Finds silence or channel filters that currently match nothing, which usually indicates a typo.</summary>
+/// <summary>Finds silence or channel filters that match nothing, which usually means a typo.</summary>
 internal static class UnmatchedFilters
 {
     /// <param name="labels">Each as <c>name=value</c>.</param>
@@ -41,7 +41,7 @@ internal static class UnmatchedFilters
         CancellationToken cancel
     )
     {
-        // A node that is down is no longer a member, but has an alert.
+        // A node that is down has left the member list, so also search the firing alerts.
         var nodes = (await api.ListNodesAsync(cancel: cancel))
             .Select(node => node.Value.Name)
             .Concat((await api.GetAlertStatusAsync(cancel)).Value.Open.Select(alert => alert.Node ?? ""))

@@ -3,9 +3,7 @@ using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Api;
 
-/// <summary>
-/// Lets a polling loop survive a failover or a node restart. Use it only after the server has responded once.
-/// </summary>
+/// <summary>Lets polling survive a failover or restart. Use only after the server has responded once.</summary>
 internal static class RetryWhileUnavailable
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);

@@ -6,7 +6,7 @@ using Dcron.Cli.Output;
 
 namespace Dcron.Cli.Bulk;
 
-/// <summary>An HTTP body of job documents. JSON of any size is streamed, and YAML is converted to JSON.</summary>
+/// <summary>Job documents as an HTTP body. JSON of any size is streamed; YAML is converted to JSON.</summary>
 internal sealed class JobUpload : HttpContent
 {
     private const string NdjsonMediaType = "application/x-ndjson";
@@ -28,7 +28,6 @@ internal sealed class JobUpload : HttpContent
     public long? TotalBytes => source.CanSeek ? source.Length : null;
 
     /// <param name="file">'-' is standard input.</param>
-    /// <param name="onSent">Called with the size of each chunk that is sent.</param>
     /// <exception cref="Failure">The file cannot be read, or is neither JSON nor YAML.</exception>
     public static JobUpload Open(string file, Terminal terminal, Action<long> onSent)
     {
@@ -72,7 +71,7 @@ internal sealed class JobUpload : HttpContent
         }
     }
 
-    // Report a wrong file encoding here. The server would only report an invalid character in some job.
+    // Checked here because the server would only report an invalid character in some job.
     private static void ValidateEncoding(Stream source, string name)
     {
         if (!source.CanSeek || source.Length > InputFile.MaxBytes)

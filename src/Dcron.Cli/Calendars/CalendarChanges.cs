@@ -7,7 +7,6 @@ using Dcron.Core.Calendars;
 
 namespace Dcron.Cli.Calendars;
 
-/// <summary>The commands that change calendars.</summary>
 internal static class CalendarChanges
 {
     public static Verb Apply(GlobalOptions options)
@@ -106,9 +105,7 @@ internal static class CalendarChanges
         session.PrintAll(answers, answers.Select(answer => answer.Value.Name), _ => { });
     }
 
-    /// <summary>
-    /// Pairs each document with its name. Throws before anything is sent if a name is missing, invalid or duplicated.
-    /// </summary>
+    /// <summary>Throws before anything is sent if a name is missing, invalid or duplicated.</summary>
     private static List<(string Name, string Json)> ValidateNames(IReadOnlyList<JobFile.Document> documents)
     {
         var puts = new List<(string, string)>();

@@ -5,7 +5,6 @@ using Dcron.Core.Calendars;
 
 namespace Dcron.Cli.Calendars;
 
-/// <summary>The argument that names a calendar.</summary>
 internal static class CalendarName
 {
     public static Argument<string> Argument(GlobalOptions options) =>

@@ -4,7 +4,6 @@ using Dcron.Cli.Output;
 
 namespace Dcron.Cli.Calendars;
 
-/// <summary>The read-only calendar commands.</summary>
 internal static class CalendarViews
 {
     public static Verb List(GlobalOptions options) =>

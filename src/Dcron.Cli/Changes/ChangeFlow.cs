@@ -7,7 +7,7 @@ using Dcron.Core.Changes;
 
 namespace Dcron.Cli.Changes;
 
-/// <summary>Previews a bulk change, asks for confirmation, applies it and reports the steps that failed.</summary>
+/// <summary>Previews, confirms and applies a bulk change, then reports the failed steps.</summary>
 internal sealed class ChangeFlow
 {
     private const int MaxListedNames = 5;

@@ -9,7 +9,7 @@ using Dcron.Core.Channels;
 
 namespace Dcron.Cli.Channels;
 
-/// <summary><c>dcron alert channel set</c>. No message quotes an argument, because it may be a credential.</summary>
+/// <summary><c>dcron alert channel set</c>. Errors never echo an argument: it may be a credential.</summary>
 internal static class ChannelSet
 {
     public static Verb Build(GlobalOptions options)
@@ -111,7 +111,7 @@ internal static class ChannelSet
                 + $"Valid keys: {string.Join(", ", ChannelField.All.Select(one => one.Key))}."
         );
 
-    // An empty value would remove the setting, which only KEY= may do.
+    // Rejects an empty file: an empty value removes the setting, which only KEY= may do.
     private static (ChannelField, string) ReadFromFile(Terminal terminal, ChannelField field, string file) =>
         (field, InputFile.ReadCredential(file, $"The file for {field.Key}", terminal));
 

@@ -115,7 +115,7 @@ internal static class ClusterStatus
         return slowest is { } latency ? $"write latency up to {DurationText.Format(latency)}" : "";
     }
 
-    // Each scheduler node reports its own view of the members, so a network partition shows here first.
+    // Each scheduler node reports its own membership view, which reveals a network partition.
     private static IEnumerable<string> DescribeDisagreements(ClusterResponse cluster)
     {
         foreach (var seen in cluster.Seen)

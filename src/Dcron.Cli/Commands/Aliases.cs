@@ -2,9 +2,7 @@ using System.CommandLine;
 
 namespace Dcron.Cli.Commands;
 
-/// <summary>
-/// The aliases that users know from other tools. They are added in one place so that every command has the same ones.
-/// </summary>
+/// <summary>Aliases known from other tools, added centrally so that all commands have the same ones.</summary>
 internal static class Aliases
 {
     private static readonly Dictionary<string, string> VerbAliases = new()
@@ -15,14 +13,14 @@ internal static class Aliases
         ["remove"] = "rm",
     };
 
-    // The names in release 0.3.0.
+    // The command names of release 0.3.0, by current name.
     private static readonly Dictionary<string, string> LegacyNames = new()
     {
         ["report"] = "night",
         ["bulk"] = "change",
     };
 
-    // Elsewhere --from is a URL, a future time, or the start of a range to run.
+    // In other commands --from is a URL, a future time, or the start of a range to run.
     private static readonly string[] CommandsWithSince = ["list", "why", "audit"];
 
     public static void AddTo(Command command)

@@ -150,14 +150,13 @@ internal static class ContextCommands
         };
     }
 
-    /// <summary>Opens the context file, which must contain the named context.</summary>
     /// <exception cref="Failure">There is no such context.</exception>
     public static ContextFile OpenWithContext(Terminal terminal, string name) => RequireContext(terminal, name).File;
 
     private static string FormatEndpoints(ContextFile file, string name) =>
         string.Join(' ', file.GetEndpoints(name).Select(RemoveUserInfo));
 
-    // The URL may contain a password.
+    // The user info of a URL may contain a password.
     private static string RemoveUserInfo(string endpoint) =>
         Uri.TryCreate(endpoint, UriKind.Absolute, out var url) && url.UserInfo.Length > 0
             ? endpoint.Replace(url.UserInfo + "@", "", StringComparison.Ordinal)

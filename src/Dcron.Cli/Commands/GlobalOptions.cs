@@ -72,7 +72,7 @@ internal sealed class GlobalOptions(Terminal terminal)
                     Failure.FromApiException
                 )
                 {
-                    // All requests of one command count as a single change.
+                    // The shared key groups all requests of one command into a single change for undo.
                     ChangeKey = Guid.NewGuid().ToString("n"),
                 }
             ));
@@ -94,8 +94,8 @@ internal sealed class GlobalOptions(Terminal terminal)
 
     private string? EnvironmentToken => Terminal.Variable(TokenVariable)?.Trim();
 
-    // A context has its own token, and DCRON_TOKEN belongs to an explicit address. However, a Dcron-issued token in
-    // DCRON_TOKEN overrides that of the current context, which may be the administrator token from 'dcrond init'.
+    // A context uses its own token, and an explicit address uses DCRON_TOKEN. Exception: a Dcron-issued token in
+    // DCRON_TOKEN overrides the current context's token, which may be the administrator token from 'dcrond init'.
     private List<ApiEndpoint> FindEndpoints(ParseResult parsed)
     {
         var context = parsed.GetValue(Context);

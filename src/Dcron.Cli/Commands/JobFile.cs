@@ -5,14 +5,11 @@ using Dcron.Core.Yaml;
 
 namespace Dcron.Cli.Commands;
 
-/// <summary>
-/// Parses a file of job or calendar documents. JSON and YAML files may hold one document, a sequence or arrays.
-/// </summary>
+/// <summary>Parses job or calendar documents from JSON or YAML: one document, a sequence, or arrays.</summary>
 internal static class JobFile
 {
     private static readonly JsonReaderOptions SeveralValues = new() { AllowMultipleValues = true };
 
-    /// <param name="Place">The document's location, for error messages.</param>
     public sealed record Document(string Place, JsonElement Json);
 
     /// <exception cref="Failure">The text is neither JSON nor YAML, or contains no document.</exception>

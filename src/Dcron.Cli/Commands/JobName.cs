@@ -4,7 +4,7 @@ using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Commands;
 
-/// <summary>The argument that names a job.</summary>
+/// <summary>Defines, validates and resolves job name arguments.</summary>
 internal static class JobName
 {
     // A suggestion must not delay the error message for long.
@@ -30,9 +30,7 @@ internal static class JobName
             ? job.Value
             : throw Failure.UsageError($"'{name}' is not a valid job name. A name must be {JobId.WhyInvalid(name)}.");
 
-    /// <summary>
-    /// Expands the short name of a watched job, which lacks the hash, unless a job has exactly that name.
-    /// </summary>
+    /// <summary>Expands a watched job's short name (without the hash), unless a job has exactly that name.</summary>
     /// <exception cref="Failure">The name is invalid or matches several watched jobs.</exception>
     public static async Task<string> ResolveAsync(string name, Session session, CancellationToken cancel)
     {
@@ -84,9 +82,7 @@ internal static class JobName
     public static async Task<string?> ResolveFilterAsync(string? name, Session session, CancellationToken cancel) =>
         JobId.TryOf(name, out _) ? await ResolveAsync(name, session, cancel) : name;
 
-    /// <summary>
-    /// For a "job not found" failure, a hint that the job is in the trash or has a similar name. Otherwise null.
-    /// </summary>
+    /// <summary>For a "job not found" failure, points to the trash or a similar name. Otherwise null.</summary>
     public static async Task<string?> FindHintAsync(
         Failure failure,
         ParseResult parsed,
@@ -109,9 +105,7 @@ internal static class JobName
         return await FindSimilarAsync(missing, session, cancel) is { } similar ? $"Did you mean '{similar}'?" : null;
     }
 
-    /// <summary>
-    /// Warns on standard error if the job does not exist. Used for filters, where that is not an error.
-    /// </summary>
+    /// <summary>Warns on standard error. Used for filters, where a missing job is not an error.</summary>
     public static async Task WarnIfMissingAsync(string name, Session session, CancellationToken cancel)
     {
         try
@@ -120,7 +114,7 @@ internal static class JobName
         }
         catch (Failure failure)
         {
-            // The command itself has succeeded.
+            // Ignore other errors, because the command itself has already succeeded.
             if (failure.Status != 404)
                 return;
             var similar = await FindSimilarAsync(name, session, cancel);

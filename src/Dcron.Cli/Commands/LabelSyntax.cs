@@ -24,8 +24,7 @@ internal static class LabelSyntax
         )
             return;
 
-        // A repeatable --label sets the labels of a new resource, so existing jobs cannot show whether the text is
-        // intended.
+        // A repeatable --label sets labels on a new resource, so always warn, whether or not existing jobs match.
         var isRepeatable = given.Option is Option<string[]>;
         foreach (var text in given.Tokens.Select(token => token.Value))
         {

@@ -15,10 +15,10 @@ internal sealed class Session(Terminal terminal, OutputForm form, Func<DcronApiC
 
     public Terminal Terminal { get; } = terminal;
 
-    /// <summary>Parallel requests must share one connection, because its key makes them one change for undo.</summary>
+    /// <summary>Shared by parallel requests: its change key groups them into one change for undo.</summary>
     public DcronApiClient Api => LazyInitializer.EnsureInitialized(ref api, ref connectLock, connect);
 
-    /// <summary>True if the output format is the table format rather than a machine-readable one.</summary>
+    /// <summary>True for table output, false for the machine-readable formats.</summary>
     public bool IsHumanReadable { get; } = form == OutputForm.Table;
 
     /// <summary>A view of this session that prints to another terminal. Do not dispose it.</summary>
@@ -115,7 +115,7 @@ internal sealed class Session(Terminal terminal, OutputForm form, Func<DcronApiC
         }
     }
 
-    /// <summary>Passes the items on, and prints the note on standard error if there are none.</summary>
+    /// <summary>Yields the items, and prints the note on standard error if there are none.</summary>
     public async IAsyncEnumerable<T> NoteIfEmpty<T>(IAsyncEnumerable<T> items, string note)
     {
         var isEmpty = true;

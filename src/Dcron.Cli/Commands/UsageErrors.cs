@@ -22,20 +22,16 @@ internal static class UsageErrors
             $"{(message.EndsWith('?') ? message : message.TrimEnd('.') + ".")} Run '{GetCommandPath(parsed)} --help' for usage."
         );
 
-    /// <summary>
-    /// The values of an argument that were given before <c>--</c>. The argument must be the command's last.
-    /// </summary>
+    /// <summary>The values given before <c>--</c>. The argument must be the command's last.</summary>
     public static IEnumerable<string> GetValuesBeforeDashes(ParseResult parsed, Argument<string[]> argument) =>
         (parsed.GetValue(argument) ?? []).SkipLast(
             parsed.Tokens.SkipWhile(token => token.Type != TokenType.DoubleDash).Skip(1).Count()
         );
 
-    /// <summary>
-    /// For commands that pass the words after <c>--</c> on to a job, where a misread word would run something
-    /// unintended.
-    /// </summary>
-    /// <exception cref="Failure">There is a stray word before <c>--</c>, or an option has consumed the next option as
-    /// its value.</exception>
+    /// <summary>For commands that pass the arguments after <c>--</c> to a job, where a misparsed argument would run
+    /// something unintended.</summary>
+    /// <exception cref="Failure">There is an unexpected argument before <c>--</c>, or an option has consumed the next
+    /// option as its value.</exception>
     public static void RequireDashes(ParseResult parsed, Argument<string[]> argument, string hint)
     {
         // With an empty shell variable, '--key $KEY --dry-run' would otherwise start a real run.
@@ -181,7 +177,7 @@ internal static class UsageErrors
         return null;
     }
 
-    // A misplaced word may be a credential, as in --url=URL or a bare URL. Errors end up in the logs of CI systems.
+    // A misplaced argument, such as --url=URL, may hold a credential, and errors reach CI logs.
     private static string RedactValue(string word) =>
         word.IndexOfAny(['=', ':']) is >= 0 and var at && at < word.Length - 1 ? word[..(at + 1)] + "..." : word;
 

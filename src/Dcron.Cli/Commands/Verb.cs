@@ -56,9 +56,7 @@ internal static class Noun
         return noun;
     }
 
-    /// <summary>
-    /// Marks a command as a legacy spelling. It keeps working, but only <c>dcron help all</c> lists it.
-    /// </summary>
+    /// <summary>Hides a legacy command name. It keeps working, but only <c>dcron help all</c> lists it.</summary>
     public static Command AsLegacyAlias(this Command command)
     {
         command.Hidden = true;

@@ -60,7 +60,7 @@ internal sealed class WatchOption
         }
     }
 
-    // Truncate to the terminal's height. Otherwise it scrolls, and the next frame is drawn below this one.
+    // Otherwise the terminal scrolls, and the next frame is drawn below this one.
     private static string FitToScreen(string text, int height)
     {
         var lines = text.TrimEnd('\n').Split('\n');

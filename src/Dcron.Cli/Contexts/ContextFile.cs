@@ -5,7 +5,7 @@ using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Contexts;
 
-/// <summary>The user's named clusters, stored in an owner-only file in their configuration directory.</summary>
+/// <summary>The user's named clusters, in an owner-only file in their configuration directory.</summary>
 internal sealed class ContextFile
 {
     private const string CurrentKey = "current";
@@ -66,7 +66,7 @@ internal sealed class ContextFile
     /// <summary>The context's first URL. Null if the context does not exist.</summary>
     public string? FindEndpoint(string name) => ContextsByName[name]?[EndpointKey]?.ToString();
 
-    /// <summary>The context's URLs in the order in which they are tried. Empty if the context does not exist.</summary>
+    /// <summary>The context's URLs in the order they are tried. Empty if the context does not exist.</summary>
     public IReadOnlyList<string> GetEndpoints(string name)
     {
         if (FindEndpoint(name) is not { } first)

@@ -96,8 +96,8 @@ internal sealed class CrontabFile(string name, string? source)
             yield return "Use --system if each line has a user name before its command, or --system=false if none does.";
     }
 
-    // Adding a number, as for a repeated line in one file, would make the name depend on which files are imported
-    // together.
+    // Duplicates across files are errors: numbering them, as within one file, would make a job's name depend on which
+    // files are imported together.
     private static string DuplicateNameMessage(JobPut first) =>
         $"the job name {first.Name} is already used by {first.Place}; remove one of the lines, or put '# dcron: name=NAME' with another name above it";
 
@@ -109,7 +109,7 @@ internal sealed class CrontabFile(string name, string? source)
         }
         catch (ArgumentException e)
         {
-            // Remove the parameter name that ArgumentException appends, which means nothing to the user.
+            // Strip the parameter name that ArgumentException appends; it means nothing to the user.
             throw Failure.UsageError(e.Message.Split(" (Parameter")[0].TrimEnd('.') + ".");
         }
     }

@@ -157,7 +157,7 @@ internal sealed class CrontabImportVerb
         var terminal = session.Terminal;
         var prunes = parsed.GetValue(prune);
         var orphans = await importer.FindOrphansAsync(cancel);
-        // Scripts always need --yes, so that they do not first fail on the day a line is removed.
+        // Scripts always need --yes, or they would start failing only when a line is removed.
         if (prunes && (orphans.Count > 0 || !terminal.CanPrompt))
             consent.Confirm(
                 parsed,

@@ -50,7 +50,6 @@ internal sealed class CrontabSet(
 
     public bool HasErrors => unreadable.Count > 0 || files.Exists(file => file.BadLineCount > 0);
 
-    /// <summary>Whether a job with this source label belongs to this import.</summary>
     public bool Covers(string? label) => label is not null && sources.Exists(source => source.Covers(label));
 
     /// <param name="sourceName">The value of <c>--source</c>.</param>
@@ -79,7 +78,7 @@ internal sealed class CrontabSet(
         }
     }
 
-    /// <summary>Parses everything again, so that the lines of these existing jobs get their former names.</summary>
+    /// <summary>Reparses all files, so that the lines of these existing jobs get their legacy names.</summary>
     public void KeepNames(IReadOnlySet<JobId> existing)
     {
         files.Clear();

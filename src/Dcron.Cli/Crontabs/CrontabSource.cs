@@ -37,12 +37,10 @@ internal sealed record CrontabSource(string Location, string Qualifiers, bool Is
         return isStream ? null : new CrontabSource($"{terminal.HostName()}:{full}", qualifiers, isDirectory);
     }
 
-    /// <summary>The source of a file in this directory. It is the same as when that file is imported alone.</summary>
+    /// <summary>The source of a file in this directory, the same as if the file were imported alone.</summary>
     public CrontabSource ForFile(string name) => new($"{Location}/{name}", Qualifiers, IsDirectory: false);
 
-    /// <summary>
-    /// Whether a job with this label came from here. A directory also covers files that it no longer has.
-    /// </summary>
+    /// <summary>For a directory, the labels of files that have since been removed also match.</summary>
     public bool Covers(string label) =>
         IsDirectory
             ? label.Length > Label.Length

@@ -79,7 +79,7 @@ internal static class ImportReport
     public static string FormatNames<T>(IReadOnlyList<T> names) =>
         NameList.Summarize([.. names.Select(name => $"{name}")], MaxListed);
 
-    /// <summary>Writes the member <c>notes</c>.</summary>
+    /// <summary>Writes the JSON property <c>notes</c>.</summary>
     public static void WriteNotes(Utf8JsonWriter json, IEnumerable<CrontabNote> notes) =>
         WriteNotes(json, notes.Select(note => ((string?)null, note)));
 

@@ -24,7 +24,7 @@ internal sealed record CheckRow(FindingResponse Source)
 
     public string Cause => Finding.GetJobName(Source.Subject) is { } job ? $"{job}: {Source.Cause}" : Source.Cause;
 
-    /// <summary>The cause followed by the remedy, unless the cause already ends with it, as an alert's may.</summary>
+    /// <summary>The cause, then the remedy unless the cause already ends with it (as for some alerts).</summary>
     public string Text =>
         Cause.EndsWith(Source.Remedy, StringComparison.Ordinal) ? Cause : $"{Cause.TrimEnd('.')}. {Source.Remedy}";
 

@@ -37,9 +37,7 @@ internal sealed record ServerFindings(List<CheckRow> Rows, CheckRow? RootCause)
         }
     }
 
-    /// <summary>
-    /// Prints notification channel problems. The alert commands use it, because undelivered alerts are useless.
-    /// </summary>
+    /// <summary>Used by the alert commands, because a broken channel means that alerts are not delivered.</summary>
     public static async Task WarnOfChannelProblemsAsync(Session session, CancellationToken cancel)
     {
         foreach (
@@ -74,7 +72,8 @@ internal sealed record ServerFindings(List<CheckRow> Rows, CheckRow? RootCause)
         }
     }
 
-    // These checks and readiness are all that can fail in an earlier release, so scripts keep their exit codes.
+    // Runs the only checks besides readiness that can fail on an older server, so that scripts keep getting the same
+    // exit codes.
     private static async Task<List<CheckRow>> CheckEarlierReleaseAsync(
         DcronApiClient api,
         List<CheckRow> readiness,

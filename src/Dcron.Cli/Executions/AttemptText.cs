@@ -3,7 +3,6 @@ namespace Dcron.Cli.Executions;
 /// <summary>Formats the fields of an attempt for display.</summary>
 internal static class AttemptText
 {
-    /// <summary>The attempt's outcome, or its state while it is unfinished.</summary>
     public static string Outcome(AttemptResponse attempt) =>
         attempt.Outcome is { Length: > 0 } outcome ? outcome : attempt.State;
 

@@ -10,8 +10,7 @@ internal sealed class ExecutionFollow(Session session, string id)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
-    // How long an execution that is known to exist may be missing from the history, as it can be right after a
-    // failover.
+    // How long an existing execution may be missing from the history, as after a failover.
     private static readonly TimeSpan HistoryLag = TimeSpan.FromSeconds(30);
 
     private readonly HashSet<string> printedAttempts = [];
@@ -77,7 +76,7 @@ internal sealed class ExecutionFollow(Session session, string id)
     private static string DescribeState(AttemptResponse attempt) =>
         $"{AttemptText.NodeAndNumber(attempt)}: {AttemptText.Outcome(attempt)}{(attempt.Reason is { Length: > 0 } reason ? $" ({StoredReason.Display(reason)})" : "")}";
 
-    // Missing output must not be mistaken for a failed execution.
+    // Unavailable output is only a warning, so that it is not mistaken for a failed execution.
     private async Task PrintAsync(AttemptResponse attempt, CancellationToken cancel)
     {
         try

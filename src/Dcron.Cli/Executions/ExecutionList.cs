@@ -123,7 +123,8 @@ internal static class ExecutionList
         grid.Print(terminal);
     }
 
-    // A kill gives the execution its reason at once, but an awaited attempt keeps running until its node returns.
+    // A kill sets the execution's reason immediately, but an attempt awaiting its node's restart keeps running until
+    // then.
     private static string? FormatReason(ExecutionResponse execution, AttemptResponse last)
     {
         var awaited = execution.Attempts.FirstOrDefault(attempt => attempt.AwaitedUntil is not null);

@@ -9,7 +9,7 @@ namespace Dcron.Cli.Executions;
 /// <summary>Prints a job's output without the need to look up an execution ID.</summary>
 internal static class LogsVerb
 {
-    // History is ordered by due time, but a rerun or backfill starts long after it was due.
+    // History is sorted by due time, so the latest rerun or backfill may be far from the top.
     private const int RecentExecutions = 100;
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);

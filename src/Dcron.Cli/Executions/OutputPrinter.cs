@@ -3,18 +3,15 @@ using Dcron.Cli.Output;
 
 namespace Dcron.Cli.Executions;
 
-/// <summary>
-/// Prints one attempt's output. Stored output has a placeholder for each escape character, so that a job cannot control
-/// the user's terminal. Only colour and style sequences are restored, and only on a terminal.
-/// </summary>
-/// <param name="linesToSkip">The number of leading lines to omit.</param>
+/// <summary>Prints one attempt's output. In stored output, escape characters are replaced by placeholders, so that a
+/// job cannot control the user's terminal. Only colour and style sequences are restored, and only on a
+/// terminal.</summary>
 internal sealed partial class OutputPrinter(Terminal terminal, int linesToSkip) : IDisposable
 {
     private int skipped;
     private string partialSequence = "";
     private bool hasStyled;
 
-    /// <summary>The number of lines before the last <paramref name="tail"/> lines.</summary>
     public static int LinesBefore(string output, int? tail) =>
         Math.Max(0, output.AsSpan().Count('\n') + (output is [.., not '\n'] ? 1 : 0) - (tail ?? int.MaxValue));
 

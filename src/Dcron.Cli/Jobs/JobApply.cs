@@ -61,7 +61,7 @@ internal static class JobApply
     // parameters.
     private static async Task DryRunAsync(List<JobPut> puts, Session session, CancellationToken cancel)
     {
-        // The bulk route accepts this field of an export, but the real apply would not.
+        // The bulk route accepts an export's 'paused' field, but a real apply would reject it.
         if (
             puts.Find(put => JsonElement.Parse(put.Json).FindMember(nameof(JobResponse.Paused)) is not null) is
             { } exported
@@ -116,10 +116,7 @@ internal static class JobApply
             terminal.PrintNote($"Warning: {result.Put.Place}: job '{result.Put.Name}': {warning}");
     }
 
-    /// <summary>
-    /// Pairs each document with its job name. Throws before anything is sent if a name is missing, invalid or
-    /// duplicated.
-    /// </summary>
+    /// <summary>Throws before anything is sent if a name is missing, invalid or duplicated.</summary>
     private static List<JobPut> ValidateNames(IReadOnlyList<JobFile.Document> documents)
     {
         var puts = new List<JobPut>();

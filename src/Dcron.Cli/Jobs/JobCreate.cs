@@ -8,7 +8,7 @@ using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Jobs;
 
-/// <summary>Creates a shell job from options. The server validates the resulting document like any other.</summary>
+/// <summary>Creates a shell job from options. The server validates the resulting document.</summary>
 internal sealed class JobCreate
 {
     private const int MaxRetries = 99;
@@ -158,7 +158,7 @@ internal sealed class JobCreate
         if (parsed.GetValue(retryDelay) is not null && parsed.GetValue(retries) is null)
             throw UsageErrors.CreateFailure(parsed, "--retry-delay requires --retries");
 
-        // After 'job create', --timeout looks like the job's timeout, but the job would silently get none.
+        // Users mistake --timeout after 'job create' for the job timeout; the job would get none.
         var own = parsed.Tokens.SkipWhile(token => !ReferenceEquals(token, parsed.CommandResult.IdentifierToken));
         if (
             parsed.GetValue(timeout) is null

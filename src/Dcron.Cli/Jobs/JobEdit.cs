@@ -7,9 +7,7 @@ using Dcron.Core.Yaml;
 
 namespace Dcron.Cli.Jobs;
 
-/// <summary>
-/// Opens a job's document in an editor and saves the result, unless the job was changed concurrently.
-/// </summary>
+/// <summary>Edits a job's document in an editor and saves it, unless the job changed concurrently.</summary>
 internal static class JobEdit
 {
     public static Verb Build(GlobalOptions options)

@@ -56,7 +56,7 @@ internal static class JobList
                     return JobRestore.PrintDeletedAsync(session, cancel);
                 }
 
-                // A note would be repeated on every refresh.
+                // With --watch, the "no jobs match" note would be repeated on every refresh.
                 var notesNoMatch = !parsed.GetValue(watching.Option) && filter with { Sort = null } != new JobFilter();
                 return watching.RunAsync(parsed, session, on => PrintAsync(on, filter, notesNoMatch, cancel), cancel);
             }

@@ -110,8 +110,8 @@ internal static class JobPauses
             : throw Failure.UsageError($"--label '{text}' must have the form NAME=VALUE, such as pool=db.");
     }
 
-    // A mistyped label would otherwise look like a successful pause. The count goes to standard error because scripts
-    // read the line above.
+    // Reveals a mistyped label, which would otherwise look like a successful pause. The count goes to standard error
+    // because scripts parse standard output.
     private static async Task PrintMatchCountAsync(
         Session session,
         string label,
@@ -136,7 +136,7 @@ internal static class JobPauses
         }
     }
 
-    // The server's error refers to the pause by an ID that the user never typed, so it is reworded.
+    // Rewords the server's error, which names the pause by an ID that the user never typed.
     private static async Task<Response<PauseResponse>> DeleteLabelPauseAsync(
         DcronApiClient api,
         JobLabel label,

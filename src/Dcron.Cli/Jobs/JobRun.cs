@@ -52,9 +52,7 @@ internal static class JobRun
         );
     }
 
-    /// <summary>
-    /// <c>dcron job run</c>. It passes unknown options to the job, and released scripts may rely on that.
-    /// </summary>
+    /// <summary><c>dcron job run</c> passes unknown options to the job; existing scripts may rely on that.</summary>
     public static Verb BuildLenient(GlobalOptions options)
     {
         var name = JobName.Argument(options);
@@ -152,7 +150,7 @@ internal static class JobRun
         session.Print(execution, _ => [id], _ => { });
         if (execution.Value is { Outcome: not "Succeeded" } failed)
         {
-            // The reasons of the attempts have just been printed.
+            // Do not repeat a reason that was already printed for an attempt.
             var isNewReason =
                 failed.Reason.Length > 0 && failed.Attempts.All(attempt => attempt.Reason != failed.Reason);
             var hasRun = failed.Attempts.Any(attempt =>

@@ -56,7 +56,6 @@ internal static class JobShow
         };
     }
 
-    /// <summary>Extracts the job document from a job response.</summary>
     public static JsonElement ExtractDocument(JsonElement job) =>
         JsonOutput.BuildElement(json =>
         {
@@ -80,7 +79,7 @@ internal static class JobShow
         }
         catch (Failure failure)
         {
-            // Earlier releases have no such filter, or no alerts.
+            // Older servers lack the job filter (400) or alerts altogether (404).
             if (failure.Status is not (400 or 404))
                 session.Terminal.PrintNote($"The job's alerts are not shown: {failure.Message}");
             return [];
@@ -113,7 +112,7 @@ internal static class JobShow
         }
 
         var within = new JobOutline(json).Jitter is { Length: > 0 } jitter ? $" (jitter up to {jitter})" : "";
-        // LINQ over a value type is not precompiled.
+        // A loop, because LINQ over a value type is not precompiled and would slow startup.
         var next = new string[job.Next.Count];
         for (var index = 0; index < next.Length; index++)
             next[index] = job.Next[index].Text() + within;
@@ -153,7 +152,7 @@ internal static class JobShow
             + (missing.Length > 0 ? $" for {missing}" : " for a node or the end of the pause");
     }
 
-    // Flattens nested objects to dotted names, such as "work.kind", which validation errors also use.
+    // Flattens nested objects to dotted names such as "work.kind", as validation errors do.
     public static void AddFlattened(Facts facts, string name, JsonElement value)
     {
         if (value.ValueKind == JsonValueKind.Object)

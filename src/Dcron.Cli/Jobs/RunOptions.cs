@@ -5,10 +5,8 @@ using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Jobs;
 
-/// <summary>
-/// The options that <c>dcron run</c> and <c>dcron job run</c> share. Add none here: <c>job run</c> passes unknown ones
-/// to the job.
-/// </summary>
+/// <summary>Options shared by <c>dcron run</c> and <c>dcron job run</c>. Do not add any: <c>job run</c> passes unknown
+/// options to the job, so a new option would change existing scripts.</summary>
 internal sealed class RunOptions
 {
     private readonly Option<string[]> inputs = PairOptions.Create("--input", "Value for one of the job's inputs.");

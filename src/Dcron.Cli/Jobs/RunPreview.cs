@@ -6,9 +6,7 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Cli.Jobs;
 
-/// <summary>
-/// <c>dcron run --dry-run</c>. It only reads the job, so no server of any release can mistake it for a real run.
-/// </summary>
+/// <summary><c>dcron run --dry-run</c>. It only reads the job, so no server version can start a run.</summary>
 internal static class RunPreview
 {
     /// <exception cref="Failure">The job does not exist, or the run would be rejected.</exception>

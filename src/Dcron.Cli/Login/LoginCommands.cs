@@ -7,11 +7,9 @@ using Dcron.Core.Trust;
 
 namespace Dcron.Cli.Login;
 
-/// <summary>
-/// <c>dcron login</c> and <c>dcron logout</c>. The user copies a token from the browser to the terminal, instead of a
-/// device code the other way. The token carries the CA fingerprint that verifies the node, and a user cannot be tricked
-/// into approving another person's terminal.
-/// </summary>
+/// <summary><c>dcron login</c> and <c>dcron logout</c>. The user copies a token from the browser to the terminal.
+/// Unlike in a device code flow, the token carries the CA fingerprint that verifies the node, and a user cannot be
+/// tricked into approving another person's terminal.</summary>
 internal static class LoginCommands
 {
     public static Verb Login(GlobalOptions options)

@@ -9,7 +9,6 @@ internal static class NodeListVerb
 {
     private const int MaxWarnings = 10;
 
-    /// <summary>Lists with more nodes than this end with a hint about filters.</summary>
     private const int LongListThreshold = 100;
 
     public static Verb Build(GlobalOptions options)

@@ -4,7 +4,6 @@ using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Nodes;
 
-/// <summary>The argument that names a node.</summary>
 internal static class NodeName
 {
     public static Argument<string> Argument(GlobalOptions options) =>

@@ -1,8 +1,6 @@
 namespace Dcron.Cli.Output;
 
-/// <summary>
-/// ANSI styles for headings and status words. The colours come from the terminal's theme and can be disabled.
-/// </summary>
+/// <summary>ANSI styles for headings and status words. Colours follow the terminal's theme.</summary>
 internal static class AnsiStyle
 {
     public const string Heading = "1";

@@ -11,7 +11,7 @@ internal sealed class Grid(params string[] headings)
     // A narrower column would be harder to read than the terminal's own line wrapping.
     private const int MinWrapWidth = 20;
 
-    // Scripts read the piped headings, so those keep their released spelling.
+    // Clearer headings for terminals. Redirected output keeps the released ones for scripts.
     private static readonly Dictionary<string, string> TerminalHeadings = new(StringComparer.Ordinal)
     {
         ["Door"] = "Interface",

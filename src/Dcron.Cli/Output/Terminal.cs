@@ -22,7 +22,7 @@ internal sealed record Terminal(
     /// <summary>True if the terminal supports colours and the user has not disabled them.</summary>
     public bool HasColours { get; init; }
 
-    /// <summary>The process ends when the command does. False in tests.</summary>
+    /// <summary>True if the process ends when the command does. False in tests.</summary>
     public bool IsRealProcess { get; private init; }
 
     /// <summary>The OS user name, or null if the environment does not provide it.</summary>
@@ -31,7 +31,7 @@ internal sealed record Terminal(
     /// <summary>The machine's host name, with its domain if it has one. No DNS query is made.</summary>
     public Func<string> HostName { get; init; } = () => Dns.GetHostName();
 
-    /// <summary>The size in columns and lines. It is queried each time, because the window can be resized.</summary>
+    /// <summary>In columns and lines. Queried each time, because the window can be resized.</summary>
     public Func<(int Width, int Height)> Size { get; init; } = () => (100, 30);
 
     public static Terminal ForCurrentProcess()
@@ -71,9 +71,7 @@ internal sealed record Terminal(
         return input.ReadLine();
     }
 
-    /// <summary>
-    /// Prints an informational line on standard error, so that it does not mix with the output that scripts read.
-    /// </summary>
+    /// <summary>Prints to standard error, so that notes do not mix with the output that scripts read.</summary>
     public void PrintNote(string line) => Error.WriteLine(line);
 
     private static bool SupportsColours()

@@ -1,8 +1,6 @@
 namespace Dcron.Cli.Output;
 
-/// <summary>
-/// Warns of nodes that have not confirmed a change, and so may still start attempts that were already armed.
-/// </summary>
+/// <summary>Warns of nodes that have not confirmed a change and may still start armed attempts.</summary>
 internal static class Unreached
 {
     public static void Warn(Terminal terminal, IEnumerable<string> unreached)

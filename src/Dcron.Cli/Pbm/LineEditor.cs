@@ -18,7 +18,7 @@ internal sealed class LineEditor(
     private int cursor;
     private int historyIndex;
 
-    /// <summary>Reads a line. Returns null if the user exits with Ctrl+D.</summary>
+    /// <summary>Returns null if the user exits with Ctrl+D.</summary>
     public string? Read()
     {
         text = "";

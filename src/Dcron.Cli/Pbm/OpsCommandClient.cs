@@ -2,7 +2,7 @@ using Dcron.Cli.Commands;
 
 namespace Dcron.Cli.Pbm;
 
-/// <summary>Runs and tab-completes a node's operator commands, which are grouped into palettes.</summary>
+/// <summary>Runs and tab-completes a node's operator commands. A palette is a group of commands.</summary>
 internal sealed class OpsCommandClient(DcronApiClient api)
 {
     private IReadOnlyList<OpsPaletteResponse>? palettes;
@@ -18,7 +18,6 @@ internal sealed class OpsCommandClient(DcronApiClient api)
         }
     }
 
-    /// <summary>Returns the completions for a partial command line.</summary>
     public async Task<IReadOnlyList<string>> SuggestAsync(string text, CancellationToken cancel)
     {
         palettes ??= (await api.GetOpsPalettesAsync(cancel)).Value.Items;

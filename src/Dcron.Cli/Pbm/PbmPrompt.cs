@@ -33,7 +33,7 @@ internal sealed class PbmPrompt(Terminal terminal, DcronApiClient api, IKeyboard
         }
     }
 
-    // Poll for Ctrl+C while the command runs, because commands such as 'log tail' never end otherwise.
+    // Polls for Ctrl+C, because commands such as 'log tail' never end otherwise.
     private async Task RunAsync(string line, CancellationToken cancel)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel);

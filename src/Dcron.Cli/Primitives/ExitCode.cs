@@ -26,7 +26,7 @@ internal sealed class Failure(int exitCode, string message, IReadOnlyList<string
 
     public IReadOnlyList<string> Details { get; } = details;
 
-    /// <summary>The HTTP status, or null if the failure did not come from a server response.</summary>
+    /// <summary>Null if the failure did not come from a server response.</summary>
     public int? Status { get; init; }
 
     /// <summary>The line number of a syntax error in a file.</summary>

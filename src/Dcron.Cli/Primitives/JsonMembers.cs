@@ -2,13 +2,11 @@ using System.Text.Json;
 
 namespace Dcron.Cli.Primitives;
 
-/// <summary>
-/// Helpers for raw JSON, which is printed or forwarded unchanged to preserve fields of newer releases.
-/// </summary>
+/// <summary>Reads raw JSON, which the CLI passes on unchanged to keep fields of newer releases.</summary>
 internal static class JsonMembers
 {
     /// <summary>Returns the member, or null if it is absent or JSON null.</summary>
-    /// <param name="property">The <c>nameof</c> of its property in the contract.</param>
+    /// <param name="property">The C# name of the contract property.</param>
     public static JsonElement? FindMember(this JsonElement element, string property) =>
         element.ValueKind == JsonValueKind.Object
         && element.TryGetProperty(ToJsonName(property), out var member)

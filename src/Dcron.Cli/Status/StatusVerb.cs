@@ -6,7 +6,7 @@ using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Status;
 
-/// <summary>A one-screen health summary. It shows the problems among the findings of <c>dcron doctor</c>.</summary>
+/// <summary>A one-screen health summary, with the problems that <c>dcron doctor</c> finds.</summary>
 internal static class StatusVerb
 {
     private const string Unhealthy = "unhealthy";
@@ -42,7 +42,7 @@ internal static class StatusVerb
         return new(api.Connection.Endpoint, findings, cluster, firing) { Waiting = queue?.Value.Items.Count ?? 0 };
     }
 
-    // Reports a failed request as a warning, so that the findings so far are still shown.
+    // A failed request becomes a warning, so that the other findings are still shown.
     private static async Task<T?> TryReadAsync<T>(string check, Func<Task<T>> read, List<CheckRow> findings)
     {
         try
@@ -51,7 +51,7 @@ internal static class StatusVerb
         }
         catch (Failure failure)
         {
-            // A release without alerts or a queue answers 404.
+            // An older release without the alerts or queue API returns 404.
             if (failure.Status != 404)
                 findings.Add(CheckRow.Create(check, "no-response", "warning", failure.Message));
             return default;
@@ -114,9 +114,7 @@ internal static class StatusVerb
 
     private sealed record Report(string Endpoint, List<CheckRow> Findings, ClusterResponse? Cluster, int? FiringAlerts)
     {
-        /// <summary>
-        /// Executions waiting for a concurrency limit. They have no node yet, so no node counts them as queued.
-        /// </summary>
+        /// <summary>Executions waiting for a concurrency limit. No node counts them as queued yet.</summary>
         public int Waiting { get; init; }
 
         /// <summary>The problems, with failures first.</summary>

@@ -13,7 +13,6 @@ namespace Dcron.Cli.Store;
 /// </summary>
 internal static class StoreCommands
 {
-    // Exit codes of dcrond.
     private const int DcrondUsageError = 64,
         DcrondConfigError = 78;
 
@@ -70,7 +69,7 @@ internal static class StoreCommands
         };
     }
 
-    // Search this directory, then the sibling directory of the published layout, then PATH.
+    // Searches the CLI's directory, then ../dcrond (the published layout), then PATH.
     private static string FindDcrond()
     {
         var name = OperatingSystem.IsWindows() ? "dcrond.exe" : "dcrond";

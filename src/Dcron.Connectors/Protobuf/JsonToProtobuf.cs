@@ -10,16 +10,14 @@ using FieldType = Google.Protobuf.Reflection.FieldType;
 
 namespace Dcron.Connectors.Protobuf;
 
-/// <summary>
-/// Encodes Protobuf JSON using only a descriptor, which Google.Protobuf supports only for generated types. Errors give
-/// the path but not the value, because users who can read a failure reason may not be allowed to read the body.
-/// </summary>
+/// <summary>Encodes JSON as Protobuf using only a descriptor; Google.Protobuf requires generated types. Errors give the
+/// path but not the value, because users who can read a failure reason may not be allowed to read the body.</summary>
 internal sealed class JsonToProtobuf(TypeRegistry types)
 {
     /// <exception cref="ConnectorException"/>
     public byte[] Encode(MessageDescriptor type, JsonElement json, string path)
     {
-        // The library's parser takes a wrapper's unquoted number as a double, which would round a 64-bit integer.
+        // The library parses a wrapper's unquoted number as a double, which rounds 64-bit integers.
         if (WellKnown.Find(type) is { } known)
             return WellKnown.IsScalarWrapper(known)
                 ? WriteToArray(output => Write(output, known.Fields[1], json, path))
@@ -31,9 +29,7 @@ internal sealed class JsonToProtobuf(TypeRegistry types)
             : EncodeFields(type, json.EnumerateObject(), path);
     }
 
-    /// <summary>
-    /// Accepts the standard and URL-safe alphabets, with or without padding. Null if the text is invalid.
-    /// </summary>
+    /// <summary>Accepts the standard and URL-safe alphabets, with optional padding. Null if invalid.</summary>
     public static byte[]? FromBase64(string text)
     {
         var padded = text.Replace('-', '+').Replace('_', '/').PadRight((text.Length + 3) / 4 * 4, '=');
@@ -123,7 +119,7 @@ internal sealed class JsonToProtobuf(TypeRegistry types)
         }
     }
 
-    // Never packed, because every parser must accept both encodings.
+    // Never uses packed encoding: every parser must accept unpacked fields too.
     private void WriteList(CodedOutputStream output, FieldDescriptor field, JsonElement json, string path)
     {
         if (json.ValueKind != JsonValueKind.Array)
@@ -209,7 +205,7 @@ internal sealed class JsonToProtobuf(TypeRegistry types)
         }
     }
 
-    // Writes a proto2 group or an editions delimited field, which has an end tag instead of a length.
+    // A proto2 group or an editions delimited field has an end tag instead of a length.
     private static void WriteGroup(CodedOutputStream output, FieldDescriptor field, byte[] content)
     {
         // The only public way to write bytes without a length.

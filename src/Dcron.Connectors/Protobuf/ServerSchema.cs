@@ -48,8 +48,7 @@ internal sealed class ServerSchema(RawCalls calls)
     private static ConnectorException NotFound(string what, IEnumerable<string> known) =>
         new($"not sent: work.url: {what}; it has {string.Join(", ", known)}");
 
-    // No request can set an extension, and those that declare options refer to descriptor.proto, which may be missing
-    // too.
+    // Requests cannot set extensions, and option extensions need descriptor.proto, which the server may omit.
     private static void RemoveExtensions(IEnumerable<DescriptorProto> messages)
     {
         foreach (var message in messages)

@@ -4,7 +4,7 @@ using Google.Protobuf.WellKnownTypes;
 
 namespace Dcron.Connectors.Protobuf;
 
-/// <summary>Protobuf's well-known types, which have special JSON forms that the library converts itself.</summary>
+/// <summary>Protobuf's well-known types, whose special JSON forms the library converts.</summary>
 internal static class WellKnown
 {
     public const string AnyName = "google.protobuf.Any",

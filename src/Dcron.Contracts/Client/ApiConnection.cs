@@ -168,7 +168,7 @@ public sealed class ApiConnection : IDisposable
         return items;
     }
 
-    /// <summary>Opens a streaming response. The caller reads and disposes it.</summary>
+    /// <summary>The caller must dispose the response.</summary>
     internal async Task<HttpResponseMessage> OpenAsync(HttpRequestMessage request, CancellationToken cancel)
     {
         var response = await CallAsync(request, cancel, HttpCompletionOption.ResponseHeadersRead);
@@ -293,7 +293,7 @@ public sealed class ApiConnection : IDisposable
         }
     }
 
-    // A proxy may return an error of any shape, so it is parsed member by member rather than deserialized.
+    // Parses member by member, because a proxy may return an error of any shape.
     private Exception CreateResponseError(int status, byte[] body)
     {
         if (status < 400)
@@ -333,7 +333,7 @@ public sealed class ApiConnection : IDisposable
 
     internal Exception Translate(DcronApiException error) => translate?.Invoke(error) ?? error;
 
-    // These statuses mean that no scheduler or backend is available, not that the request was rejected.
+    // No scheduler or backend is available; the request was not rejected.
     private static bool IsUnavailableStatus(int status) => status is 502 or 503 or 504;
 
     private static JsonElement? Parse(byte[] bytes)

@@ -8,7 +8,7 @@ namespace Dcron.Contracts.Client;
 /// </summary>
 internal sealed class EndpointFailover : HttpMessageHandler
 {
-    /// <summary>The base address of requests; the endpoint's address replaces it.</summary>
+    /// <summary>Each request replaces it with the address of the current endpoint.</summary>
     public static readonly Uri Placeholder = new("http://dcron.invalid/");
 
     // A machine that is down does not refuse connections, so only a timeout detects it.
@@ -33,7 +33,6 @@ internal sealed class EndpointFailover : HttpMessageHandler
     /// <summary>The endpoint that was tried last.</summary>
     public ApiEndpoint Current => endpoints[current];
 
-    /// <summary>The addresses besides <see cref="Current"/>.</summary>
     public IEnumerable<string> OtherAddresses =>
         endpoints.Select(endpoint => endpoint.DisplayAddress).Except([Current.DisplayAddress], StringComparer.Ordinal);
 

@@ -13,6 +13,6 @@ internal static class JsonMembers
             ? member
             : null;
 
-    /// <summary>Returns a member of any type as text, or an empty string if it is absent or JSON null.</summary>
+    /// <summary>Returns a member of any type as text. Empty if it is absent or JSON null.</summary>
     public static string GetText(this JsonElement element, string name) => element.FindMember(name)?.ToString() ?? "";
 }

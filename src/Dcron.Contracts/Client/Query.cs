@@ -1,6 +1,5 @@
 namespace Dcron.Contracts.Client;
 
-/// <summary>Builds query strings.</summary>
 internal static class Query
 {
     /// <summary>Formats the non-null parameters as <c>?a=1&amp;b=2</c>. Empty if there are none.</summary>

@@ -5,14 +5,10 @@ using System.Text.Json;
 
 namespace Dcron.Contracts.Client;
 
-/// <summary>
-/// Writes small request bodies directly, to avoid the serializer's startup cost in a short-lived process.
-/// </summary>
+/// <summary>Writes small request bodies directly, to avoid the serializer's startup cost.</summary>
 internal static class RequestBody
 {
-    /// <summary>
-    /// A JSON object of the members that are neither null nor empty collections. Null if there are none.
-    /// </summary>
+    /// <summary>A JSON object without the null members and empty collections. Null if nothing remains.</summary>
     public static StringContent? FromMembers(params (string Name, object? Value)[] members)
     {
         var given = Array.FindAll(members, member =>

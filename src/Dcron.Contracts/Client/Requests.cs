@@ -22,7 +22,7 @@ public sealed record RunRequest
     /// <summary>Ignore the job's overlap policy.</summary>
     public bool Force { get; init; }
 
-    /// <summary>For a rerun, the ID of the execution whose due time it uses.</summary>
+    /// <summary>For a rerun, the ID of the original execution, whose due time is reused.</summary>
     public string? InPlaceOf { get; init; }
 
     public string? By { get; init; }

@@ -10,7 +10,7 @@ public sealed class DkronServer
 {
     private const int MaxBytes = 256 * 1024 * 1024;
 
-    // Dkron has no authentication of its own, so these are for a proxy that uses basic authentication.
+    // For a reverse proxy: Dkron has no authentication of its own.
     private readonly string credentials;
 
     private DkronServer(Uri address)

@@ -12,7 +12,7 @@ public static class ApiJson
 {
     internal static readonly JsonSerializerOptions WriteOptions = CreateWriteOptions();
 
-    /// <summary>Writes a response in the server's format.</summary>
+    /// <summary>Returns the type metadata for serializing a response in the server's format.</summary>
     public static JsonTypeInfo<T> Writer<T>() => (JsonTypeInfo<T>)WriteOptions.GetTypeInfo(typeof(T));
 
     private static JsonSerializerOptions CreateWriteOptions()
@@ -21,7 +21,7 @@ public static class ApiJson
         {
             TypeInfoResolver = ResponseContext.Default.WithAddedModifier(OmitEmptyMembers),
             PropertyNamingPolicy = JsonNamingPolicy.CamelCase,
-            // Relaxed escaping keeps shell commands readable. It is safe because responses are never embedded in HTML.
+            // Keeps shell commands readable. Safe because responses are never embedded in HTML.
             Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
             Converters = { new TimeConverter() },
         };
@@ -61,7 +61,7 @@ public static class ApiJson
         public override void Write(Utf8JsonWriter writer, DateTimeOffset value, JsonSerializerOptions options)
         {
             Span<byte> text = stackalloc byte[32];
-            // Cutting the round-trip format short is faster than a custom format.
+            // Truncating the round-trip format is faster than using a custom format.
             value.UtcDateTime.TryFormat(text, out _, "O", CultureInfo.InvariantCulture);
             var end = value.Millisecond == 0 ? "yyyy-MM-ddTHH:mm:ss".Length : "yyyy-MM-ddTHH:mm:ss.fff".Length;
             text[end] = (byte)'Z';

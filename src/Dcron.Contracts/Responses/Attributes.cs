@@ -11,9 +11,7 @@ namespace Dcron.Contracts.Responses;
 [AttributeUsage(AttributeTargets.Parameter | AttributeTargets.Property)]
 internal sealed class OmitEmptyAttribute : Attribute
 {
-    /// <summary>
-    /// The name of another member. This member is written, even as null, whenever that one is not null.
-    /// </summary>
+    /// <summary>If the named member is not null, this member is written too, even as null.</summary>
     public string? With { get; set; }
 }
 
@@ -34,9 +32,7 @@ internal sealed class SchemaAttribute(string? name = null) : Attribute
 
 internal static class MemberAttributes
 {
-    /// <summary>
-    /// Also checks the constructor parameter, which holds the attributes of a positional record's member.
-    /// </summary>
+    /// <summary>Also checks the constructor parameter, where a positional record has its attributes.</summary>
     public static T? FindAttribute<T>(this JsonPropertyInfo member)
         where T : Attribute =>
         (T?)(

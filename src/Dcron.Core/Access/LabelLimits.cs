@@ -5,7 +5,7 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Access;
 
-/// <summary>Enforces a caller's label scope against the job's state at the time the command is processed.</summary>
+/// <summary>Enforces a caller's label scope against the job's state when a command is processed.</summary>
 public static class LabelLimits
 {
     /// <summary>Returns the rejection, or null if the command is within the caller's scope.</summary>

@@ -3,7 +3,6 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Access;
 
-/// <summary>The right that a command requires.</summary>
 public static class RequiredRights
 {
     /// <summary>

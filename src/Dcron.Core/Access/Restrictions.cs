@@ -4,10 +4,8 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Access;
 
-/// <summary>
-/// Optional limits beyond roles and labels. The defaults restrict nothing. Each <c>WhyNot</c> method returns the reason
-/// for a denial, or null.
-/// </summary>
+/// <summary>Optional limits beyond roles and labels. The defaults restrict nothing. Each <c>Get…DenialReason</c> method
+/// returns null if the action is allowed.</summary>
 public sealed record Restrictions
 {
     public const int HighestPriority = 100;
@@ -26,10 +24,9 @@ public sealed record Restrictions
     /// <summary>Callers limited to labels may set <c>ignoreBlackouts</c>.</summary>
     public bool IgnoreBlackouts { get; init; } = true;
 
-    /// <summary>The domains that callers limited to labels may use in <c>owner.email</c>. Empty allows any.</summary>
+    /// <summary>The domains that label-scoped callers may use in <c>owner.email</c>. Empty allows any.</summary>
     public ImmutableArray<string> OwnerEmailDomains { get; init; } = [];
 
-    /// <summary>Whether active pauses can restrict this caller.</summary>
     public bool PausesCanRestrict(Caller caller) =>
         IsBoundByAdminPauses(caller) || (caller.IsLimitedToLabels && !RunDuringPause);
 

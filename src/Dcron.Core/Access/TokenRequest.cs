@@ -74,7 +74,7 @@ public sealed record TokenRequest(string Name, Role Role, ImmutableArray<JobLabe
         var labels = document.ReadMap("labels", MaxLabels, JobLabel.ValueRule, LabelsExample, key =>
             key.Contains('=') ? "must not contain '='" : null
         );
-        // Elsewhere a null value means absent, but dropping a label would widen the token's scope.
+        // Null normally means absent, but dropping a label would widen the token's scope.
         if (labels is not null && labels.Count < document.ReadRaw("labels")?.GetPropertyCount())
             document.AddProblem("labels", "must all have a value", LabelsExample);
         var endless = document.HasKeyword("for", "ever");

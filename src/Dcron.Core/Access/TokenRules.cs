@@ -11,10 +11,8 @@ public static class TokenRules
     /// <summary>Limited because all tokens are sent in one message.</summary>
     public const int MaxTokens = 2000;
 
-    /// <summary>
-    /// The limit per caller, for API tokens and sessions separately, so that one caller cannot exhaust the cluster's
-    /// limit.
-    /// </summary>
+    /// <summary>Keeps one caller from exhausting the cluster's limit. API tokens and sessions count
+    /// separately.</summary>
     public const int MaxPerCaller = 50;
 
     /// <summary>The default lifetime of an API token, and the maximum for non-administrators.</summary>
@@ -88,8 +86,8 @@ public static class TokenRules
                 TokenFault.Conflict,
                 $"'{by.Name}' has reached the limit of {MaxPerCaller} tokens. Revoke one first."
             );
-        // A token cannot outlive its parent, or a leaked one could renew itself forever. A JWT or certificate passes on
-        // only its expiry.
+        // A token cannot outlive its parent, or a leaked one could renew itself forever. A token created with a JWT or
+        // certificate has no parent, but is limited to that credential's expiry.
         var parent = FindParent(state, by);
         var end = Instants.Earliest(
             token.ExpiresAt,
@@ -141,7 +139,7 @@ public static class TokenRules
         return Add(state, session with { Parent = FindParent(state, by)?.Id }, [.. oldest], now);
     }
 
-    // This is the recovery path for lost access, so it never fails on the token limit or a name conflict.
+    // Recovers lost access, so it never fails on the token limit or a name conflict.
     private static TokenDecision Adopt(TokenState state, TokenCommand.Adopt asked, DateTimeOffset now)
     {
         if (state.Find(asked.Id) is { } known)
@@ -225,7 +223,7 @@ public static class TokenRules
         );
     }
 
-    // A token adopted from a local file is never purged, or a copy of that file would reactivate it.
+    // Never purges a locally created admin token: a copy of its file would reactivate it.
     private static bool CanPurge(AccessToken token, DateTimeOffset now, bool isFull) =>
         token.Maker.Length > 0
         && !token.IsValidAt(now)

@@ -30,9 +30,8 @@ public sealed record Alert(AlertKind Kind, string Subject, DateTimeOffset At, st
     /// <summary>Assigned when the alert is added to an <see cref="AlertState"/>. IDs sort chronologically.</summary>
     public string Id { get; init; } = "";
 
-    /// <summary>
-    /// A watched job's name without the hash, which filters also match. Empty if another job has that name.
-    /// </summary>
+    /// <summary>A watched crontab job's name without its hash, which filters also match. Empty if another job has that
+    /// name.</summary>
     public string ShortName { get; init; } = "";
 
     /// <summary>For a recovery, the kinds of alert that were resolved.</summary>
@@ -66,7 +65,7 @@ public sealed record Alert(AlertKind Kind, string Subject, DateTimeOffset At, st
     /// <summary>True for a recovery that occurs only because the job or its SLA no longer exists.</summary>
     public bool IsClosed { get; init; }
 
-    /// <summary>For a missed run, why the due time did not run.</summary>
+    /// <summary>The reason for a missed run.</summary>
     public MissReason Reason { get; init; }
 
     /// <summary>
@@ -151,9 +150,8 @@ public sealed record Alert(AlertKind Kind, string Subject, DateTimeOffset At, st
 /// <param name="Open">The firing alerts.</param>
 public sealed record Watch(string Key, DateTimeOffset Seen, ImmutableArray<Alert> Open)
 {
-    /// <summary>
-    /// The alerts that each channel believes to be firing. Null if an earlier release wrote the watch.
-    /// </summary>
+    /// <summary>The alerts that each channel was notified of as firing. Null if an earlier release stored this
+    /// record.</summary>
     public ImmutableArray<Notice>? Notices { get; init; }
 
     public bool IsOfJob => !Key.Contains('/', StringComparison.Ordinal);
@@ -188,10 +186,8 @@ public sealed record AlertEntry
         && Silences.IsEmpty
         && Floor is null;
 
-    /// <summary>
-    /// Replaces the entry's alerts with versions that include output. Their firing copies get the cause and node, but
-    /// no output.
-    /// </summary>
+    /// <summary>Replaces the entry's alerts with versions that include output. The matching firing alerts in
+    /// <see cref="Watches"/> get the cause and node, but no output.</summary>
     public AlertEntry WithEnrichedAlerts(ImmutableArray<Alert> enriched)
     {
         var found = enriched.ToLookup(alert => (alert.WatchKey, alert.Kind, alert.At));

@@ -71,7 +71,7 @@ public static class AlertControls
     {
         var expired = state.Silences.Values.Where(silence => silence.Until <= now).ToList();
         var active = state.Silences.Values.Except(expired).ToList();
-        // Also count by subject, because a token can create tokens with additional labels.
+        // Also count the creator's silences, because a token can create tokens with other label scopes.
         var own = asked.Scope.IsEmpty
             ? 0
             : active.Count(silence => silence.IsWithin(asked.Scope) || silence.Subject == asked.Silence.Subject);
@@ -82,7 +82,7 @@ public static class AlertControls
         );
     }
 
-    /// <summary>Pending notifications refer to their alerts by ID, so they change with them.</summary>
+    /// <summary>Pending notifications refer to alerts by ID, so they lose the output too.</summary>
     public static (AlertEntry Entry, AlertsShown Answer) Decide(AlertState state, DeleteAlertOutput asked)
     {
         var watch = state.Watches.GetValueOrDefault(asked.Job);

@@ -26,10 +26,9 @@ public sealed record AlertChannel(string Name, string Type, int PerHour)
     /// <summary>The entry in <see cref="To"/> that means the job's owner.</summary>
     public const string OwnerKeyword = "owner";
 
-    /// <summary>Email recipients.</summary>
     public ImmutableArray<string> To { get; init; } = [];
 
-    /// <summary>Job names, in which <c>*</c> is a wildcard.</summary>
+    /// <summary><c>*</c> is a wildcard.</summary>
     public ImmutableArray<string> Jobs { get; init; } = [];
 
     public ImmutableArray<JobLabel> Labels { get; init; } = [];
@@ -46,16 +45,14 @@ public sealed record AlertChannel(string Name, string Type, int PerHour)
     /// <summary>If false, each alert is sent as a separate message.</summary>
     public bool GroupsAlerts { get; init; } = true;
 
-    /// <summary>The reminder interval for unacknowledged firing alerts. Zero disables reminders.</summary>
+    /// <summary>Applies to unacknowledged firing alerts. Zero disables reminders.</summary>
     public TimeSpan Repeat { get; init; }
 
     /// <summary>If set, the channel receives the email digest on this schedule instead of alerts.</summary>
     public Schedule? Digest { get; init; }
 
-    /// <summary>
-    /// A pager's template describes one subject, which identifies the incident. A summary message therefore carries
-    /// only one job's key.
-    /// </summary>
+    /// <summary>True for an ungrouped HTTP channel. Its template identifies the incident by a single subject, so a
+    /// summary message carries only one job's key.</summary>
     internal bool IsPager => this is { Type: "http", GroupsAlerts: false };
 
     public bool Accepts(Alert alert)
@@ -72,7 +69,6 @@ public sealed record AlertChannel(string Name, string Type, int PerHour)
         return !Kinds.IsEmpty || !hasJobFilter;
     }
 
-    /// <summary>Whether the alert's job matches this channel's filters.</summary>
     public bool Covers(Alert alert)
     {
         return (Jobs.IsEmpty || Jobs.Any(alert.MatchesName))
@@ -135,7 +131,7 @@ public sealed record QuietHours(TimeOnly From, TimeOnly To, string Zone)
             ? new QuietHours(from, to, zone)
             : null;
 
-    /// <summary>The end of the current quiet period, or null outside quiet hours.</summary>
+    /// <summary>Null outside quiet hours.</summary>
     public DateTimeOffset? ActiveUntil(DateTimeOffset now) =>
         DayTime.LastOccurrence(From, Zone, now) > DayTime.LastOccurrence(To, Zone, now)
             ? DayTime.NextOccurrence(To, Zone, now)

@@ -110,7 +110,7 @@ public sealed record AlertsShown
             && alert.HasLabels(asked.Labels)
             && SearchableTexts(alert).Any(text => text.Contains(asked.Search, StringComparison.OrdinalIgnoreCase));
 
-        // The cause of a skip can name upstream jobs, which a limited caller must not find by searching.
+        // A skip's cause can name upstream jobs, so label-scoped callers must not search it.
         string[] SearchableTexts(Alert alert) =>
             [
                 alert.Subject,

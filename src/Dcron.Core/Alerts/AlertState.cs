@@ -9,7 +9,7 @@ namespace Dcron.Core.Alerts;
 /// <param name="origin">Distinguishes this instance's IDs from those of other instances.</param>
 public sealed class AlertState(string origin)
 {
-    /// <summary>Retention limits. Pending deliveries and their alerts are kept in addition.</summary>
+    /// <summary>Pending deliveries and their alerts are kept beyond these limits.</summary>
     public const int AlertsKept = 1000,
         DeliveriesKept = 500;
 

@@ -148,7 +148,7 @@ public static class AlertWords
                 : TimeSpan.FromSeconds((long)length.TotalSeconds)
         );
 
-    /// <summary>The cause text of a recovery. Unlike an SLA breach, it omits fractions of a second.</summary>
+    /// <summary>Omits fractions of a second, unlike the cause of an SLA breach.</summary>
     internal static string FormatRecoveryCause(TimeSpan firing) =>
         $"after {FormatDuration(firing.TotalSeconds < 1 ? firing : TimeSpan.FromSeconds((long)firing.TotalSeconds))}";
 
@@ -162,7 +162,7 @@ public static class AlertWords
 
     private static bool IsMarkedSucceeded(Alert recovery) => StoredReason.IsMark(Outcome.Succeeded, recovery.Cause);
 
-    // Ignores times and counts, which vary between jobs with the same cause, but keeps exit codes.
+    // Ignores times and counts, which vary for the same cause, but keeps exit codes.
     private static string GetGroupingKey(Alert alert) =>
         (alert is { Kind: AlertKind.Recovered, IsClosed: false } && !IsMarkedSucceeded(alert))
         || alert.Subject.Length == 0

@@ -17,7 +17,7 @@ public sealed class ClusterIncidents
 
     private readonly Dictionary<string, DateTimeOffset> unhealthySince = [];
 
-    /// <summary>Every node that has been seen is expected to stay up, unless it is drained before it leaves.</summary>
+    /// <summary>Every known node is expected to stay up, unless it is drained before it leaves.</summary>
     public AlertEntry EvaluateNodes(
         ImmutableDictionary<string, Watch> watches,
         IEnumerable<NodeView> nodes,
@@ -60,9 +60,7 @@ public sealed class ClusterIncidents
         return AlertEntry.Merge(found);
     }
 
-    /// <summary>
-    /// Raises one alert per stalled node. No grace period applies, because stall detection already has one.
-    /// </summary>
+    /// <summary>Raises one alert per stalled node, at once: stall detection has its own grace period.</summary>
     public static AlertEntry EvaluateStalls(
         ImmutableDictionary<string, Watch> watches,
         StallReport report,

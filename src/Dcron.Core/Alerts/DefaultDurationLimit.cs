@@ -19,10 +19,7 @@ public static class DefaultDurationLimit
     // A short job can easily take several times as long on a busy machine.
     private static readonly TimeSpan Margin = TimeSpan.FromMinutes(5);
 
-    /// <summary>
-    /// Why a run of this duration exceeds the limit, or null if it does not. With too few samples, the limit comes from
-    /// the schedule.
-    /// </summary>
+    /// <summary>Null if the run is within the limit. With too few samples, the schedule sets the limit.</summary>
     public static string? WhyExceeded(JobDefinition job, Durations? durations, TimeSpan? length, DateTimeOffset now)
     {
         if (

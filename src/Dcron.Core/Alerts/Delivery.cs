@@ -33,9 +33,7 @@ public sealed record Delivery(string Id, string Channel, string To, DateTimeOffs
 
     public int Tries { get; init; }
 
-    /// <summary>
-    /// The receiver's last response, or the reason for a delay. Never contains the channel's URL or secrets.
-    /// </summary>
+    /// <summary>The receiver's last response or the reason for a delay, without URLs or secrets.</summary>
     public string Detail { get; init; } = "";
 
     /// <summary>A test is sent without delay and is not retried.</summary>
@@ -70,9 +68,8 @@ public sealed record Receipt(DeliveryState State, string Detail)
     /// <summary>How long the receiver asked to wait before the next request.</summary>
     public TimeSpan? RetryAfter { get; init; }
 
-    /// <summary>
-    /// Email recipients that were refused temporarily while others were accepted. Each is retried alone.
-    /// </summary>
+    /// <summary>Email recipients that were temporarily rejected while others were accepted. Each is retried
+    /// separately.</summary>
     public ImmutableArray<string> Deferred { get; init; } = [];
 }
 

@@ -5,13 +5,11 @@ namespace Dcron.Core.Alerts;
 /// </summary>
 public static class Dispatch
 {
-    /// <summary>
-    /// How long a new problem may wait behind other notifications. It leaves time to detect the problem and to send it
-    /// within a minute.
-    /// </summary>
+    /// <summary>How long a new alert may wait behind other notifications, so that detection and delivery together take
+    /// under a minute.</summary>
     internal static readonly TimeSpan MaxProblemWait = TimeSpan.FromSeconds(40);
 
-    // The number of messages that a channel can send in a burst before its rate limit applies.
+    // The rate limit applies after this many messages.
     private const int Burst = 10;
 
     // While alerts keep arriving, a message waits at most this many times the group wait.
@@ -22,7 +20,7 @@ public static class Dispatch
 
     private static readonly TimeSpan MaxRetryDelay = TimeSpan.FromMinutes(5);
 
-    // One mistaken header must not silence a pager for a day.
+    // One wrong Retry-After header must not silence a pager for a day.
     private static readonly TimeSpan MaxRetryAfter = TimeSpan.FromHours(1);
 
     /// <summary>The deliveries to attempt now, updated to the sending state.</summary>
@@ -53,7 +51,7 @@ public static class Dispatch
             ],
         };
 
-    /// <summary>The attempted delivery with its result, followed by a new one for each deferred recipient.</summary>
+    /// <summary>Returns the delivery with its result, and a new delivery for each deferred recipient.</summary>
     public static AlertEntry RecordResult(
         AlertState state,
         Delivery tried,

@@ -13,7 +13,7 @@ public static class ExpectationRules
 
     private const int MinBaselineRuns = 5;
 
-    // Smaller deviations are ignored: a two-second job that takes five only indicates a busy machine.
+    // Smaller deviations are ignored: a 2 s job that takes 5 s only indicates a busy machine.
     private static readonly TimeSpan DurationTolerance = TimeSpan.FromSeconds(30);
 
     /// <summary>The most recent deadline that has passed. Null if the job has no deadline.</summary>
@@ -33,7 +33,6 @@ public static class ExpectationRules
         return postponed <= now ? postponed : FindLastDeadline(job, at.AddSeconds(-1));
     }
 
-    /// <summary>Whether the job's deadline takes its time zone from its upstream jobs.</summary>
     public static bool InheritsZone(JobDefinition job) =>
         job is { Expect: { DoneBy: not null, TimeZone: null }, Schedule: AfterSchedule { TimeZone: null } };
 
@@ -142,9 +141,8 @@ public static class ExpectationRules
         return $"the run due at {Instants.Text(due)} had to finish by {DayTime.Format(job.Definition.Expect.DoneBy!.Value)} {GetDeadlineZone(job.Definition)}; {state}";
     }
 
-    /// <summary>
-    /// For each SLA, the deciding run and a description of its breach, which is null if the SLA is met.
-    /// </summary>
+    /// <summary>For each SLA, returns the run that determines its status and a description of the breach, or null if
+    /// the SLA is met.</summary>
     internal static IEnumerable<(AlertKind Kind, RunTimes Run, string? Broken)> EvaluateRuns(JobAlertFacts job)
     {
         var expect = job.Definition.Expect;

@@ -39,9 +39,7 @@ public sealed record JobAlertFacts(
     /// <summary>As in <see cref="JobView.Problem"/>.</summary>
     public JobProblem? Problem { get; init; }
 
-    /// <summary>
-    /// False shortly after a failover, when a problem that continues may not have been detected again yet.
-    /// </summary>
+    /// <summary>False shortly after a failover, when an ongoing problem may not be detected yet.</summary>
     public bool IsSettled { get; init; } = true;
 
     public ImmutableArray<string> Downstream { get; init; } = [];
@@ -95,9 +93,7 @@ public sealed record RunFailure(AlertKind Kind, LastOutcome Result, bool IsExecu
             _ => null,
         };
 
-    /// <summary>
-    /// The latest success or failure. A kill or an intended skip does not show whether the job works.
-    /// </summary>
+    /// <summary>Ignores kills and intended skips, which do not show whether the job works.</summary>
     public static LastOutcome? FindLatestConclusive(ImmutableArray<LastOutcome> last) =>
         last.FirstOrDefault(end => end.Outcome == Outcome.Succeeded || FromOutcome(end) is not null);
 
@@ -141,15 +137,15 @@ public sealed record RunTimes(
 
     public static RunTimes FromExecution(ExecutionView run, JobDefinition job, DateTimeOffset now)
     {
-        // An awaited attempt may have started or finished without a report.
+        // An attempt on a restarting node may have started or finished without being reported.
         DateTimeOffset? certain =
             run.Outcome is null && run.Attempts.All(attempt => attempt.AwaitedUntil is null)
                 ? now - MaxReportDelay
                 : null;
         var wanted = run.Trigger switch
         {
-            // The first node's offset is not a delay. A start planned beyond the jitter, as for a catch-up, is late by
-            // the excess.
+            // The first node's start offset does not count as a delay. A start planned beyond the jitter, such as a
+            // catch-up run, is late by the excess.
             Trigger.Schedule or Trigger.CatchUp when job.HasNodeOffsets => Instants.Earliest(
                 run.Attempts.Min(attempt => attempt.StartAt),
                 run.Id.Due + job.Jitter

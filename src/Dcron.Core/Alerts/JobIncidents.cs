@@ -30,7 +30,6 @@ public sealed class JobIncidents
     private RunTimes? OverlongRun =>
         job.Runs.FirstOrDefault(run => run.Outcome is null && WhyOverlong(run) is not null);
 
-    /// <summary>Closes the alerts of a job that no longer exists.</summary>
     public static AlertEntry CloseForDeletedJob(Watch watch, DateTimeOffset now) =>
         new()
         {
@@ -38,11 +37,11 @@ public sealed class JobIncidents
             Alerts = watch.Open.IsEmpty ? [] : [CreateClosingAlert([.. watch.Open], JobDeleted, now)],
         };
 
-    /// <param name="known">The job's stored watch, or null if it has had no recent alerts.</param>
+    /// <param name="known">The job's stored alert state, or null if it has had no recent alerts.</param>
     /// <param name="floor">As in <see cref="AlertState.Floor"/>.</param>
     public static AlertEntry Evaluate(JobAlertFacts job, Watch? known, DateTimeOffset floor, DateTimeOffset now)
     {
-        // The latest result of a per-node crontab line may arrive long after the floor has passed it.
+        // A per-node line's latest result may be reported long after the watermark has passed it.
         if (job.Definition.IsLocal)
             floor = DateTimeOffset.UnixEpoch;
         known ??= new Watch(job.Name.Value, floor, []);
@@ -72,7 +71,7 @@ public sealed class JobIncidents
     private string? WhyOverlong(RunTimes run) =>
         DefaultDurationLimit.WhyExceeded(job.Definition, job.Durations, run.Length, now);
 
-    // A watch evaluated while the clock was far ahead would hide every result until that time.
+    // State recorded while the clock was far ahead would hide every result until that time.
     private void DiscardFutureState()
     {
         if (job.Last.Any(end => ClockResets.IsAhead(end.At, now)))
@@ -133,8 +132,8 @@ public sealed class JobIncidents
             .Concat(job.Last.Reverse().Select(end => (End: end, Setback: RunFailure.FromOutcome(end))))
             .OrderBy(x => x.End.At)
             .ToList();
-        // A node uploads the results of a whole outage at once. Only the latest result, even if it predates the mirror
-        // job, and missed due times are relevant.
+        // For a per-node line, the node uploads the results of a whole outage at once. Only missed due times and the
+        // latest result count, even if that result predates the line's job.
         var latest = ends.LastOrDefault(x => x.Setback is not null || x.End.Outcome == Outcome.Succeeded);
         var relevant = ends.Where(x =>
             job.Definition.IsLocal ? x == latest || x.Setback is { IsExecution: false } : x.End.At >= job.CreatedAt
@@ -195,7 +194,8 @@ public sealed class JobIncidents
             Resolve([paused], now, null);
     }
 
-    // The failure count is known only for the latest failure. An alert that is still firing needs no threshold.
+    // The consecutive failure count is known only for the latest failure. The threshold does not apply to an alert that
+    // is already firing.
     private bool MeetsAlertThreshold(RunFailure setback)
     {
         var hasThreshold =
@@ -233,7 +233,7 @@ public sealed class JobIncidents
         };
 
     // A success for an earlier due time, such as a backfill or an older concurrent run, does not resolve a later
-    // failure. A failed manual run in between does not stop a rerun from resolving a scheduled run's failure.
+    // failure. Exception: a rerun of a scheduled run ignores later manual runs that failed.
     private bool IsForEarlierDueTime(LastOutcome success, Alert open)
     {
         var failures = job

@@ -29,7 +29,6 @@ internal sealed class NoticeLedger
         forgotten.ExceptWith(found.Watches.Select(watch => watch.Key));
     }
 
-    /// <summary>The watches to store with the entry.</summary>
     public ImmutableArray<Watch> Watches =>
         [
             .. from watch in changed.Values
@@ -110,7 +109,7 @@ internal sealed class NoticeLedger
         );
     }
 
-    // Jobs are evaluated on a copy of their watch, which may lack newer notices and acknowledgements.
+    // Evaluation uses a copy of the job's state, which may lack newer notices and acknowledgements.
     private Watch MergeStoredState(Watch watch)
     {
         if (!state.Watches.TryGetValue(watch.Key, out var stored))

@@ -1,9 +1,7 @@
 namespace Dcron.Core.Alerts;
 
-/// <summary>
-/// Keeps one receiver's pending notifications accurate and few. Before every dispatch, it drops superseded alerts and
-/// merges notifications that the rate limit would delay into a summary.
-/// </summary>
+/// <summary>Consolidates one receiver's pending notifications. Before every dispatch, it drops superseded alerts, and
+/// merges notifications that the rate limit would delay into a summary.</summary>
 public sealed class NotificationQueue
 {
     internal const string SupersededDetail = "not retried: a later notification supersedes it";
@@ -57,7 +55,7 @@ public sealed class NotificationQueue
             .Select(a => a.Id)
             .ToHashSet();
 
-        // Receivers deduplicate by ID, so a notification that has been attempted is replaced rather than edited.
+        // Receivers deduplicate by ID, so an attempted notification is replaced, not edited.
         var outdated = pending.FindAll(delivery =>
             delivery.State == DeliveryState.Sending
             && GetAlerts([delivery])
@@ -243,11 +241,12 @@ public sealed class NotificationQueue
 
     private static bool IsRecovery(Alert alert) => alert.Kind == AlertKind.Recovered;
 
-    // The cluster's name is the subject of two independent alerts, and a job may have the name of a node.
+    // The subject alone is ambiguous: scheduler and store alerts both use the cluster's name, and a job may have a
+    // node's name.
     private static (string, AlertKind?) GetSubjectKey(Alert alert) =>
         (alert.Subject, alert.IsAboutJob ? null : alert.Troubles[0]);
 
-    // The history may have dropped the alerts of a finished delivery.
+    // Skips alerts that were trimmed from the history after their delivery finished.
     private IEnumerable<Alert> GetAlerts(IEnumerable<Delivery> deliveries) =>
         deliveries.SelectMany(delivery => delivery.Alerts).Select(state.Alerts.GetValueOrDefault).OfType<Alert>();
 }

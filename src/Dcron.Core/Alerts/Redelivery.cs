@@ -6,7 +6,7 @@ namespace Dcron.Core.Alerts;
 /// </summary>
 internal static class Redelivery
 {
-    // A receiver that rejects one particular alert must not get it again after every other notification.
+    // Keeps an alert that a receiver always rejects from being resent forever.
     private const int MaxRejections = 3;
 
     public static IEnumerable<AlertRoute> FindDueRoutes(AlertState state, AlertPolicy policy, DateTimeOffset now) =>

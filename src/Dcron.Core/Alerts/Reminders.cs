@@ -1,9 +1,7 @@
 namespace Dcron.Core.Alerts;
 
-/// <summary>
-/// Notifies channels of alerts that are already firing: as a reminder, for the first time because a silence has ended
-/// or the channel is new, or as a <see cref="Redelivery"/>.
-/// </summary>
+/// <summary>Notifies channels of alerts that are already firing. This covers reminders, first notifications after a
+/// silence ends or a channel is added, and <see cref="Redelivery"/>.</summary>
 public static class Reminders
 {
     public static AlertEntry EnqueueDue(AlertState state, AlertPolicy policy, DateTimeOffset now)

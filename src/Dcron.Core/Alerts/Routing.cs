@@ -9,7 +9,7 @@ public static class Routing
     /// <summary>Further alerts in a message are only counted.</summary>
     public const int MaxAlertsPerMessage = 1000;
 
-    // A flapping job must leave room for other jobs.
+    // Keeps a flapping job from crowding other jobs out of a message.
     private const int MaxAlertsPerSubject = 10;
 
     // Beyond this many queued messages for one receiver, alerts are grouped even if the channel disables grouping.
@@ -17,7 +17,7 @@ public static class Routing
 
     private const string DigestTitle = "Email digest";
 
-    /// <summary>Completes an evaluation result with IDs for its alerts and the deliveries that send them.</summary>
+    /// <summary>Assigns IDs to the alerts of an evaluation result, and adds their deliveries.</summary>
     public static AlertEntry Route(AlertState state, AlertEntry found, AlertPolicy policy, DateTimeOffset now)
     {
         if (found.IsEmpty)
@@ -44,7 +44,7 @@ public static class Routing
     internal static IEnumerable<AlertRoute> GetRoutes(AlertChannel channel, Alert alert, bool isReminder = false) =>
         channel.GetRecipients(alert.Owner).Select(to => new AlertRoute(channel, to, alert, isReminder));
 
-    /// <summary>The deliveries that are new or changed when these alerts join the queues of their channels.</summary>
+    /// <summary>Adds the alerts to their channels' queues. Returns the new and changed deliveries.</summary>
     internal static ImmutableArray<Delivery> Enqueue(
         AlertState state,
         List<AlertRoute> routes,
@@ -124,7 +124,7 @@ public static class Routing
         };
     }
 
-    /// <summary>Enqueues the email digests that are due. Several missed digests result in a single late one.</summary>
+    /// <summary>Several missed digests result in a single late one.</summary>
     public static AlertEntry EnqueueDueDigests(AlertState state, AlertPolicy policy, DateTimeOffset now)
     {
         var newId = state.CreateIdGenerator(now);

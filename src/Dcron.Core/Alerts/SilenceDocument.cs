@@ -50,7 +50,7 @@ public static class SilenceDocument
 
     private static DateTimeOffset ReadUntil(JsonObjectReader document)
     {
-        // The journal keeps milliseconds.
+        // Truncate to milliseconds, the journal's precision.
         if (document.ReadString("until", FilterRule) is { } text && Instants.TryParseInSafeRange(text, out var until))
             return DateTimeOffset.FromUnixTimeMilliseconds(until.ToUnixTimeMilliseconds());
         document.AddProblem("until", "must be the RFC 3339 time at which the silence expires", UntilExample);

@@ -42,9 +42,8 @@ public sealed record AuditEntry(AuditCaller Who, string Action, string Thing)
     /// <summary>The number of denials or sign-ins that this entry represents.</summary>
     public int Count { get; init; } = 1;
 
-    /// <summary>
-    /// A PUT that changed nothing is removed from the log, or regularly applying all jobs would flood it.
-    /// </summary>
+    /// <summary>True for a PUT that changed nothing. It is removed from the log, which regularly applying all jobs
+    /// would otherwise flood.</summary>
     public bool IsVoid => Outcome == AuditOutcome.Unchanged && Action.EndsWith(".put", StringComparison.Ordinal);
 
     /// <summary>The ID prefix for an instant. IDs of earlier instants sort before it.</summary>

@@ -2,9 +2,7 @@ using System.Text;
 
 namespace Dcron.Core.Audit;
 
-/// <summary>
-/// Keeps audit entries within the message and transaction limits of every store, regardless of the caller's input.
-/// </summary>
+/// <summary>Keeps audit entries within every store's message and transaction limits, for any input.</summary>
 public static class AuditSize
 {
     private const int MaxName = 256,

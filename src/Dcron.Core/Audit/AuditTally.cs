@@ -1,6 +1,6 @@
 namespace Dcron.Core.Audit;
 
-/// <summary>Aggregates repeated denials and sign-ins, so that a flood of requests cannot fill the store.</summary>
+/// <summary>Aggregates repeated denials and sign-ins, so that a flood cannot fill the store.</summary>
 public sealed class AuditTally
 {
     /// <summary>

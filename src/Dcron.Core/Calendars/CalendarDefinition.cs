@@ -33,7 +33,7 @@ public sealed record CalendarDefinition
     /// <summary>If set, the calendar also applies to jobs that do not reference it.</summary>
     public Blackout? Blackout { get; init; }
 
-    /// <summary>A short reason why the day is excluded, or null if it is not.</summary>
+    /// <summary>Null if the day is not excluded.</summary>
     public string? WhyExcluded(DateOnly day)
     {
         if (Dates.Contains(day))
@@ -87,7 +87,7 @@ public readonly record struct YearlyDate(int Month, int Day) : IComparable<Yearl
 /// </summary>
 public sealed record CalendarWindow(Schedule Start, TimeSpan Duration)
 {
-    /// <summary>The start of a window that contains the instant, or null if none does.</summary>
+    /// <summary>Null if no window contains the instant.</summary>
     public DateTimeOffset? FindStartContaining(DateTimeOffset instant) =>
         Start.Next(instant - Duration) is { } start && start <= instant ? start : null;
 }

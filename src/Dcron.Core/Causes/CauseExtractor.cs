@@ -11,7 +11,7 @@ internal static partial class CauseExtractor
     // Java prints up to 1,024 frames for each exception of a chain.
     private const int MaxLines = 5000;
 
-    // An error followed by more ordinary lines than this was probably not fatal.
+    // An error that more ordinary lines follow was probably not fatal.
     private const int MaxDistance = 60;
     private const RegexOptions Exact = RegexOptions.ExplicitCapture;
     private const RegexOptions AnyCase = RegexOptions.IgnoreCase | Exact;

@@ -2,10 +2,8 @@ using System.Text.RegularExpressions;
 
 namespace Dcron.Core.Causes;
 
-/// <summary>
-/// Reduces a cause to a grouping key. When in doubt it keeps a difference, because a wrong merge hides a failure and a
-/// wrong split does not.
-/// </summary>
+/// <summary>Reduces a failure cause to a grouping key. When in doubt it keeps causes apart, because a wrong merge hides
+/// a failure and a wrong split does not.</summary>
 internal static partial class CauseShape
 {
     private const int MaxLength = 1000;

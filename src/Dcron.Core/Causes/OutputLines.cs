@@ -31,18 +31,13 @@ public static partial class OutputLines
         return lines.Where(line => !known.Contains(Number().Replace(line, "#")));
     }
 
-    /// <summary>
-    /// A key that is equal for lines with the same cause: it ignores times, ids and file names. It is not meant for
-    /// display.
-    /// </summary>
+    /// <summary>Equal for lines with the same cause: ignores times, IDs and file names. Not for display.</summary>
     public static string ToGroupingKey(string line) => CauseShape.ToGroupingKey(line);
 
-    /// <summary>Removes terminal escape sequences and control characters.</summary>
     public static string StripControlSequences(string text) => Control().Replace(text, "");
 
-    /// <summary>
-    /// Each line as a terminal would finally show it. A progress bar redraws its line after a carriage return.
-    /// </summary>
+    /// <summary>Keeps only the text after a line's last carriage return, such as a progress bar's final
+    /// state.</summary>
     public static IEnumerable<string> AsShown(string output) =>
         StripControlSequences(output).Split('\n').Select(line => line.TrimEnd().Split('\r')[^1]);
 

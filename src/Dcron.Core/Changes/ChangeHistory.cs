@@ -97,7 +97,7 @@ public sealed class ChangeHistory
             position >= 0
                 ? changes[position]
                 : new StoredChange(new SavedChange(new ChangeSummary(header), [], header.At, now));
-        // A change's visibility depends on its author's permissions, so only the author may add to it.
+        // Only the author may add to a change, because the author's permissions set its visibility.
         var author = change.Header.Caller;
         if (
             author.Subject != header.Caller.Subject

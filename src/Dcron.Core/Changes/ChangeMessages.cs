@@ -15,10 +15,10 @@ public sealed record ChangeUpdate(ChangeHeader Header)
 
     public ChangeProgress? Doing { get; init; }
 
-    /// <summary>The first report of a run claims the undo. It is ignored while another run holds the claim.</summary>
+    /// <summary>The first progress report of an undo attempt claims the undo. Reports are ignored while another attempt
+    /// holds the claim.</summary>
     public ChangeProgress? Undoing { get; init; }
 
-    /// <summary>An estimate of the encoded size.</summary>
     public int Bytes =>
         256
         + Steps.Sum(step => step.Bytes)

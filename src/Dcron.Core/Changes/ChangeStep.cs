@@ -18,9 +18,7 @@ public abstract record ChangeStep
     /// <param name="After">Null if the job is deleted.</param>
     public sealed record Job(JobId Name, JobDefinition? Before, JobDefinition? After) : ChangeStep
     {
-        /// <summary>
-        /// The job's pause when it was deleted. It is stored here because the trash does not keep every job.
-        /// </summary>
+        /// <summary>Stored here because the trash does not keep every deleted job.</summary>
         public Pause? Paused { get; init; }
 
         public override string Subject => Name.Value;

@@ -38,7 +38,7 @@ public sealed record ChangeProgress(string RunId, int Count)
             )
         );
 
-    /// <summary>A truncated copy for storage. Only the original request gets the full lists.</summary>
+    /// <summary>A copy for storage. Only the reply to the original request has the full lists.</summary>
     public ChangeProgress ToTruncated() =>
         this with
         {
@@ -70,9 +70,7 @@ public sealed record ChangeSummary(ChangeHeader Header)
     /// <summary>Its steps exceeded <see cref="ChangeHistory.MaxChangeBytes"/> and were discarded.</summary>
     public bool IsTooLarge { get; init; }
 
-    /// <summary>
-    /// Later changes may be missing from the log, so this one is not known to be its author's latest.
-    /// </summary>
+    /// <summary>Later changes may be missing from the log, so this may not be its author's latest.</summary>
     public bool PrecedesGap { get; init; }
 
     public bool IsPartlyReverted { get; init; }

@@ -129,9 +129,7 @@ public sealed record ChangedItem(StepTarget Target, string Name, ImmutableArray<
         return new Reversal(Equals(wanted, present) ? null : new ChangeStep.Calendar(name, present, wanted), conflict);
     }
 
-    /// <summary>
-    /// Reverts a pause or drain. The step is compared with the current state later, when it is executed.
-    /// </summary>
+    /// <summary>The step is compared with the current state only when it is executed.</summary>
     public Reversal RevertHold()
     {
         if (Steps.Any(step => step.Action == StepAction.Unknown))

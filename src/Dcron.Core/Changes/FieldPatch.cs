@@ -34,7 +34,7 @@ public sealed record FieldPatch(IReadOnlyList<DocumentChange> Fields)
         ];
 
     /// <summary>Restores the old value of each field that still has the new one.</summary>
-    /// <returns>The reverted document, and the fields that a later edit gave a third value.</returns>
+    /// <returns>The reverted document, and the fields that a later edit changed to another value.</returns>
     public (JsonObject Document, IReadOnlyList<string> Conflicts) Revert(JsonObject present)
     {
         var open = Fields.Where(field => !HasValueAt(present, field.Path, field.Before)).ToList();

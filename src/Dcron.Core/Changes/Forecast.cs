@@ -167,8 +167,8 @@ public sealed class Forecast
             Math.Min(one.Job.Target.Nodes ?? int.MaxValue, one.Nodes.Count);
     }
 
-    // Returns one schedule's last due time if the other's next is close enough to be the same run, such as 02:00 and
-    // 02:30 at 02:10.
+    // Returns the last due time of <paramref name="one"/> if the next of <paramref name="other"/> is close enough to
+    // count as the same run. Example: at 02:10, a daily job moves from 02:00 to 02:30.
     private DateTimeOffset? FindEquivalentPastDueTime(JobDefinition one, JobDefinition other, DateTimeOffset? coming) =>
         coming is { } next
         && DueTimes.LatestRunnable(one, now - Span, now, 1) is [var last]

@@ -13,7 +13,6 @@ public sealed record ForecastInput(
     PauseRules Pauses
 )
 {
-    /// <summary>The end of each job's current cooldown.</summary>
     public IReadOnlyDictionary<JobId, DateTimeOffset> Cooldowns { get; init; } =
         ImmutableDictionary<JobId, DateTimeOffset>.Empty;
 

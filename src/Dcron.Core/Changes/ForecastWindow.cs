@@ -28,7 +28,6 @@ internal sealed class ForecastWindow(
 
     /// <param name="Job">The definition, bound to its calendars.</param>
     /// <param name="RunnableFrom">The end of the job's pause or cooldown.</param>
-    /// <param name="Nodes">The nodes that are eligible to run the job.</param>
     public sealed record ForecastEntry(JobDefinition Job, DateTimeOffset RunnableFrom, HashSet<string> Nodes);
 
     /// <summary>Null if the job does not exist.</summary>

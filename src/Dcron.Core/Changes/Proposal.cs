@@ -75,7 +75,7 @@ public sealed record Proposal(string Title, ImmutableArray<ChangeStep> Steps)
     public static Proposal Resume(IEnumerable<JobView> jobs) =>
         ForJobs("Resume", jobs.Select(job => new ChangeStep.JobPause(job.Definition.Name, null)));
 
-    /// <summary>Jobs of watched crontabs are left out, because no undo could restore them.</summary>
+    /// <summary>Skips the jobs of watched crontabs, because an undo could not restore them.</summary>
     public static Proposal Delete(IEnumerable<JobView> jobs)
     {
         var steps = new List<ChangeStep>();

@@ -57,7 +57,7 @@ public sealed record RecordedStep(StepTarget Target, string Name, StepAction Act
 
     public StepState State { get; init; } = StepState.Applied;
 
-    /// <summary>An upper bound of its encoded size.</summary>
+    /// <summary>An upper bound on the step's encoded size.</summary>
     public int Bytes => 48 + Encoding.UTF8.GetByteCount(Name) + Encoding.UTF8.GetByteCount(Data);
 
     /// <summary>Predicts the steps that a command will cause, given the job's current state.</summary>

@@ -168,7 +168,7 @@ public sealed record Spread(
         return HasJustBeenDue(job, now) ? "it was just due and would run twice this hour" : null;
     }
 
-    // Jobs that run every hour are exempt. They have always just been due, so they could never be moved.
+    // False for jobs that run every hour, which could otherwise never be moved.
     private static bool HasJustBeenDue(JobDefinition job, DateTimeOffset now) =>
         CronMinute.ParseNumber(CronMinute.FromSchedule(job.Schedule)) is { } minute
         && job.NextDue(now.AddMinutes(minute - MinutesPerHour)) is { } due

@@ -30,7 +30,7 @@ internal sealed class StoredChange
     /// <summary>The time of the last step, by the clock of the node that recorded it.</summary>
     public DateTimeOffset LastStepAt { get; private set; }
 
-    /// <summary>A withdrawn step keeps its place, so that a position stays valid from one page to the next.</summary>
+    /// <summary>Withdrawn steps stay in the list, so that indexes remain valid between pages.</summary>
     public IReadOnlyList<RecordedStep> Steps => steps;
 
     public int Bytes => 256 + stepBytes + (summary.Doing?.Bytes ?? 0) + (summary.Undoing?.Bytes ?? 0);

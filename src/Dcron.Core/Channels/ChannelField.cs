@@ -33,7 +33,7 @@ public sealed record ChannelField(
         string
     >(StringComparer.Ordinal);
 
-    // Some mail providers use the API token as the user name too.
+    // 'smtp.user' is a credential because some providers use the API token as the user name.
     public static readonly ImmutableArray<ChannelField> All =
     [
         new("type"),
@@ -62,7 +62,6 @@ public sealed record ChannelField(
         new("smtp.password", Types: Email, IsCredential: true),
     ];
 
-    /// <summary>Its key in a configuration file.</summary>
     public string Key => JsonNamingPolicy.KebabCaseLower.ConvertName(Name);
 
     /// <summary>Finds a field by its name or configuration key.</summary>

@@ -24,7 +24,6 @@ public sealed record ChannelKey(string Text)
 
     public static ChannelKey Create() => new(RandomNumberGenerator.GetHexString(64, lowercase: true));
 
-    /// <summary>Returns the channel with these credentials encrypted.</summary>
     public ManagedChannel Seal(ManagedChannel channel, ImmutableSortedDictionary<string, string> credentials) =>
         channel with
         {
@@ -35,7 +34,7 @@ public sealed record ChannelKey(string Text)
             ),
         };
 
-    /// <summary>Decrypts the channel's credentials. Null if none of the keys works.</summary>
+    /// <summary>Returns null if none of the keys can decrypt the credentials.</summary>
     public static ImmutableSortedDictionary<string, string>? Open(ManagedChannel channel, IEnumerable<ChannelKey> keys)
     {
         if (channel.KeyId.Length == 0)

@@ -48,7 +48,7 @@ public static class ChannelRules
                 omitted.Select(name => new Problem(name, $"must be entered again or removed, because {why}"))
             );
 
-        // A proxy routes by this header, so it would be a second way to change the destination.
+        // Proxies route by the Host header, so setting it could redirect stored credentials.
         var headers = ChannelField.SplitItems(after.GetValueOrDefault("headers", ""));
         if (headers.Any(line => line.Split(':')[0].Trim().Equals("Host", StringComparison.OrdinalIgnoreCase)))
             problems.Add(new Problem("headers", "must not set Host; put the host name in the URL"));

@@ -13,7 +13,7 @@ public sealed record ManagedChannel(string Name, ImmutableSortedDictionary<strin
     /// <summary>The encrypted credentials, in Base64.</summary>
     public string Ciphertext { get; init; } = "";
 
-    /// <summary>The version of the channel list in which it was last changed.</summary>
+    /// <summary>The version of the channel list in which this channel was last changed.</summary>
     public long Revision { get; init; }
 
     public DateTimeOffset UpdatedAt { get; init; }
@@ -58,7 +58,7 @@ public sealed record ChannelAnswer(bool Changed, string Refusal)
 }
 
 /// <summary>Scheduler to a scheduler or API node; answered by <see cref="ChannelsConfirmed"/>.</summary>
-/// <param name="Recipient">Identifies the process that it was sent to.</param>
+/// <param name="Recipient">Identifies the receiving process.</param>
 public sealed record ChannelsUpdate(
     long Recipient,
     long Term,

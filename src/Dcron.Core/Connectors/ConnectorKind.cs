@@ -133,7 +133,7 @@ public sealed record ConnectorField(string Name, string? Example = null)
     /// <summary>The maximum size of a text in bytes, or the maximum value of a number.</summary>
     public int Most { get; init; } = 255;
 
-    /// <summary>Empty if any text is allowed.</summary>
+    /// <summary>The allowed values. Empty if any text is allowed.</summary>
     public ImmutableArray<string> Words { get; init; } = [];
 
     /// <summary>Whether the value may have several lines. It may then also be empty.</summary>

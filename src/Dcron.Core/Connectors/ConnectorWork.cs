@@ -40,8 +40,8 @@ public sealed record ConnectorWork : WorkSpec
                 .OrderByDescending(one => one.Revision),
         ];
 
-    // With the revision in the name, an older node keeps the work as foreign and fails it, instead of running it
-    // without the field.
+    // The name includes the revision, so that an older node fails the work as foreign instead of running it without a
+    // field that it does not know.
     private string ExecutorName =>
         ExecutorPrefix + Connector + (NewerFields is [var newest, ..] ? $"/{newest.Revision}" : "");
 
@@ -76,7 +76,7 @@ public sealed record ConnectorWork : WorkSpec
             Fields = Fields.SetItems(Confidential().Select(one => KeyValuePair.Create(one.Key, change(one.Value)))),
         };
 
-    /// <summary>The given fields that name a file on the node: those whose names end in <c>File</c>.</summary>
+    /// <summary>The fields that are set and name a file on the node. Their names end in <c>File</c>.</summary>
     public IEnumerable<string> FileFields() =>
         Fields.Keys.Where(field => !IsHeader(field) && field.EndsWith("File", StringComparison.Ordinal));
 

@@ -28,14 +28,12 @@ internal static partial class CrontabCommand
         return (command.ToString(), null);
     }
 
-    /// <summary>Removes trailing blanks, which a shell ignores unless the first one is escaped.</summary>
+    /// <summary>A shell ignores trailing blanks, unless the first one is escaped.</summary>
     public static string Trim(string command, string? stdin) =>
         stdin is null && !command.TrimEnd(' ', '\t').EndsWith('\\') ? command.TrimEnd(' ', '\t') : command;
 
-    /// <summary>
-    /// Whether a percent sign ends the command, but probably belongs to it: in quotes, brackets, a date format, a URL
-    /// or a percentage.
-    /// </summary>
+    /// <summary>Whether cron cuts the command at a percent sign that was probably meant literally: in quotes, brackets,
+    /// a date format, a URL or a percentage.</summary>
     public static bool IsTruncatedByPercent(string raw)
     {
         var (command, stdin) = Decode(raw);

@@ -18,7 +18,6 @@ internal sealed partial class CrontabComments(WatchedFile? file, Action<int, Cro
     private string? ansibleName;
     private int lastCommentLine;
 
-    // The line of the last directive that has not been applied to a job yet.
     private int? pendingLine;
 
     // A commented-out job that consumed directives. Set only while comments directly follow it.
@@ -51,7 +50,7 @@ internal sealed partial class CrontabComments(WatchedFile? file, Action<int, Cro
         }
         else if (file is not null && (pendingLine is not null || ansibleName is not null) && IsDisabledLine(text))
         {
-            // Its name and "once" must not pass to the line below.
+            // The name and "once" directive of a commented-out job must not apply to the next line.
             if (pendingLine is not null)
                 disabledLine = line;
             directives = CrontabDirectives.None;

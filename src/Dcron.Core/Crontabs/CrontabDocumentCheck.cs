@@ -5,10 +5,8 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Crontabs;
 
-/// <summary>
-/// Finds the first job of a crontab that breaks a rule of job documents, for example with a control character. Cron has
-/// no such rules, but edits, revisions and the trash all read a job from its document.
-/// </summary>
+/// <summary>Finds the first job of a crontab that is not a valid job document, for example because of a control
+/// character. Cron accepts such jobs, but edits, revisions and the trash all need a valid document.</summary>
 internal sealed class CrontabDocumentCheck
 {
     private ImmutableSortedDictionary<string, string> checkedVariables = ImmutableSortedDictionary<

@@ -96,7 +96,6 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? Fields, s
         };
     }
 
-    /// <summary>The text after a line's schedule, or null if there is none.</summary>
     public static string? FindTextAfterSchedule(string line)
     {
         var rest = IsUnlogged(line) ? line[1..] : line;
@@ -109,7 +108,6 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? Fields, s
             : null;
     }
 
-    /// <summary>Whether the first word after five time fields looks like a sixth one.</summary>
     public static bool IsTimeField(string word) =>
         SixthFieldPattern().IsMatch(word) && !(word.Length == 3 && word.All(char.IsAsciiLetterLower));
 

@@ -13,7 +13,6 @@ internal static partial class CrontabFormats
         Command = 1,
         Account = 2,
 
-        /// <summary>Ambiguous: a user and a command, or a command with an argument.</summary>
         Either = 3,
     }
 
@@ -249,7 +248,7 @@ internal static partial class CrontabFormats
         var says = IsAccountWithFlags(rest) ? FormatEvidence.Account : Classify(rest);
         var word = CrontabEntry.TakeWord(ref rest);
         var hasFlags = CrontabEntry.TakeFlags(ref rest) != CrontabFlags.None;
-        // A system line that ends with its flags is reported for its missing command.
+        // The caller reports a system line that has flags but no command.
         if (hasFlags && rest.Length == 0)
             return null;
         var withoutFlags = hasFlags ? Classify($"{word} {rest}") : says;
@@ -351,7 +350,7 @@ internal static partial class CrontabFormats
     )]
     private static partial Regex ScriptPattern();
 
-    // ./x, ~/x, NAME=value
+    // Matches the start of ./script, ~/script or NAME=value.
     [GeneratedRegex(
         @"^([.~]/|[A-Za-z_][A-Za-z0-9_]*=)",
         RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant,

@@ -88,7 +88,7 @@ internal static class CrontabLimits
     public static IEnumerable<string> GetExportWarnings(JobDefinition job, bool system)
     {
         var work = (ShellWork)job.Work;
-        // The document has every member that differs from its default, so none can be forgotten here.
+        // The document lists every non-default field, so a new field cannot be overlooked here.
         var document = JsonElement.Parse(JobDocument.ToJson(ImportRecord.Remove(job)));
         var left = document.EnumerateObject().Select(member => member.Name).Except(ExportedFields).ToList();
         if (job.Owner.Name.Length > 0)

@@ -32,7 +32,7 @@ public static class CrontabMerge
         if (existing is null)
             return ImportRecord.Write(imported, fields, source);
 
-        // Without a record, as after an import by release 0.2.0, all variables are taken to be the crontab's.
+        // Release 0.2.0 wrote no import record. Without one, assume the crontab set all variables.
         var recorded = ImportRecord.FindImportedFields(existing);
         var merged = Merge(line, existing, [.. recorded ?? GetWorkFields(existing)]);
         var isUntouched = recorded is null && source is null && merged.Equals(existing);
@@ -47,7 +47,7 @@ public static class CrontabMerge
         var removed = old.Environment.Keys.Where(WasSet);
         var setsZone =
             line.HasTimeZone || WasSet(CrontabLineEnvironment.ZoneVariable) || existing.Schedule is AfterSchedule;
-        // A cooldown requires the policy that -s has set.
+        // Keep the overlap policy from -s if the job has a cooldown, which requires it.
         var resetsOverlap = previous.Contains(OverlapField) && existing.Cooldown == TimeSpan.Zero;
         var setsAttempts = imported.Retry.Attempts > 1 || previous.Contains(AttemptsField);
         return existing with
@@ -86,7 +86,7 @@ public static class CrontabMerge
                         ? work.WorkingDirectory
                         : old.WorkingDirectory,
                 Environment = old.Environment.RemoveRange(removed).SetItems(work.Environment),
-                // Never reset: the node's own user is usually root.
+                // Never reset the user, or the job would run as the node's own user, usually root.
                 User = work.User ?? old.User,
             },
         };

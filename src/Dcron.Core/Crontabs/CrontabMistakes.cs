@@ -65,7 +65,7 @@ internal static partial class CrontabMistakes
         var (dialect, translation) = QuartzCron.FromAws(fields) is { } aws
             ? ("an AWS", aws)
             : ("a Quartz", QuartzCron.FromQuartz(fields));
-        // A weekday 0 has no translation: it is from a dialect with cron's numbers, such as Spring's.
+        // Weekday 0 cannot be translated: it implies cron's numbering, which Spring also uses.
         if (translation?.Text is { } text)
         {
             return translation.Years == "*" && CronFields.Split(text).Length == 5

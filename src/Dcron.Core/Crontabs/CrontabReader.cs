@@ -43,10 +43,8 @@ public static class CrontabReader
         Func<string, bool> accountExists
     ) => new WatchedCrontabParser(file, memory, accountExists).Read(file.IsStandalone ? Normalize(content) : content);
 
-    /// <summary>
-    /// The notes that a node would report for this crontab. Errors that cron also reports use its wording up to the
-    /// first colon.
-    /// </summary>
+    /// <summary>The notes that a node would report for this crontab. If cron reports the same error, the message up to
+    /// the first colon is cron's.</summary>
     /// <param name="isStandalone">As in <see cref="WatchedFile.IsStandalone"/>.</param>
     public static ImmutableArray<CrontabNote> Check(
         ReadOnlySpan<byte> content,

@@ -40,7 +40,6 @@ internal sealed partial class CrontabVariables
     /// <summary>The line that set the current time zone, if that zone is invalid.</summary>
     public int? InvalidZoneLine => invalidZoneLine;
 
-    /// <summary>Whether the variable is a cron setting that Dcron does not support.</summary>
     public static bool IsUnsupported(string name) => UnsupportedVariables.ContainsKey(name);
 
     /// <summary>Parses an assignment. Returns false if the line is not one.</summary>
@@ -80,7 +79,7 @@ internal sealed partial class CrontabVariables
         return true;
     }
 
-    /// <summary>Formats an assignment. Null if a crontab line cannot represent it.</summary>
+    /// <summary>Returns null if a crontab line cannot represent the assignment.</summary>
     public static string? Write(string name, string value)
     {
         foreach (var quote in new[] { "", "\"", "'" })

@@ -17,8 +17,8 @@ public static class CrontabWriter
     {
         var writing = new CrontabExportPass(system, paused);
 
-        // A crontab can set variables but not unset them: jobs with fewer come first. Those that are commented out come
-        // last, so that no active line depends on their variables or is affected when they are restored.
+        // A crontab cannot unset variables, so jobs with fewer variables come first. Commented-out jobs come last, so
+        // that their variables never affect an active line, even when uncommented.
         var ordered = jobs.Select(job => (Job: job, Variables: CrontabExportPass.GetRequiredVariables(job)))
             .OrderBy(each => writing.IsCommentedOut(each.Job))
             .ThenBy(each => each.Job.Schedule.TimeZone is not null)
@@ -48,7 +48,7 @@ internal sealed class CrontabExportPass(bool system, IReadOnlySet<JobId>? paused
 
     public CrontabExport ToExport() => new(string.Join('\n', lines) + "\n", notes.ToImmutable());
 
-    /// <summary>Cron cannot pause jobs, and would use a mask as the literal value.</summary>
+    /// <summary>Cron cannot pause jobs, and would pass a masked value to the command literally.</summary>
     public bool IsCommentedOut(JobDefinition job) =>
         paused?.Contains(job.Name) == true || CrontabLimits.HasMaskedValues(job);
 

@@ -23,10 +23,9 @@ public static class ImportRecord
             ? source
             : null;
 
-    /// <summary>Whether the job was read by a viewer or an operator, for whom the record is masked.</summary>
+    /// <summary>Whether the import record is masked, as it is for viewers and operators.</summary>
     public static bool IsMasked(JobDefinition job) => job.Foreign.GetValueOrDefault(Key) == SecretNames.Mask;
 
-    /// <summary>Returns the job without its import metadata.</summary>
     internal static JobDefinition Remove(JobDefinition job) =>
         job with
         {

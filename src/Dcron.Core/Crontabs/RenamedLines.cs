@@ -3,10 +3,8 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Crontabs;
 
-/// <summary>
-/// Recognizes a line that has become another job, because its file was renamed, or its <c>name</c> or <c>once</c>
-/// directive changed.
-/// </summary>
+/// <summary>Detects lines whose job name changed because the file was renamed, or because the <c>name</c> or
+/// <c>once</c> directive changed.</summary>
 public static class RenamedLines
 {
     public static (string? User, string? Command) GetUserAndCommand(JobDefinition line) =>

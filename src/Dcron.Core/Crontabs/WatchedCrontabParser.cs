@@ -215,8 +215,8 @@ internal sealed class WatchedCrontabParser(WatchedFile file, WatchedFileState me
         if (entry.User is { } user && !accountExists(user))
         {
             Reject("bad username: the user after the schedule does not exist, or the lookup failed");
-            // An unreachable directory server also fails the lookup, so keep known users. Each launch looks the user up
-            // again.
+            // The lookup also fails if the directory server is down, so keep lines of known users. Each launch looks
+            // the user up again.
             if (!memory.Lines.Any(known => known.Account == user))
                 return false;
         }
@@ -355,8 +355,8 @@ internal sealed class WatchedCrontabParser(WatchedFile file, WatchedFileState me
         return false;
     }
 
-    // Lines that cron has run for years must not keep a node in a warning state. A standalone file never ran under
-    // cron, so it gets warnings.
+    // Hints keep lines that cron has run for years from putting the node in a warning state. A standalone file never
+    // ran under cron, so it gets warnings instead.
     private void AddHint(int line, string message) =>
         (file.IsStandalone ? notes : hints).Add(new CrontabNote(line, CrontabSeverity.Warning, message, ""));
 

@@ -10,9 +10,7 @@ namespace Dcron.Core.Crontabs;
 /// known.</param>
 public sealed record WatchedCrontabs(ImmutableArray<WatchedLine> Lines, ImmutableArray<string> Problems)
 {
-    /// <summary>
-    /// The line limit per node. With <see cref="MaxBytes"/>, it keeps a node's declaration within one message.
-    /// </summary>
+    /// <summary>With <see cref="MaxBytes"/>, this keeps a node's line list within one message.</summary>
     public const int MaxLines = 2000;
 
     /// <summary>The limit per node for the total UTF-8 size of paths, schedules, commands and labels.</summary>

@@ -7,7 +7,7 @@ public sealed class CalendarCatalogue
 {
     public const int MaxCalendars = 300;
 
-    /// <summary>The limit on dates across all calendars, because every partition keeps them all.</summary>
+    /// <summary>Dates are limited across all calendars, because every partition holds all of them.</summary>
     public const int MaxDates = 50_000;
 
     public static readonly CalendarCatalogue Empty = new(
@@ -32,7 +32,6 @@ public sealed class CalendarCatalogue
     public static CalendarCatalogue Create(long version, IEnumerable<CalendarDefinition> calendars) =>
         new(version, calendars.ToImmutableSortedDictionary(c => c.Name, c => c));
 
-    /// <summary>Null if there is no calendar with this name.</summary>
     public CalendarDefinition? Find(CalendarId name) => All.GetValueOrDefault(name);
 
     public CalendarCatalogue With(long version, IEnumerable<CalendarDefinition> put, IEnumerable<CalendarId> deleted) =>

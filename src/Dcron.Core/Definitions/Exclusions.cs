@@ -17,7 +17,7 @@ public sealed class Exclusions
 {
     public const int MaxMoveDays = 366;
 
-    // The supported range. Earlier times are not needed, and later ones could overflow date arithmetic.
+    // Earlier times are not needed, and later ones could overflow date arithmetic.
     private static readonly DateTimeOffset Earliest = DateTimeOffset.UnixEpoch;
     private static readonly DateTimeOffset Latest = new(9990, 1, 1, 0, 0, 0, TimeSpan.Zero);
 

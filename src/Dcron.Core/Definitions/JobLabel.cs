@@ -15,7 +15,6 @@ public readonly record struct JobLabel(string Name, string Value)
         return equals > 0;
     }
 
-    /// <summary>Why the text is not a valid label value, or null if it is.</summary>
     public static string? WhyInvalidValue(string value) => ValueRule.Validate(value);
 
     public bool IsSetOn(JobDefinition job) => job.Labels.TryGetValue(Name, out var value) && value == Value;

@@ -34,9 +34,7 @@ public sealed record JobEdit
 
     public Owner? Owner { get; init; }
 
-    /// <summary>
-    /// The names of the fields that the edit sets, such as <c>timeout, labels</c>. Empty if it sets none.
-    /// </summary>
+    /// <summary>For example, <c>timeout, labels</c>. Empty if the edit sets no field.</summary>
     public string FieldNames =>
         string.Join(
             ", ",

@@ -5,7 +5,6 @@ using Dcron.Core.Executions;
 namespace Dcron.Core.Documents;
 
 /// <summary>The JSON request for a manual run. All members are optional.</summary>
-/// <param name="Force">Whether to run regardless of the overlap policy.</param>
 public sealed record RunDocument(bool Force, RunOverrides Overrides)
 {
     // 400 bytes allow 100 characters in any script.
@@ -13,7 +12,7 @@ public sealed record RunDocument(bool Force, RunOverrides Overrides)
 
     private static readonly TextRule ExecutionIdRule = new(400, "backup.20261124T070000Z");
 
-    /// <summary>The requester's name, or empty if none was given.</summary>
+    /// <summary>Empty if no name was given.</summary>
     public string By { get; init; } = "";
 
     /// <summary>As in <see cref="JobCommand.Run.InPlaceOf"/>.</summary>
@@ -53,7 +52,7 @@ public sealed record RunDocument(bool Force, RunOverrides Overrides)
         return run;
     }
 
-    // Only the job's partition knows the current definition, so it checks whether the job accepts these inputs.
+    // The job's partition validates these inputs, because only it has the current definition.
     private static ImmutableSortedDictionary<string, string> WithInputs(
         JsonObjectReader document,
         ImmutableSortedDictionary<string, string> variables

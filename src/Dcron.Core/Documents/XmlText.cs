@@ -1,6 +1,5 @@
 namespace Dcron.Core.Documents;
 
-/// <summary>Text for XML documents.</summary>
 public static class XmlText
 {
     /// <summary>

@@ -73,7 +73,7 @@ public sealed record ArmedAttempt(
         init => turnAt = new(value);
     }
 
-    /// <summary>The expected start time, from which lateness is measured.</summary>
+    /// <summary>Lateness is measured from this time.</summary>
     public DateTimeOffset ToStartAt => TurnAt > StartAt ? TurnAt.Value : StartAt;
 
     /// <summary>When the scheduler chose this node, or null if unknown.</summary>
@@ -89,9 +89,8 @@ public sealed record ArmedAttempt(
     /// <summary>Where its output goes besides the history.</summary>
     public ImmutableArray<OutputCopy> CopyOutput { get; init; } = [];
 
-    /// <summary>
-    /// For a watched crontab line: the executor takes the command from its own line with this digest. Otherwise null.
-    /// </summary>
+    /// <summary>For a watched crontab line, the digest by which the executor finds the command in its own crontab.
+    /// Otherwise null.</summary>
     public string? LineDigest { get; init; }
 
     /// <summary>The job's labels, by which a node may reject the attempt or deny it a secret.</summary>
@@ -113,16 +112,13 @@ public enum LedgerPhase
 
 public sealed record LedgerEntry(AttemptId Id, LedgerPhase Phase, DateTimeOffset? StartedAt)
 {
-    /// <summary>An earlier process of the node started it, and this one has taken over its supervision.</summary>
+    /// <summary>Whether an earlier process of the node started the attempt, and this one supervises it.</summary>
     public bool Adopted { get; init; }
 }
 
-/// <summary>
-/// An attempt as stored in the history. A later record of the same attempt replaces an earlier one, unless that has
-/// more information.
-/// </summary>
-/// <param name="Output">The work's output. Only its head and tail are kept if it exceeded the limit.</param>
-/// <param name="OutputCut">The number of bytes omitted between head and tail.</param>
+/// <summary>An attempt as stored in the history. A later record of the same attempt replaces an earlier one, unless the
+/// earlier one has more information.</summary>
+/// <param name="Output">Only the head and tail are kept if the output exceeded the limit.</param>
 public sealed record AttemptRecord(
     AttemptId Id,
     Trigger Trigger,
@@ -136,7 +132,7 @@ public sealed record AttemptRecord(
     private readonly CompactInstant toStartAt,
         plannedAt;
 
-    /// <summary>The expected start time (<see cref="ArmedAttempt.ToStartAt"/>), or null if unknown.</summary>
+    /// <summary>See <see cref="ArmedAttempt.ToStartAt"/>. Null if unknown.</summary>
     public DateTimeOffset? ToStartAt
     {
         get => toStartAt.Value;

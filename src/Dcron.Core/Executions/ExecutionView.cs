@@ -37,7 +37,7 @@ public sealed record ExecutionView(ExecutionId Id, Trigger Trigger, long Revisio
 }
 
 /// <summary>An attempt as shown to users.</summary>
-/// <param name="StartAt">The planned start time, or null if unknown.</param>
+/// <param name="StartAt">Null if unknown.</param>
 /// <param name="StartedAt">Null if no start has been reported.</param>
 /// <param name="Result">Null if the attempt has not ended, or was revoked before it started.</param>
 public sealed record AttemptView(
@@ -58,18 +58,14 @@ public sealed record AttemptView(
         init;
     } = "";
 
-    /// <summary>
-    /// Set while its node is away and the command may still be running. The attempt is lost unless the node returns by
-    /// this time.
-    /// </summary>
+    /// <summary>Set while the node is restarting and the command may still be running. The attempt is lost unless the
+    /// node returns by this time.</summary>
     public DateTimeOffset? AwaitedUntil { get; init; }
 
     /// <summary>Null if the output is not known yet or is omitted, as in lists.</summary>
     public string? Output { get; init; }
 
-    /// <summary>The number of bytes omitted between head and tail.</summary>
     public long OutputCut { get; init; }
 
-    /// <summary>The actual start time, or else the planned start or due time.</summary>
     public DateTimeOffset Since => StartedAt ?? StartAt ?? Id.Execution.Due;
 }

@@ -52,7 +52,7 @@ public static class RecordedOutput
         return length;
     }
 
-    // A Unicode control picture replaces a single control byte of the original output.
+    // A control symbol (U+2400 to U+2421) stands for one control byte of the original output.
     private static int OriginalByteCount(Rune rune) =>
         rune.Value is (>= 0x2400 and < 0x2420) or 0x2421 ? 1 : rune.Utf8SequenceLength;
 }

@@ -34,15 +34,12 @@ public sealed record RunOverrides(
     /// <summary>A placeholder for overrides that are too large for a job's view.</summary>
     public static readonly RunOverrides Omitted = None with { Arguments = ["(too long to be shown here)"] };
 
-    /// <summary>
-    /// The variables that were inputs of the kind secret when the run was accepted. Editing or deleting the job does
-    /// not reveal them.
-    /// </summary>
+    /// <summary>The variables that were secret inputs when the run was accepted. They stay masked even if the job is
+    /// edited or deleted.</summary>
     public ImmutableArray<string> SecretInputs { get; init; } = [];
 
     public bool IsEmpty => Environment.IsEmpty && Arguments.IsEmpty;
 
-    /// <summary>Drops the arguments, and all variables except inputs.</summary>
     public RunOverrides OnlyInputs() =>
         this with
         {

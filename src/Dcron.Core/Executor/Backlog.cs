@@ -92,7 +92,7 @@ internal sealed class Backlog
     private static bool WantsNoCatchUp(LedgerItem item) =>
         item.Attempt.StartBy <= item.Attempt.StartAt + MisfirePolicy.Threshold;
 
-    // Only these keep arriving while a job hangs. Catch-ups, backfills and manual runs are bounded by the scheduler.
+    // Only these attempts keep arriving while a job hangs. The scheduler limits catch-ups, backfills and manual runs.
     private static bool CanAccumulate(LedgerItem item) =>
         item.Attempt is { Trigger: Trigger.Schedule or Trigger.After, Id.Number: 1 };
 }

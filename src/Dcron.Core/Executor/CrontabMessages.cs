@@ -22,7 +22,7 @@ public sealed record CrontabReport(
     /// <summary>Null if unchanged in this session.</summary>
     public CrontabDeclaration? Declaration { get; init; }
 
-    /// <summary>Whether no older results remain, and these include every unfinished execution.</summary>
+    /// <summary>Whether this report has the last pending results and every unfinished execution.</summary>
     public bool IsComplete { get; init; }
 
     /// <summary>
@@ -41,7 +41,7 @@ public sealed record CrontabDeclaration(string Host, ImmutableArray<DeclaredLine
     public ImmutableArray<InactiveLine> Inactive { get; init; } = [];
 }
 
-/// <param name="Since">The node reports no earlier due time.</param>
+/// <param name="Since">The node reports no due times before this time.</param>
 /// <param name="Pause">The line's pause on the node. A new job inherits it, so that neither an empty store nor a
 /// renamed file resumes the line.</param>
 public sealed record DeclaredLine(JobDefinition Job, DateTimeOffset Since, Pause? Pause = null);

@@ -17,7 +17,7 @@ public sealed record ExecutorCapacity(int Limit, int Reserve, bool SoleJobMayUse
     /// </summary>
     public const int ReservedFiles = 128;
 
-    /// <summary>The maximum descriptors per command: pipes for stdin, stdout and stderr.</summary>
+    /// <summary>The pipes for stdin, stdout and stderr.</summary>
     public const int FilesPerAttempt = 3;
 
     /// <summary>A connection, and a name lookup or an output file.</summary>
@@ -50,7 +50,7 @@ public sealed record ExecutorCapacity(int Limit, int Reserve, bool SoleJobMayUse
         if (isConfigured)
             return CreatePool(maxRunning, spare / FilesPerAttempt);
 
-        // A third of scarce descriptors is kept for requests.
+        // If file descriptors are scarce, a third of them is kept for requests.
         var commands = CreatePool(maxRunning, (spare - (spare / 3)) / FilesPerAttempt);
         return commands with
         {
@@ -77,10 +77,7 @@ public sealed record ExecutorCapacity(int Limit, int Reserve, bool SoleJobMayUse
         }
     }
 
-    /// <summary>
-    /// Slots that a job must leave free when it already holds <paramref name="held"/>. Half the reserve is for first
-    /// attempts only.
-    /// </summary>
+    /// <summary>Half the reserve is only for jobs that hold no slot yet.</summary>
     public int ReserveForJob(int held) => held == 0 ? 0 : Math.Min(Reserve, (Reserve / 2) + held);
 
     /// <summary>

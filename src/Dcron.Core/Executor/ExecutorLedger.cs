@@ -51,7 +51,6 @@ public sealed class ExecutorLedger
     /// <summary>The part of <see cref="SlotsInUse"/> that is in <see cref="ExecutorCapacity.Requests"/>.</summary>
     public int RequestSlotsInUse => requests.InUse;
 
-    /// <summary>The number of due attempts that are waiting for a slot.</summary>
     public int AwaitingSlot => slots.WaitingCount + requests.WaitingCount;
 
     /// <summary>

@@ -124,13 +124,12 @@ public sealed record PulseRequest(
     public TimeSpan? RoundTrip { get; init; }
 }
 
-/// <summary>
-/// Scheduler node to executor: confirms its membership and renews its execution lease, counted from the stamp.
-/// </summary>
+/// <summary>Scheduler node to executor: confirms its membership and renews its execution lease, counted from the
+/// request's timestamp.</summary>
 /// <param name="Term">The highest term the sender knows.</param>
 public sealed record Pulse(long Term, Incarnation To, long Stamp) : ExecutorMessage
 {
-    /// <summary>The membership table's verdict on the executor, if the cluster has a table.</summary>
+    /// <summary>The executor's status according to the membership table, if the cluster has one.</summary>
     public MembershipVerdict Verdict { get; init; }
 }
 
@@ -193,5 +192,5 @@ public abstract record Report(AttemptId Attempt)
 public sealed record RecordAttempts(Incarnation From, long Number, ImmutableArray<AttemptRecord> Records)
     : ExecutorMessage;
 
-/// <summary>History actor to executor: that batch is durable.</summary>
+/// <summary>History actor to executor: the batch with this number is durable.</summary>
 public sealed record AttemptsRecorded(Incarnation To, long Number) : ExecutorMessage;

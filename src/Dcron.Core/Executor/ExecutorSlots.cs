@@ -247,9 +247,9 @@ internal sealed class ExecutorSlots
     {
         var name = attempt.Work switch
         {
-            // The authority has no user name or password, so it may be shown.
+            // The URL's authority (host and port) has no credentials, so it is safe to show.
             HttpWork http when Uri.TryCreate(http.Url, UriKind.Absolute, out var url) => $"requests to {url.Authority}",
-            // Any user can add crontab lines, so an account shares slots as a host does.
+            // Any user can add crontab lines, so each account's slots are limited like a host's.
             ShellWork line when attempt.LineDigest is not null => $"crontab lines of {line.User}",
             _ => null,
         };
@@ -258,7 +258,7 @@ internal sealed class ExecutorSlots
         return hosts.TryGetValue(name, out var host) ? host : hosts[name] = new HostShare(this, name);
     }
 
-    // A sorted set locates elements by rank, so remove an element before changing its rank.
+    // A sorted set locates elements by priority, so remove an element before changing it.
     private void UpdateJobRank(JobShare job)
     {
         var before = job.QueuedUnderHost;

@@ -34,7 +34,6 @@ internal sealed class LedgerItem(ArmedAttempt attempt)
 
     public bool AwaitsSlot { get; set; }
 
-    /// <summary>Whether the attempt is counted in <see cref="RecentStarts"/>.</summary>
     public bool IsRecent { get; set; }
 
     /// <summary>The job's previous attempt in arming order.</summary>
@@ -49,12 +48,10 @@ internal enum OverlapState
     /// <summary>It is not due yet, or its policy allows overlap.</summary>
     Undecided,
 
-    /// <summary>It waits for another attempt of its job.</summary>
     Held,
 
     /// <summary>It starts as soon as the executor has an execution lease and a free slot.</summary>
     Cleared,
 
-    /// <summary>It is being skipped or cancelled.</summary>
     Ending,
 }

@@ -3,11 +3,8 @@ using Dcron.Core.Executions;
 
 namespace Dcron.Core.Executor;
 
-/// <summary>
-/// Enforces overlap policies on an executor. A job is busy while an attempt is running or about to start, while a
-/// retryable failure awaits the scheduler's response, and while a retry is armed.
-/// </summary>
-/// <param name="onCleared">Called for each attempt that may start.</param>
+/// <summary>Enforces overlap policies on an executor. A job is busy while an attempt is running or about to start,
+/// while a retryable failure awaits the scheduler's response, and while a retry is armed.</summary>
 internal sealed class OverlapEnforcer(LedgerItems items, Action<LedgerItem> onCleared)
 {
     private readonly PriorityQueue<LedgerItem, (DateTimeOffset At, long Number)> undecided = new();

@@ -3,10 +3,7 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Executor;
 
-/// <summary>
-/// The slots that an attempt uses on an executor that has request slots. On any other, all work shares the command
-/// slots.
-/// </summary>
+/// <summary>The pool whose slots an attempt uses. Without request slots, all work uses command slots.</summary>
 public enum SlotPool
 {
     Commands,

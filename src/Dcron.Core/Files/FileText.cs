@@ -83,7 +83,8 @@ public static class FileText
         if (Encoding.UTF8.GetString(whole).Any(c => c is > '\u007F' and not '\uFFFD'))
             return $"is not valid UTF-8: {place} has an invalid character; retype it";
 
-        // The most common other encoding. Only the one character is shown, because its line may hold a credential.
+        // Windows-1252 is the most likely encoding. Show only the invalid character, because its line may hold a
+        // credential.
         var text = CodePagesEncodingProvider.Instance.GetEncoding(1252)!.GetString(whole);
         if (text.Any(c => char.IsControl(c) && c != '\t'))
             return $"is not valid UTF-8 (line {line})";

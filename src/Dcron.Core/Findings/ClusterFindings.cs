@@ -5,9 +5,7 @@ namespace Dcron.Core.Findings;
 /// </summary>
 public static class ClusterFindings
 {
-    /// <summary>
-    /// The author of the pause that covers a whole restore. It is persisted, so it must never change.
-    /// </summary>
+    /// <summary>The author of the pause of all jobs during a restore. It is stored, so never change it.</summary>
     public const string RestorePauseAuthor = "backup restore";
 
     public static Finding NoExecutor { get; } =

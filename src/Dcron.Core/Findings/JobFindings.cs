@@ -9,7 +9,7 @@ public static class JobFindings
     /// <summary>The code of the finding that summarizes the jobs omitted from a list.</summary>
     public const string MoreJobsCode = "more-jobs";
 
-    /// <summary>The check of runs that started, but failed or breached an SLA.</summary>
+    /// <summary>The name of the health check for runs that started, but failed or breached an SLA.</summary>
     public const string RunsCheck = "jobs";
 
     private const int MaxPerCode = 10;
@@ -37,7 +37,7 @@ public static class JobFindings
         if (job.Alerts.IsEmpty)
             return byLastRun;
 
-        // A failure explains a missed deadline, and a hung run explains the skips behind it.
+        // Prefer the root cause: a failure explains a missed deadline, and a hung run later skips.
         var (alert, kind) = job
             .Alerts.Select(alert => (alert, kind: AlertWords.ParseKind(alert.Kind)))
             .MinBy(one => AlertPriority(one.kind));
@@ -49,8 +49,7 @@ public static class JobFindings
                 : FromAlert(job, kind, alert.Cause, alert.At);
         }
 
-        // The alert dates from the first failure of a series, but it is the only source of the error text from the
-        // output.
+        // The alert describes the first of consecutive failures, but only the alert has the error text from the output.
         var hasError = alert.Cause.StartsWith(byLastRun.Finding.Cause + ": ", StringComparison.Ordinal);
         return hasError ? byLastRun with { Finding = byLastRun.Finding with { Cause = alert.Cause } } : byLastRun;
     }
@@ -121,7 +120,7 @@ public static class JobFindings
 
     private static FailingJob FromMissedRun(JobView job, MissReason reason, string cause, DateTimeOffset at)
     {
-        // The condition itself is over, or the job would be blocked.
+        // The line or node is available again, or the job would be blocked. Use the misfire remedy.
         var remedy = (reason is MissReason.LineInactive or MissReason.NoNode ? MissReason.Misfire : reason).Remedy(
             job.Definition.Name.Value
         );

@@ -6,10 +6,8 @@ namespace Dcron.Core.Findings;
 /// <param name="StatusText">A short status, such as <c>timed out</c>.</param>
 public sealed record FailingJob(JobView Job, string StatusText, Finding Finding)
 {
-    /// <summary>Whether the job ran, as opposed to missing a due time.</summary>
     public bool HasRun => Finding.Check == JobFindings.RunsCheck;
 
-    /// <summary>Whether it is unknown if the job ran.</summary>
     public bool IsUnreported => Finding.Code == MissReason.Unreported.Code();
 }
 

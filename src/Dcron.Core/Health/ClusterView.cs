@@ -46,6 +46,5 @@ public sealed record TermView(long Term, string Node, DateTimeOffset Since);
 public sealed record JournalView(string Id, long SequenceNr, long Snapshot, TimeSpan? LastWrite);
 
 /// <summary>One scheduler node's view of the cluster members.</summary>
-/// <param name="By">The name of the observing node.</param>
-/// <param name="Members">The status of each member by name, or null if the node did not respond.</param>
+/// <param name="Members">Null if the node did not respond.</param>
 public sealed record MembersSeen(string By, ImmutableSortedDictionary<string, string>? Members);

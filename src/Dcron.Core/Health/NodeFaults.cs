@@ -2,10 +2,8 @@ using Dcron.Core.Executions;
 
 namespace Dcron.Core.Health;
 
-/// <summary>
-/// Recognizes attempts that failed to start because of their node, not their job. Like <see cref="NotAllowed"/> it
-/// reads the reason, which executors of every release report.
-/// </summary>
+/// <summary>Recognizes attempts that failed to start because of their node, not their job. Like
+/// <see cref="NotAllowed"/>, it parses the reason text, which executors of every release report.</summary>
 public static class NodeFaults
 {
     public static bool IsNodeFault(AttemptResult result) =>

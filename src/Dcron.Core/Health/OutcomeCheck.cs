@@ -5,26 +5,22 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Core.Health;
 
-/// <summary>
-/// Scheduler knowledge beyond a job's state. It supplies causes and justifies waits, but never counts as proof of a
-/// start.
-/// </summary>
+/// <summary>Scheduler data that <see cref="OutcomeCheck"/> needs besides a job's state. It explains delays and their
+/// causes, but is never proof that a run started.</summary>
 public interface IOutcomeContext
 {
     DateTimeOffset Now { get; }
 
-    /// <summary>The planning horizon. No later attempt is armed.</summary>
+    /// <summary>No attempt later than this time is armed.</summary>
     DateTimeOffset Horizon { get; }
 
-    /// <summary>The first due time after the job's cursor, which the caller may cache.</summary>
+    /// <summary>The result may be cached.</summary>
     DateTimeOffset? FirstUnsettled(JobState job);
 
     /// <summary>Null if no start was reported.</summary>
     DateTimeOffset? FindStartTime(AttemptId attempt);
 
-    /// <summary>
-    /// False if the node is gone or drained. That is reported for the node, if at all, and not for its jobs.
-    /// </summary>
+    /// <summary>False if the node has left or is drained. That is a problem of the node, not of its jobs.</summary>
     bool IsWorking(string node);
 
     /// <summary>
@@ -55,7 +51,8 @@ public interface IOutcomeContext
 /// </summary>
 public static class OutcomeCheck
 {
-    // A job with a cooldown is meant to be due more often than it runs.
+    // A job with a cooldown is due more often than it runs, so passed due times do not prove a hang. The run must also
+    // exceed the job's longest duration by this factor.
     private const int CooldownFactor = 3;
 
     /// <param name="late">How long a due time or start may remain unreported.</param>
@@ -135,7 +132,7 @@ public static class OutcomeCheck
     )
     {
         var placed = Instants.Later(attempt.StartAt, attempt.PlannedAt ?? attempt.StartAt);
-        // A run that a later one has overtaken cannot be waiting for its turn.
+        // If a later run has already started, this one cannot just be waiting in a queue.
         var isOvertaken =
             attempt.Phase != AttemptPhase.Unplaced
             && (job.StartedThrough > placed || IsLaterRunRunning(job, open, attempt, context));

@@ -10,7 +10,7 @@ namespace Dcron.Core.Health;
 /// <param name="schedulerNode">The node of the active scheduler, to which the scheduler's own stalls belong.</param>
 public sealed class StallDetector(StallTimes times, string schedulerNode, int partitions, DateTimeOffset startedAt)
 {
-    /// <summary>The probe limit per interval, because a cluster may have thousands of executors.</summary>
+    /// <summary>Probes are limited because a cluster may have thousands of executors.</summary>
     public const int MaxProbes = 64;
 
     // A probe makes the executor scan all of its attempts. With this many, a stall shows up as overdue work anyway.
@@ -54,7 +54,7 @@ public sealed class StallDetector(StallTimes times, string schedulerNode, int pa
         var lasting = symptoms.Values.Where(found =>
             now - found.Since >= times.ConfirmationPeriod || stalls.ContainsKey(found.Node)
         );
-        // The evidence for a stall may be in a partition that does not answer, so none ends until all do.
+        // An unresponsive partition may hold a stall's evidence, so no stall ends until all respond.
         stalls = (silent.Count == 0 ? lasting : lasting.UnionBy(stalls.Values, stall => stall.Node)).ToDictionary(
             stall => stall.Node
         );

@@ -5,7 +5,6 @@ using static Dcron.Core.Primitives.DisplayText;
 namespace Dcron.Core.Health;
 
 /// <summary>The result of asking an executor for its attempts.</summary>
-/// <param name="At">When the probe was sent.</param>
 /// <param name="Answer">Null if the executor did not respond.</param>
 public sealed record ExecutorProbe(DateTimeOffset At, NodeAttempts? Answer);
 

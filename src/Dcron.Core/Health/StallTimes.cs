@@ -1,10 +1,8 @@
 namespace Dcron.Core.Health;
 
-/// <summary>
-/// The durations of stall detection. Work that is <see cref="LateThreshold"/> is a symptom, and a symptom that lasts
-/// for <see cref="ConfirmationPeriod"/> is a stall. The second step keeps a clock jump, a resumed process or a message
-/// in flight from raising one.
-/// </summary>
+/// <summary>Stall detection timings. Work that is late by <see cref="LateThreshold"/> is a symptom, which becomes a
+/// stall after <see cref="ConfirmationPeriod"/>. That delay prevents false alarms from clock jumps, resumed processes
+/// and messages in flight.</summary>
 /// <param name="StallAfter"><c>dcron.scheduler.stall-after</c>.</param>
 public sealed record StallTimes(TimeSpan StallAfter)
 {

@@ -13,7 +13,7 @@ public sealed record WorkSample(DateTimeOffset At)
     /// <summary>The nodes on which the partition can place work.</summary>
     public ImmutableHashSet<string> AcceptingNodes { get; init; } = [];
 
-    /// <summary>The nodes that recently started an attempt which had been waiting, with the kind of its work.</summary>
+    /// <summary>The nodes and slot pools in which a waiting attempt recently started.</summary>
     public ImmutableHashSet<(string Node, SlotPool Pool)> MovingQueues { get; init; } = [];
 
     /// <summary>When each node last started a process, by its own clock.</summary>
@@ -30,7 +30,7 @@ public sealed record WorkSample(DateTimeOffset At)
 
 /// <summary>One attempt in a <see cref="WorkSample"/>.</summary>
 /// <param name="Since">When it could have started, started, or failed to start.</param>
-/// <param name="Reason">The reason for a failed start. Otherwise empty.</param>
+/// <param name="Reason">Empty unless the start failed.</param>
 public readonly record struct WorkItem(
     string Node,
     JobId Job,
@@ -45,12 +45,12 @@ public readonly record struct WorkItem(
 
 public enum WorkState
 {
-    /// <summary>It is due, no policy holds it back, and its node has not reported a start.</summary>
+    /// <summary>The attempt is due and not blocked by a policy, but its node has not reported a start.</summary>
     Waiting,
 
     Running,
 
-    /// <summary>It is running although its timeout and kill grace are over.</summary>
+    /// <summary>The attempt is still running after its timeout and kill grace period.</summary>
     Overrun,
 
     /// <summary>The job's latest attempt on the node failed to start because of the node.</summary>

@@ -8,11 +8,11 @@ using Dcron.Core.Work;
 namespace Dcron.Core.Health;
 
 /// <summary>The partition's state, other than its jobs, at the time of a sample.</summary>
-/// <param name="Since">When the partition took over. It knows of no starts until the executors report again.</param>
-/// <param name="Started">The attempts that their executors reported as started.</param>
+/// <param name="Since">When the partition became active. It knows of no starts until the executors report
+/// again.</param>
 /// <param name="Nodes">The nodes that can accept work.</param>
-/// <param name="IsInDoubt">Whether a process is gone and its work is in a grace period, for confirming the loss or for
-/// adoption. That wait ends by itself.</param>
+/// <param name="IsInDoubt">Whether a process is gone and its work awaits confirmation of the loss, or adoption. That
+/// wait ends by itself.</param>
 public sealed record SampleContext(
     DateTimeOffset Now,
     DateTimeOffset Since,
@@ -103,7 +103,7 @@ public sealed class WorkSampler(StallTimes times)
         };
     }
 
-    // Work under a cluster or label limit, and work without a node, is unplaced and so never counts.
+    // Attempts that wait for a cluster or label limit, or for a node, are unplaced and ignored.
     private WorkItem? ToWorkItem(JobState job, OpenExecution open, OpenAttempt attempt, SampleContext context)
     {
         if (attempt.Phase is not (AttemptPhase.Armed or AttemptPhase.Revoking))
@@ -149,7 +149,7 @@ public sealed class WorkSampler(StallTimes times)
     {
         if (attempt.Phase == AttemptPhase.Revoking)
         {
-            // Nothing of the job is planned until the node confirms the revocation.
+            // No run of the job is planned until the node confirms the revocation.
             if (job is not { Pause: null, Deleted: false })
                 return null;
             return Instants.Earliest(job.Definition.NextDue(job.Cursor), open.Withdrawn ? null : attempt.StartAt);

@@ -50,7 +50,7 @@ public sealed class ChartBuilder
     }
 
     /// <summary>Counts one execution, unless its due time is outside the chart.</summary>
-    /// <param name="count">Pass -1 to cancel an execution that is counted elsewhere.</param>
+    /// <param name="count">Pass -1 to subtract an execution that is counted elsewhere.</param>
     public void Add(RecordedExecution execution, int count = 1)
     {
         var due = execution.Id.Due;
@@ -118,7 +118,6 @@ public sealed class ChartBuilder
     {
         public Dictionary<Outcome, int> Outcomes { get; } = [];
 
-        /// <summary>The number of executions for each lateness in milliseconds.</summary>
         public Dictionary<long, int> Lateness { get; } = [];
     }
 }

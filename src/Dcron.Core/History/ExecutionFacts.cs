@@ -13,10 +13,8 @@ namespace Dcron.Core.History;
 /// </remarks>
 public static class ExecutionFacts
 {
-    /// <summary>
-    /// How long the scheduler remembers a closed execution. It keeps one with several attempts longer if the history
-    /// lacks some.
-    /// </summary>
+    /// <summary>How long the scheduler remembers a closed execution. One with several attempts is kept longer while
+    /// some are missing from the history.</summary>
     public static readonly TimeSpan RecordingGrace = TimeSpan.FromMinutes(1);
 
     /// <param name="recorded">The history's record, or null if there is none.</param>

@@ -1,10 +1,7 @@
 namespace Dcron.Core.History;
 
-/// <summary>
-/// A size limit for the history, and its split between packs and rows. <see cref="HistoryShares"/> divides the rows'
-/// part among jobs.
-/// </summary>
-/// <param name="Setting">Its name in the configuration, for messages.</param>
+/// <summary>A size limit for the history, and its split between packs (compressed batches) and rows.
+/// <see cref="HistoryShares"/> divides the rows' part among jobs.</summary>
 public sealed record HistoryLimit(string Setting, long Bytes)
 {
     private const string RemovedPrefix = OutputNotes.Removed;
@@ -35,7 +32,7 @@ public sealed record HistoryLimit(string Setting, long Bytes)
         if (sizes.Values.Sum() <= MaxPackBytes)
             return null;
 
-        // Reserve a tenth for the last runs of jobs that have no later run.
+        // Reserve a tenth for keeping each job's last run.
         var kept = 0L;
         foreach (var (due, size) in sizes.OrderByDescending(second => second.Key))
             if ((kept += size) > MaxPackBytes - (MaxPackBytes / 10))

@@ -58,7 +58,7 @@ public sealed class SummaryBuilder(DateTimeOffset after, DateTimeOffset through,
             };
     }
 
-    /// <summary>A skip that does not touch the range is ignored.</summary>
+    /// <summary>A skip that does not overlap the range is ignored.</summary>
     public void Add(SkipRecord skip)
     {
         if (

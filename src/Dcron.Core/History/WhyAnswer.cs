@@ -13,7 +13,6 @@ public sealed record WhyAnswer(
     ImmutableArray<AccountingEntry> Entries
 )
 {
-    /// <summary>The instant in the question, if it had one.</summary>
     public DateTimeOffset? At { get; init; }
 
     /// <summary>

@@ -32,7 +32,7 @@ public static class WhyExplainer
             return question.From is { } from
                 ? (from.AddTicks(-1), question.To ?? now)
                 : (FindStartOfLastDueTimes(job, question.To ?? now, DefaultDueTimeCount), question.To ?? now);
-        // Before its last change the job's due times are known by their records only.
+        // Due times before the job's last change are known only from the history.
         if (at < job.UpdatedAt)
             return (at.AddHours(-2), at.AddHours(2));
         var next = job.Definition.NextDue(at);

@@ -4,9 +4,8 @@ using Dcron.Core.Definitions;
 namespace Dcron.Core.Jobs;
 
 /// <summary>A deleted job in the trash, from which it can be restored.</summary>
-/// <param name="At">When it was deleted.</param>
 /// <param name="Pause">The job's own pause, if it had one.</param>
-/// <param name="Definitions">The job's definitions, latest first.</param>
+/// <param name="Definitions">Latest first.</param>
 public sealed record DeletedJob(
     JobId Name,
     DateTimeOffset At,
@@ -31,7 +30,7 @@ public sealed record DeletedJob(
     /// <summary>When the job is purged. If very many jobs are deleted, the oldest are purged earlier.</summary>
     public DateTimeOffset KeptUntil => At + (KeptFor ?? TimeSpan.FromDays(7));
 
-    /// <summary>The estimated storage size, which is mostly documents.</summary>
+    /// <summary>The storage size, which consists mostly of the job documents.</summary>
     public int Bytes =>
         200
         + Definitions.Sum(d => d.Document.Length)

@@ -19,7 +19,7 @@ public sealed record DependencyInbox(
     /// <summary>The maximum number of joins. The oldest is evicted first.</summary>
     public const int MaxJoins = 100;
 
-    /// <summary>The maximum number of skipped due times that can be revived. The oldest is evicted first.</summary>
+    /// <summary>The maximum number of skipped due times that can be reopened. The oldest is evicted first.</summary>
     public const int MaxMissed = 50;
 
     // Includes the upstream jobs of earlier definitions, so that adding one back does not replay its results.

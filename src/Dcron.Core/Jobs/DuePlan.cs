@@ -4,8 +4,7 @@ using Dcron.Core.Schedules;
 namespace Dcron.Core.Jobs;
 
 /// <summary>The number of upcoming due times in each step of a period, based on the current schedules.</summary>
-/// <param name="Counts">One count per step.</param>
-/// <param name="JobsLeftOut">The number of jobs omitted because they would exceed <see cref="MaxDueTimes"/>.</param>
+/// <param name="JobsLeftOut">Jobs are omitted if they would exceed <see cref="MaxDueTimes"/>.</param>
 public sealed record DuePlan(ImmutableArray<int> Counts, int JobsLeftOut)
 {
     /// <summary>The maximum number of due times to examine. Jobs with identical due times count only once.</summary>
@@ -64,7 +63,8 @@ public sealed record DuePlan(ImmutableArray<int> Counts, int JobsLeftOut)
                 continue;
             }
 
-            // Jobs with the same schedule and zone differ only through 'H', which already shows in the first due time.
+            // Jobs with the same schedule and zone differ only by the hashed 'H' fields, which the first due time
+            // reflects.
             var key = (job.Schedule, job.ExpiresAt, first);
             jobsBySchedule[key] = (job, jobsBySchedule.TryGetValue(key, out var others) ? others.Count + 1 : 1);
         }

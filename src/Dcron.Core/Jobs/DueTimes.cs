@@ -24,10 +24,7 @@ public static class DueTimes
         DateTimeOffset through
     ) => Scan(job, after, through).OfType<DateTimeOffset>();
 
-    /// <summary>
-    /// Whether three due times passed while a run was running or waiting. One is a normal overlap, but three mean that
-    /// it is stuck.
-    /// </summary>
+    /// <summary>One due time during a running or waiting run is a normal overlap. Three mean it is stuck.</summary>
     public static bool HaveThreePassed(JobDefinition job, DateTimeOffset since, DateTimeOffset now) =>
         RunnableBetween(job, since, now).Skip(2).Any();
 

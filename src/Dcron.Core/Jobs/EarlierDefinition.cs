@@ -9,10 +9,9 @@ namespace Dcron.Core.Jobs;
 /// <param name="Document">The job document in UTF-8. It is parsed only on request.</param>
 public sealed record EarlierDefinition(long Revision, DateTimeOffset Until, ImmutableArray<byte> Document)
 {
-    /// <summary>The maximum number of earlier definitions per job.</summary>
     public const int MaxKept = 5;
 
-    // They are held in memory and written with every snapshot, so fewer are kept if they are large.
+    // Earlier definitions are held in memory and in every snapshot, so their size is limited.
     private const int MaxBytes = 64 * 1024;
 
     public static EarlierDefinition Create(long revision, DateTimeOffset until, JobDefinition definition) =>
@@ -39,7 +38,7 @@ public sealed record EarlierDefinition(long Revision, DateTimeOffset Until, Immu
         return kept.ToImmutable();
     }
 
-    // A deployment may stamp its version on 100,000 jobs. Such edits are not worth a revision.
+    // A deployment may set a version label on 100,000 jobs. Such edits keep no earlier definition.
     private static bool DiffersOnlyInMetadata(JobDefinition before, JobDefinition after) =>
         before.Equals(after with { Description = before.Description, Labels = before.Labels, Owner = before.Owner });
 }

@@ -85,21 +85,18 @@ public abstract record JobCommand(JobId Job)
         public string By { get; init; } = "";
     }
 
-    /// <summary>
-    /// A rerun that starts no command: the due time was repaired elsewhere. The client checks that it failed, which
-    /// only the history knows.
-    /// </summary>
+    /// <summary>Marks a due time as succeeded without running a command, because it was repaired elsewhere. The client
+    /// must check that it failed, which only the history records.</summary>
     /// <param name="InPlaceOf">As in <see cref="Run.InPlaceOf"/>.</param>
     /// <param name="Suffix">The suffix of the execution that records the mark. The client generates it, which makes the
     /// request idempotent.</param>
     public sealed record MarkSucceeded(ExecutionId InPlaceOf, string Suffix, string Reason) : JobCommand(InPlaceOf.Job)
     {
-        /// <summary>The requester's name, or empty if unknown.</summary>
+        /// <summary>Empty if unknown.</summary>
         public string By { get; init; } = "";
 
-        /// <summary>
-        /// The suffix under which dependent jobs know the failure, if a backfill ran it. Otherwise empty.
-        /// </summary>
+        /// <summary>The ID of the backfill that ran the failed execution, or empty. Dependent jobs know the failure by
+        /// this suffix.</summary>
         public string BackfillId { get; init; } = "";
 
         /// <summary>

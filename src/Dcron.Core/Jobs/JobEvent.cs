@@ -10,7 +10,6 @@ public abstract record JobEvent(JobId Job, DateTimeOffset At)
     /// <summary>The job was created or replaced. Due times up to <c>At</c> belong to the previous definition.</summary>
     public sealed record Put(JobId Job, DateTimeOffset At, JobDefinition Definition, long Revision) : JobEvent(Job, At)
     {
-        /// <summary>Whether the job was restored from the trash.</summary>
         public bool Restored { get; init; }
 
         /// <summary>The earlier definitions of a restored job.</summary>
@@ -57,7 +56,6 @@ public abstract record JobEvent(JobId Job, DateTimeOffset At)
         ImmutableArray<PlannedAttempt> Attempts
     ) : JobEvent(Job, At)
     {
-        /// <summary>Whether the run ignores the overlap policy.</summary>
         public bool Forced { get; init; }
 
         /// <summary>Null if the run has no overrides.</summary>
@@ -215,7 +213,7 @@ public abstract record JobEvent(JobId Job, DateTimeOffset At)
         /// <summary>As in <see cref="UndeliveredEnd.Again"/>.</summary>
         public bool Again { get; init; }
 
-        /// <summary>Whether the skip is listed as an execution with the outcome Skipped.</summary>
+        /// <summary>Such an execution has the outcome Skipped.</summary>
         public bool IsExecution => Cause is { Expected: false };
 
         public ExecutionId Execution => new(Job, Due, Suffix);
@@ -224,10 +222,8 @@ public abstract record JobEvent(JobId Job, DateTimeOffset At)
     /// <summary>A backfill began. Its due times run a few at a time.</summary>
     public sealed record BackfillBegan(JobId Job, DateTimeOffset At, Backfill Backfill) : JobEvent(Job, At);
 
-    /// <summary>The backfill's pending due times were cancelled.</summary>
     public sealed record BackfillCancelled(JobId Job, DateTimeOffset At) : JobEvent(Job, At);
 
-    /// <summary>The success and failure counters were reset.</summary>
     public sealed record CountersReset(JobId Job, DateTimeOffset At) : JobEvent(Job, At);
 }
 

@@ -38,9 +38,7 @@ public sealed record JobView(
     /// <summary>The job's firing alerts.</summary>
     public ImmutableArray<JobAlert> Alerts { get; init; } = [];
 
-    /// <summary>
-    /// The next due times that calendars exclude, before the last of <see cref="Next"/>, at most a few.
-    /// </summary>
+    /// <summary>The first few due times that calendars exclude, up to the last of <see cref="Next"/>.</summary>
     public ImmutableArray<ExcludedDue> NextExcluded { get; init; } = [];
 
     /// <summary>As in <see cref="JobState.CooldownUntil"/>; it may have passed.</summary>
@@ -55,10 +53,9 @@ public sealed record JobView(
     /// <summary>The latest backfill, running or finished. Null if there has been none.</summary>
     public Backfill? Backfill { get; init; }
 
-    /// <summary>Why the job is quarantined and no longer planned, or null if it is not.</summary>
+    /// <summary>Null unless the job is quarantined and therefore no longer planned.</summary>
     public string? Fault { get; init; }
 
-    /// <summary>Whether any attempt is running.</summary>
     public bool IsRunning
     {
         get

@@ -11,7 +11,6 @@ namespace Dcron.Core.Jobs;
 /// <param name="Until">When the pause expires, or null if it lasts until it is removed.</param>
 public sealed record PauseRule(JobLabel? Label, string Reason, string By, DateTimeOffset At, DateTimeOffset? Until)
 {
-    /// <summary>The ID of the rule that pauses all jobs.</summary>
     public const string AllJobs = "all";
 
     /// <summary>Whether an authenticated administrator set the rule.</summary>

@@ -36,7 +36,6 @@ public sealed class ExecutorRegistry
     /// <summary>The barred executors, each with the reason why it was downed.</summary>
     public IReadOnlyDictionary<Incarnation, string> Barred => barred;
 
-    /// <summary>The executors that are not barred, by name.</summary>
     public IReadOnlyDictionary<string, LinkedNode> Admitted =>
         field ??= nodes.Values.Where(n => !barred.ContainsKey(n.Process)).ToDictionary(n => n.Name);
 

@@ -1,10 +1,7 @@
 namespace Dcron.Core.Links;
 
-/// <summary>
-/// Decides when a linked executor renews its execution lease. Renewals are the only cost of an idle link, so a longer
-/// lease makes thousands of links cheap.
-/// </summary>
-/// <param name="seconds">The interval between renewals.</param>
+/// <summary>Decides when a linked executor renews its execution lease. Renewals are the only cost of an idle link, so a
+/// longer lease makes thousands of links cheap.</summary>
 public sealed class LeaseRenewalPacer(int seconds)
 {
     private const int MaxSeconds = 10;

@@ -4,12 +4,11 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Links;
 
-/// <summary>
-/// One process of a linked executor, which connects to the gateways and does not take part in gossip.
-/// </summary>
+/// <summary>One process of a linked executor, which connects to the gateways and does not take part in
+/// gossip.</summary>
 /// <param name="Address">The host and port, for display.</param>
 /// <param name="Version">The Dcron release that it runs.</param>
-/// <param name="Warrant">How long it continues to start work after its last lease renewal.</param>
+/// <param name="Lease">How long it continues to start work after its last lease renewal.</param>
 public sealed record LinkedNode(
     Incarnation Process,
     string Name,

@@ -8,7 +8,7 @@ namespace Dcron.Core.Links;
 /// </summary>
 public sealed class NameClashes(LinkTimeouts timeouts)
 {
-    /// <summary>A rejected executor retries every second, so this much silence ends the clash.</summary>
+    /// <summary>A rejected executor retries every second, so a clash ends after this long without a retry.</summary>
     private const int ExpirySeconds = 10;
 
     private readonly Dictionary<string, Clash> byName = [];

@@ -65,8 +65,8 @@ internal sealed class ClusterDiscovery(
                 $"node {twin.Node.Name} is already a member of this cluster with the same address, {self.Address}. Set "
                     + "akka.remote.dot-netty.tcp.hostname to an address at which the other nodes can reach this machine"
             );
-        // Only nodes with a store heartbeat matter. One that cannot reach the store can neither continue nor admit a
-        // node that could.
+        // Only nodes with a store heartbeat count. A node without store access can neither keep running nor admit
+        // another node.
         if (living.Count > 0)
             return JoinIfDue([.. living.Select(b => b.Node.Address)], now);
 
@@ -92,7 +92,6 @@ internal sealed class ClusterDiscovery(
             : null;
     }
 
-    // The time of the last heartbeat of any member.
     private static TimeSpan LastMemberHeartbeat(List<StoreHeartbeat> members, HeartbeatMonitor beats, TimeSpan since) =>
         members.Select(b => beats.LastAdvancedAt(b.Node.Process) ?? since).Append(since).Max();
 
@@ -122,7 +121,7 @@ internal abstract record SearchStep
 {
     public sealed record Join(ImmutableArray<string> Addresses) : SearchStep;
 
-    /// <param name="AllAreDead">Whether all previous scheduler nodes are known to be dead.</param>
+    /// <param name="AllAreDead">True only if that is known for certain.</param>
     public sealed record FormCluster(string Why, bool AllAreDead) : SearchStep;
 
     public sealed record GiveUp(string Why) : SearchStep;

@@ -20,8 +20,8 @@ public static class EvictionRule
         var live = schedulers.Where(s => !s.IsDown).ToList();
         if (live.Exists(s => confirming.Contains(s.Address)))
             return EvictionVerdict.Member;
-        // Akka ignores gossip from unknown members, so only a node that this one knows can still introduce the new
-        // ones.
+        // Akka ignores gossip from unknown members, so only an already known node can introduce the new scheduler
+        // nodes.
         return live.Exists(s => s.IsReachable) ? EvictionVerdict.Undecided : EvictionVerdict.Stranded;
     }
 }
@@ -37,11 +37,10 @@ public enum EvictionVerdict
     Undecided,
     Member,
 
-    /// <summary>No scheduler node has it as a member.</summary>
+    /// <summary>No scheduler node lists this node as a member.</summary>
     Removed,
 
-    /// <summary>
-    /// Only scheduler nodes that it will never learn of list it as a member. They cannot become Up while it stays.
-    /// </summary>
+    /// <summary>Only scheduler nodes that this node can never discover list it as a member. They cannot become Up while
+    /// it stays.</summary>
     Stranded,
 }

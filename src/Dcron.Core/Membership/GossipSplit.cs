@@ -10,9 +10,8 @@ internal sealed class GossipSplit(ListedNode self)
     /// <summary>Gossip would have introduced a new member long before this.</summary>
     private static readonly TimeSpan UnseenTimeout = TimeSpan.FromSeconds(10);
 
-    /// <summary>
-    /// The last resort, so it leaves time for the other rules, and for slow convergence in a large cluster.
-    /// </summary>
+    /// <summary>A last resort, so it allows time for the other rules and for slow convergence in a large
+    /// cluster.</summary>
     private static readonly TimeSpan JoiningTimeout = TimeSpan.FromSeconds(30);
 
     private TimeSpan? apartSince;
@@ -52,8 +51,8 @@ internal sealed class GossipSplit(ListedNode self)
         [
             .. list.Members.Where(m => gossip.Find(m.Process) is null && IsAlive(m, beats, now)),
         ];
-        // Only the first node's side survives. The other side may know that node, and would then not shut down by
-        // itself.
+        // Only the oldest member's side survives. The other side may know that member too, and would then not shut down
+        // by itself.
         unseenSince = TrackConditionStart(
             unseenSince,
             !unseen.IsEmpty && apartSince is null && isStable && gossip.Unreachable.IsEmpty,

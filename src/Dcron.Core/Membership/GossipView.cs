@@ -43,7 +43,7 @@ public enum SeenStatus
     Joining = 1,
     Up = 2,
 
-    /// <summary>It is shutting down gracefully.</summary>
+    /// <summary>The node is shutting down gracefully.</summary>
     Leaving = 3,
 
     Down = 4,

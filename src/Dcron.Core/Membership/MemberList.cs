@@ -121,11 +121,9 @@ public sealed record ListChange(
     /// <summary>The table version that this change produced.</summary>
     public long Number { get; init; }
 
-    /// <summary>
-    /// Whether the armed attempts of the downed nodes can move elsewhere. True if they knew the writer as a member, and
-    /// so needed its lease renewal to start anything. Otherwise only they know what they started. For a founding, true
-    /// if no earlier scheduler node remains that could renew a lease.
-    /// </summary>
+    /// <summary>Whether the armed attempts of the downed nodes can be reassigned. True if those nodes knew the writer
+    /// as a member, and so needed its lease renewal to start anything. Otherwise only they know what they started. When
+    /// a cluster is founded, true if no earlier scheduler node remains that could renew a lease.</summary>
     public bool Free { get; init; }
 
     public static string FormatKind(ListChangeKind kind) =>

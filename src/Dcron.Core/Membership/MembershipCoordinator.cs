@@ -32,7 +32,7 @@ public sealed class MembershipCoordinator(
     /// </summary>
     public static readonly TimeSpan UnlistedTimeout = TimeSpan.FromSeconds(10);
 
-    // Delay per older member before this node writes a change, so that the oldest member normally writes it.
+    // Staggers writes, so that the oldest member normally writes a change.
     private static readonly TimeSpan WriteStagger = TimeSpan.FromSeconds(1);
 
     // Heartbeats are written without a disk flush, so a store crash may lose this many.
@@ -71,7 +71,7 @@ public sealed class MembershipCoordinator(
     /// </summary>
     public bool IsTableAuthoritative => List is not null && gossip.AllUseMembershipTable;
 
-    /// <summary>Whether membership is changing, so the store should be polled more often.</summary>
+    /// <summary>While true, the store should be polled more often.</summary>
     public bool IsBusy => !IsMember || pending is not null || !removals.AllReachable;
 
     private string MixedClusterReason => hasLegacySchedulers ? MemberList.MixedReleasesReason : "";
@@ -89,7 +89,8 @@ public sealed class MembershipCoordinator(
 
     public void RecordObservation(MembershipObservation seen)
     {
-        // Other nodes may have replaced this list, and founded a cluster, during the pause.
+        // This process was paused during the read. Other nodes may have replaced the table and founded a cluster
+        // meanwhile.
         if (seen.Duration > StoreTimeout)
             return;
         // The table may be unchanged for months, so detect a rollback by this node's heartbeat count. Only unlisted
@@ -351,8 +352,8 @@ public sealed class MembershipCoordinator(
         return MemberList.CreateInitial(newId(), clusterName, founded with { Free = true });
     }
 
-    // After a rollback, the first node to be upgraded again finds an abandoned table, to which no other node would add
-    // it.
+    // After a release rollback, the first node that is upgraded again finds an abandoned table. No other node would add
+    // it there.
     private MemberList? ResumeAbandonedTable(MemberList list, TimeSpan now, DateTimeOffset at)
     {
         if (!hasLegacySchedulers || isLeaving || !list.MayHaveRolledBack)

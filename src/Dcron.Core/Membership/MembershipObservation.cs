@@ -1,14 +1,11 @@
 namespace Dcron.Core.Membership;
 
-/// <summary>
-/// One read of the membership data in the store. Times are from the node's own clock, which also advances while the
-/// machine is suspended.
-/// </summary>
-/// <param name="List">The membership table, or null if there is none yet.</param>
-/// <param name="Beats">One heartbeat for each node that has polled the store.</param>
+/// <summary>One read of the membership data in the store. Times are from the node's own clock, which also advances
+/// while the machine is suspended.</summary>
+/// <param name="List">Null if there is no membership table yet.</param>
+/// <param name="Beats">One for each node that has polled the store.</param>
 /// <param name="StartedAt">When the read began. The data is at least this recent.</param>
 /// <param name="StoreIsNew">Nothing has ever been scheduled from this store.</param>
-/// <param name="OwnBeats">The store's count of this node's heartbeats.</param>
 public sealed record MembershipObservation(
     MemberList? List,
     ImmutableArray<StoreHeartbeat> Beats,

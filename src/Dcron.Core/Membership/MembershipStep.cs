@@ -17,7 +17,7 @@ public abstract record MembershipStep
     /// <summary>Join the cluster through one of these addresses.</summary>
     public sealed record Join(ImmutableArray<string> Addresses) : MembershipStep;
 
-    /// <summary>Found the cluster as its first member.</summary>
+    /// <summary>Form a new cluster with this node as its first member.</summary>
     public sealed record FoundCluster(string Why) : MembershipStep;
 
     /// <summary>

@@ -31,7 +31,6 @@ internal sealed class Removals
     private readonly Dictionary<Incarnation, TimeSpan> silentSince = [];
     private GossipView gossip = GossipView.None;
 
-    /// <summary>Whether all members are reachable.</summary>
     public bool AllReachable => gossip.Silent is { IsEmpty: true } && refusals.Count == 0;
 
     public void RecordGossip(GossipView seen, TimeSpan now)
@@ -129,7 +128,7 @@ internal sealed class Removals
             && beats.IsStalledFor(process, refusal.At, RefusalStallThreshold)
         )
             return true;
-        // A node on the other side that this node has never seen has no timestamp, so use the earliest one.
+        // A node on the other side that was never seen has no unreachable-since time, so use the earliest one.
         var since =
             silentSince.TryGetValue(process, out var at) ? at
             : silentSince.Count > 0 ? silentSince.Values.Min()

@@ -50,7 +50,6 @@ internal sealed class RevocationCheck
 
     public void CancelFounding() => founding = null;
 
-    /// <summary>The read that is due, if any.</summary>
     public ImmutableArray<MembershipStep> Refresh(MembershipObservation look, TimeSpan now, DateTimeOffset at)
     {
         var isDue =

@@ -30,7 +30,6 @@ public static class AgreedSettings
 
 /// <summary>A setting that is not the same on all nodes.</summary>
 /// <param name="Setting">The setting's key, such as <c>dcron.limits.cluster</c>.</param>
-/// <param name="Values">The nodes that have each value.</param>
 public sealed record Disagreement(string Setting, ImmutableSortedDictionary<string, ImmutableArray<string>> Values)
 {
     /// <summary>A sentence without its full stop.</summary>

@@ -12,7 +12,6 @@ public sealed record Candidates(
     int OtherCount
 )
 {
-    /// <summary>The maximum number of names in each list.</summary>
     public const int MaxListed = 10;
 
     internal const string DrainedReason = "it was being drained";

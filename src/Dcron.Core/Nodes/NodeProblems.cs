@@ -15,7 +15,7 @@ public static class NodeProblems
     /// <summary>The key of <see cref="NodeProfile.Exposure"/>.</summary>
     public const string Security = "security";
 
-    // Not a line break, which Shorten removes, and not a semicolon, which problems contain.
+    // A line break would be removed by sanitizing, and a semicolon can occur within a problem.
     private const string Separator = " | ";
 
     public static ImmutableSortedDictionary<string, string> None => ImmutableSortedDictionary<string, string>.Empty;
@@ -69,15 +69,12 @@ public static class NodeProblems
 
     public static string[] Split(string? joined) => joined?.Split(Separator) ?? [];
 
-    /// <summary>
-    /// One short line without control characters, because it comes from another node and ends up in a terminal.
-    /// </summary>
+    /// <summary>The text comes from another node and is shown in a terminal, so it must be one short line without
+    /// control characters.</summary>
     public static string Shorten(string text) => Excerpt.Truncate(text, MaxLength).ReplaceControlCharacters();
 
-    /// <summary>
-    /// Keeps the causes of the first few nodes only. One bad file may reach thousands of nodes, and their list must fit
-    /// a message.
-    /// </summary>
+    /// <summary>Only the first few nodes keep their problem texts. One bad file may affect thousands of nodes, and the
+    /// node list must fit into one message.</summary>
     public static IEnumerable<NodeView> LimitCauses(IEnumerable<NodeView> nodes)
     {
         var seen = 0;

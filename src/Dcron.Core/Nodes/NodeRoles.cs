@@ -65,13 +65,14 @@ public static class NodeRoles
     public static bool SupportsLinks(IEnumerable<string> encoded) =>
         encoded.Contains($"{SettingPrefix}{LinksCapability.Key}={LinksCapability.Value}");
 
-    /// <summary>A member with this role can receive another member's <see cref="NodeProfile"/>.</summary>
+    /// <summary>Advertised by a member that can receive another member's <see cref="NodeProfile"/>.</summary>
     public static readonly KeyValuePair<string, string> ProfilesCapability = new("profiles", "on");
 
     public static bool SupportsProfiles(IEnumerable<string> encoded) =>
         encoded.Contains($"{SettingPrefix}{ProfilesCapability.Key}={ProfilesCapability.Value}");
 
-    /// <summary>An API node with this role records its changes for undo, and a scheduler node stores them.</summary>
+    /// <summary>Advertised by an API node that records its changes for undo, and by a scheduler node that stores
+    /// them.</summary>
     public static readonly KeyValuePair<string, string> ChangeLogCapability = new("changes", "on");
 
     public static bool SupportsChangeLog(IEnumerable<string> encoded) =>

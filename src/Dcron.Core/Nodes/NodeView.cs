@@ -97,14 +97,10 @@ public sealed record NodeView(
         );
     }
 
-    /// <summary>
-    /// Its jobs inherit the node's environment without restriction. False where the node does not report it.
-    /// </summary>
+    /// <summary>Whether jobs inherit the node's whole environment. False if the node does not report it.</summary>
     public bool InheritsAllVariables { get; init; }
 
-    /// <summary>
-    /// Its release and platform support <c>dcron.executor.orphans = adopt</c>, but it has another value.
-    /// </summary>
+    /// <summary>Whether the node supports <c>dcron.executor.orphans = adopt</c> but does not use it.</summary>
     public bool CouldAdopt { get; init; }
 
     /// <summary>How many of its running attempts would survive a restart or a handover.</summary>

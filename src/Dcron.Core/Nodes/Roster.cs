@@ -32,10 +32,7 @@ public sealed record Roster(ImmutableArray<RosterChange> Changes, DateTimeOffset
     public IReadOnlyDictionary<string, RosterChange>? GetStatesAt(DateTimeOffset instant) =>
         instant < KnownSince || CountAt(instant) == 0 ? null : GetLatestStates(Changes.Take(CountAt(instant)));
 
-    /// <summary>
-    /// The number of changes up to an instant. Instants with equal counts have the same result in
-    /// <see cref="GetStatesAt"/>.
-    /// </summary>
+    /// <summary>Instants with equal counts have the same result in <see cref="GetStatesAt"/>.</summary>
     public int CountAt(DateTimeOffset instant)
     {
         var low = 0;
@@ -92,6 +89,6 @@ public enum NodeStanding
     Unreachable = 3,
     Gone = 4,
 
-    /// <summary>The active scheduler had not yet received the executor's ledger.</summary>
+    /// <summary>The active scheduler had not yet received the executor's report of its attempts.</summary>
     Unheard = 5,
 }

@@ -8,7 +8,6 @@ namespace Dcron.Core.Primitives;
 /// </summary>
 public static class ByteSizeText
 {
-    /// <summary>Describes the format, for error messages.</summary>
     public const string Rule = "a whole number with one of the units B, KiB, MiB, GiB, TiB";
 
     private static readonly (string Name, long Bytes)[] LargestFirst =

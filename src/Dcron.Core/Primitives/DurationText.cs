@@ -10,7 +10,6 @@ namespace Dcron.Core.Primitives;
 /// </summary>
 public static class DurationText
 {
-    /// <summary>Describes the format, for error messages.</summary>
     public const string Rule = "numbers with the units w, d, h, m, s, ms, the larger first";
 
     private static readonly (string Name, long Ticks)[] Units =

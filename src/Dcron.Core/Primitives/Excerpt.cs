@@ -3,14 +3,13 @@ namespace Dcron.Core.Primitives;
 /// <summary>Shortens text for messages.</summary>
 public static class Excerpt
 {
-    /// <summary>Shortens user input for quoting in an error message.</summary>
     public static string Shorten(string text) => Truncate(text, 80);
 
     /// <summary>At most <paramref name="length"/> characters, including a trailing "...".</summary>
     public static string Truncate(string text, int length) =>
         text.Length > length ? First(text, length - 3) + "..." : text;
 
-    /// <summary>The first characters and an ellipsis.</summary>
+    /// <summary>The ellipsis is added only to shortened text, and does not count towards the length.</summary>
     public static string Head(string text, int maxLength) =>
         text.Length <= maxLength ? text : First(text, maxLength) + "…";
 

@@ -10,11 +10,10 @@ public static partial class Instants
     public static string Text(DateTimeOffset at) =>
         at.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 
-    /// <summary>Formats with millisecond precision.</summary>
     public static string TextInMilliseconds(DateTimeOffset at) =>
         at.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
 
-    /// <summary>Formats with full precision, omitting trailing zeros in the fraction.</summary>
+    /// <summary>Omits trailing zeros in the fraction.</summary>
     public static string ExactText(DateTimeOffset at) =>
         at.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.FFFFFFF'Z'", CultureInfo.InvariantCulture);
 

@@ -21,7 +21,7 @@ internal static class SchedulerReasons
             "{reason!} (due times through here of '{schedule*}', which can no longer be read)",
             "{reason} (covers all due times up to this one; the schedule '{schedule}' can no longer be parsed)"
         ),
-        // A backup has no history, and a paused job's due times are unsettled from before the backup was taken.
+        // A backup has no history, and a paused job may have unprocessed due times from before the backup.
         new(
             "the job was restored from a backup that is older than this due time; it may have run before the restore",
             "the job was restored from a backup that has no record of this due time; it may have run before the restore"

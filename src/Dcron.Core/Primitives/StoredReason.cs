@@ -155,7 +155,7 @@ public static class StoredReason
     internal static string WithoutNotStartedPrefix(string reason) =>
         HasPrefix(reason, NotStartedPrefix) ? reason[NotStartedPrefix.Length..] : reason;
 
-    /// <summary>What release 0.1.0 reports for an attempt that was cut off by the shutdown of its node.</summary>
+    /// <summary>Release 0.1.0 reports this for an attempt that its node's shutdown interrupted.</summary>
     internal static bool IsLegacyCutOff(string reason) => reason == "the node stopped before it had ended";
 
     private static bool HasPrefix(string reason, string prefix) => reason.StartsWith(prefix, StringComparison.Ordinal);

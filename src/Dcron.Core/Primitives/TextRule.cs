@@ -5,8 +5,6 @@ namespace Dcron.Core.Primitives;
 /// <summary>Validation rules for a text field of a document.</summary>
 /// <param name="MaxBytes">In UTF-8.</param>
 /// <param name="Example">A valid example value.</param>
-/// <param name="Lines">Whether line breaks are allowed.</param>
-/// <param name="Empty">Whether the empty text is allowed.</param>
 internal sealed record TextRule(int MaxBytes, string? Example = null, bool Lines = false, bool Empty = false)
 {
     /// <summary>Returns the validation error, or null if the text is valid.</summary>

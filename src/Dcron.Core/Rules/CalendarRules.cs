@@ -10,7 +10,7 @@ public static class CalendarRules
     private const int MaxListedJobs = 5;
 
     /// <param name="Reply">If not null, send this reply and change nothing.</param>
-    /// <param name="Put">The calendar to save. Null if it is deleted or unchanged.</param>
+    /// <param name="Put">Null if the calendar is deleted or unchanged.</param>
     public readonly record struct Decision(CalendarReply? Reply, JobChange Change, CalendarDefinition? Put);
 
     public static Decision Decide(CalendarCatalogue known, CalendarCommand command)

@@ -9,7 +9,7 @@ namespace Dcron.Core.Rules;
 /// </summary>
 public static class ClockResets
 {
-    /// <summary>A smaller lead disappears before an operator could react to it.</summary>
+    /// <summary>A cursor that is ahead by less recovers before an operator could react.</summary>
     public static readonly TimeSpan Tolerance = TimeSpan.FromMinutes(1);
 
     public static bool IsAhead(DateTimeOffset instant, DateTimeOffset now) => instant - now > Tolerance;

@@ -79,10 +79,8 @@ public sealed record PlanningContext(
     /// <summary>Whether this new scheduler is still waiting for some executors to report.</summary>
     public bool AwaitsNodes { get; init; }
 
-    /// <summary>
-    /// Whether a due time should wait for the remaining executors. Otherwise the first to report would get all the
-    /// work, and a job for all nodes would run only on them.
-    /// </summary>
+    /// <summary>Whether a due time should wait for the remaining executors. Otherwise the first to report would get all
+    /// the work, and a job for all nodes would miss the rest.</summary>
     internal bool ShouldWaitForNodes(Target target, DateTimeOffset due) =>
         AwaitsNodes && (target.Nodes != 1 || due > Now.AddSeconds(3));
 
@@ -112,9 +110,7 @@ public sealed record PlanningContext(
 
     internal ImmutableArray<JobId> DependentsOf(JobId job) => Dependents.GetValueOrDefault(job, []);
 
-    /// <summary>
-    /// Why the current job is quarantined, which means that its schedule cannot be evaluated. Null if it is not.
-    /// </summary>
+    /// <summary>Null unless the current job is quarantined, in which case its schedule cannot be evaluated.</summary>
     public string? Fault { get; init; }
 
     /// <summary>The known state of slots under concurrency limits.</summary>

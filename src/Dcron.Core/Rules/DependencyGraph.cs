@@ -20,10 +20,7 @@ public sealed class DependencyGraph
     public IEnumerable<KeyValuePair<JobId, ImmutableArray<JobId>>> Parents =>
         jobs.Select(j => KeyValuePair.Create(j.Key, j.Value.All.ToImmutableArray()));
 
-    /// <summary>
-    /// The dependency cycle that these parents would create, from the job through its dependents back to itself. Null
-    /// if there is none.
-    /// </summary>
+    /// <summary>The cycle that these parents would create, starting and ending at the job, or null.</summary>
     public ImmutableArray<JobId>? FindCycle(JobId job, ImmutableArray<JobId> parents)
     {
         var cameFrom = new Dictionary<JobId, JobId>();
@@ -40,7 +37,6 @@ public sealed class DependencyGraph
         return null;
     }
 
-    /// <summary>Returns a refusal if these parents would create a dependency cycle, or else null.</summary>
     public JobReply.Refused? RefuseIfCyclic(JobId job, ImmutableArray<JobId> parents) =>
         FindCycle(job, parents) is { } circle
             ? new JobReply.Refused(
@@ -56,9 +52,8 @@ public sealed class DependencyGraph
         return lastReservation;
     }
 
-    /// <summary>
-    /// Records the job's saved parents, and releases reservations up to this one, which were either saved or lost.
-    /// </summary>
+    /// <summary>Records the job's saved parents, and releases its reservations up to this one. Their saves have either
+    /// completed or been lost.</summary>
     public void Commit(JobId job, long reservation, ImmutableArray<JobId> parents) =>
         Change(job, edges => new Edges(parents, edges.Reserved.RemoveAll(r => r.Number <= reservation)));
 

@@ -4,11 +4,9 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>
-/// The rules of <see cref="JobDefinition.PauseAfterFailures"/>. An execution gets a node only if the job would not be
-/// paused even if all earlier open executions failed. So none starts after the last allowed failure, however late the
-/// scheduler learns of it.
-/// </summary>
+/// <summary>The rules of <see cref="JobDefinition.PauseAfterFailures"/>. An execution gets a node only if the job would
+/// stay below the limit even if all earlier open executions failed. So no execution starts after the last allowed
+/// failure, however late the scheduler learns of that failure.</summary>
 internal static class FailureGuard
 {
     /// <summary>
@@ -21,7 +19,7 @@ internal static class FailureGuard
             || decision.State is not { Deleted: false, Definition.PauseAfterFailures: > 0 and var limit } job
         )
             return;
-        // Replace a pause that expires or belongs to a rule, because after it the job would fail again unattended.
+        // Replace a temporary or rule-based pause, or the job would resume and keep failing.
         if (job.ConsecutiveFailures < limit || job.Pause?.Outlasts(until: null) == true)
             return;
 
@@ -47,7 +45,7 @@ internal static class FailureGuard
         )
             return null;
 
-        // At or above the limit, as with manual runs of the paused job, executions run one at a time.
+        // At or above the limit (manual runs of the paused job), executions run one at a time.
         var room = Math.Max(1, job.Definition.PauseAfterFailures - job.ConsecutiveFailures);
         OpenExecution? first = null;
         foreach (var open in job.Open)

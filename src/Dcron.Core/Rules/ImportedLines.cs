@@ -7,10 +7,8 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>
-/// Recognizes a watched line that was imported earlier. The line yields to the imported job, which may have dependent
-/// jobs, and which a user's crontab must not be able to stop.
-/// </summary>
+/// <summary>Detects a watched crontab line that duplicates an imported job. The imported job takes precedence, because
+/// it may have dependent jobs and a user's crontab must not be able to stop it.</summary>
 public static class ImportedLines
 {
     /// <summary>The key that a line shares with its imported job. Null if the job is not a shell command.</summary>
@@ -26,10 +24,10 @@ public static class ImportedLines
     public static Duplication Compare(JobDefinition line, JobState imported, LineSite site, DateTimeOffset now)
     {
         var job = imported.Definition;
-        // Pausing the imported jobs is the documented rollback to a crontab.
+        // Pausing the imported job is the documented way to roll back to the crontab line.
         if (imported is { Deleted: true } or { Pause: { Rule: null, Until: null } })
             return Duplication.None;
-        // Include a job that starts soon, so that the node learns of it before arming the same due time.
+        // A job that starts soon counts too, so the node is told before it arms the same due time.
         if (job.ExpiresAt <= now || job.StartsAt > now + MisfirePolicy.Threshold)
             return Duplication.None;
         var user = ((ShellWork)job.Work).User;

@@ -3,7 +3,7 @@ namespace Dcron.Core.Rules;
 /// <summary>Which possibly started attempts stay open after their executor process is gone.</summary>
 public enum InDoubtPolicy
 {
-    /// <summary>None, because the wait for the node has expired.</summary>
+    /// <summary>The wait for the node has timed out.</summary>
     Expired,
 
     /// <summary>

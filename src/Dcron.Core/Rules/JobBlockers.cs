@@ -3,7 +3,7 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>Why enabled jobs cannot run or are unreported, given the current nodes and jobs.</summary>
+/// <summary>Finds why an enabled job cannot run or has unreported runs.</summary>
 /// <param name="nodes">Empty if the nodes are not known yet, in which case no node problems are reported.</param>
 public sealed class JobBlockers(IReadOnlyCollection<NodeView> nodes, Func<JobId, bool> exists, DateTimeOffset now)
 {
@@ -11,9 +11,7 @@ public sealed class JobBlockers(IReadOnlyCollection<NodeView> nodes, Func<JobId,
 
     public static readonly JobBlockers None = new([], _ => true, default);
 
-    /// <summary>
-    /// The problem that blocks the job. Null if none is known, or if the job is paused or quarantined.
-    /// </summary>
+    /// <summary>Null if no problem is known, or if the job is paused or quarantined.</summary>
     public JobProblem? Find(JobView job)
     {
         if (job.Pause is not null || job.Fault is not null)

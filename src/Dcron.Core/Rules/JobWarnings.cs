@@ -13,7 +13,6 @@ namespace Dcron.Core.Rules;
 public static class JobWarnings
 {
     /// <param name="nodes">All known nodes. Empty if they are not known.</param>
-    /// <param name="exists">Whether there is a job of that name.</param>
     public static ImmutableArray<string> Collect(
         Target target,
         Schedule schedule,
@@ -35,16 +34,12 @@ public static class JobWarnings
             ? [$"{(problem.Reason == MissReason.Unreported ? "crontab" : "target")}: {problem.Cause}"]
             : [];
 
-    /// <summary>
-    /// The warnings that depend only on the schedule. Such a job runs, but perhaps not at the intended times.
-    /// </summary>
+    /// <summary>Warnings that the schedule is valid but may not run at the intended times.</summary>
     public static ImmutableArray<string> ForSchedule(Schedule schedule) =>
         [.. ScheduleWarnings.Collect(schedule).Select(warning => $"schedule: {warning}")];
 
-    /// <summary>
-    /// Warns of linked executors of release 0.2.0, which ignore new fields. The storage format protects only members of
-    /// that release.
-    /// </summary>
+    /// <summary>Warns of linked executors of release 0.2.0, which ignore new fields. The storage format check covers
+    /// only cluster members, not linked executors.</summary>
     public static ImmutableArray<string> ForOldExecutors(JobDefinition job, IEnumerable<NodeView> nodes)
     {
         if (job.Work is not ShellWork { SuccessExitCodes.IsEmpty: false })
@@ -64,11 +59,9 @@ public static class JobWarnings
             ];
     }
 
-    /// <summary>Why no node can run a job with this target, or null if one can.</summary>
     public static string? WhyNoNode(Target target, IEnumerable<NodeView> nodes)
     {
-        // Fast path: this runs for each job in a list, with up to thousands of nodes, and one of the first usually
-        // matches.
+        // Fast path: this runs per listed job over up to thousands of nodes, and an early node usually matches.
         if (
             nodes.Any(n =>
                 n.Roles.Contains(NodeRoles.Executor)

@@ -6,10 +6,8 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>
-/// The rules for dependent jobs. Their executions inherit the due time and suffix of the execution that began the
-/// chain, so the results of several parents for one due time are collected in one join.
-/// </summary>
+/// <summary>The rules for dependent jobs. A join collects the results of a job's parents for one due time. This works
+/// because each execution inherits the due time and suffix of the execution that began the chain.</summary>
 public static class Joins
 {
     /// <summary>
@@ -80,7 +78,6 @@ public static class Joins
     public static Decision RecordDelivery(JobState job, PlanningContext context, JobId dependent, long number) =>
         new Decision(job, context).Emit(new JobEvent.DependentNotified(job.Name, context.Now, dependent, number));
 
-    /// <summary>Starts the joins that are ready.</summary>
     /// <param name="cause">Why a join may be late, for the skip reason.</param>
     internal static void Plan(Decision decision, string cause)
     {
@@ -97,13 +94,11 @@ public static class Joins
             Start(decision, join);
     }
 
-    /// <summary>
-    /// Joins that became ready during a pause are misfires, so the misfire policy decides which still run.
-    /// </summary>
+    /// <summary>Joins that became ready during a pause count as misfires.</summary>
     internal static void SettlePause(Decision decision, MisfirePolicy misfire, string cause) =>
         SettleReady(decision, misfire, cause, readyBefore: DateTimeOffset.MaxValue, expected: true);
 
-    /// <summary>Skips all waiting joins, because the job or its parents have changed.</summary>
+    /// <summary>Called when the job or its parents have changed.</summary>
     internal static void SkipAll(Decision decision, string reason)
     {
         foreach (var join in decision.Job.DependentInbox.Joins.Where(j => !j.Settled))
@@ -144,7 +139,7 @@ public static class Joins
         var inbox = decision.Job.DependentInbox;
         if (inbox.FindMissed(due, suffix) is { } missed)
         {
-            // Only a requested rerun revives a missed due time. A parent that is merely late does not.
+            // Only a requested rerun reopens a missed due time. A late parent result does not.
             var updated = missed.WithResult(
                 new ParentEnd(end.Parent.Job, end.Outcome) { Cause = end.Cause },
                 decision.Now
@@ -217,12 +212,12 @@ public static class Joins
         return others.Count >= (after.Join == AfterJoin.All ? 1 : after.Jobs.Length) ? others[^1] : null;
     }
 
-    // A parent that did not run has neither succeeded nor failed. It counts as done if an upstream job ran, so a
-    // cleanup job runs however far the chain got, but not if the chain never started.
+    // A parent that did not run has neither succeeded nor failed. It counts as done if a job further upstream ran. So a
+    // cleanup job runs wherever the chain stopped, but not if the chain never started.
     private static bool MeetsCondition(AfterSchedule after, ParentEnd end) =>
         after.IsTriggeredBy(end.Outcome) || (after.On == AfterOn.Done && end.Ran);
 
-    // A parent killed before its due time ends early, but its dependent jobs must not start before that time.
+    // A parent may be killed before its due time, but dependent jobs must not start early.
     private static IEnumerable<Join> GetReadyJoins(JobState job, DateTimeOffset now) =>
         job.Definition.Schedule is AfterSchedule after
             ? job.DependentInbox.Joins.Where(join => !join.Settled && join.Due <= now && IsReady(after, join))
@@ -263,8 +258,7 @@ public static class Joins
         }
 
         var nodes = OverlapRules.ChooseNodes(job, decision.Context, id, forced: false);
-        // If the due time was skipped before, dependent jobs have been notified of the skip, so this run must replace
-        // it.
+        // If dependent jobs were notified of a skip of this due time, this run must replace the skip.
         var inPlaceOf = join.Again ? join.Suffix : null;
         if (nodes is null || decision.Context.Slots.IsLimited(job.Definition))
             PendingPlacement.Plan(decision, PlannedOn([PendingPlacement.PlaceholderNode]));

@@ -8,10 +8,10 @@ namespace Dcron.Core.Rules;
 /// <summary>Additional rules for a node that plans its own per-node crontab lines.</summary>
 public static class LocalJobs
 {
-    /// <summary>Like cron, treat a longer jump as a clock correction.</summary>
+    /// <summary>Like cron, treat a longer jump as a clock correction and do not catch up.</summary>
     private static readonly TimeSpan LongestCatchUp = TimeSpan.FromHours(3);
 
-    /// <summary>Skips all overdue due times, even those less than a minute late.</summary>
+    /// <summary>Includes due times that are less than a minute late.</summary>
     public static void SkipOverdue(Decision decision, string cause)
     {
         if (decision.State is { Pause: null, Deleted: false } job)
@@ -23,9 +23,7 @@ public static class LocalJobs
             );
     }
 
-    /// <summary>
-    /// The saved state may be outdated, so an earlier process may have started any due time up to now.
-    /// </summary>
+    /// <summary>The saved state may be outdated: an earlier process may have run any past due time.</summary>
     public static void SkipUnrecorded(Decision decision)
     {
         if (decision.State is { Pause: null, Deleted: false } job)
@@ -37,7 +35,7 @@ public static class LocalJobs
             );
     }
 
-    /// <summary>Marks an attempt that was open in an outdated saved state as lost.</summary>
+    /// <summary>For an attempt that was still open in an outdated saved state.</summary>
     public static void EndUnrecorded(Decision decision, AttemptId id)
     {
         if (decision.State?.Definition.Crontab is { Nodes: [var node] })
@@ -48,9 +46,7 @@ public static class LocalJobs
             );
     }
 
-    /// <summary>
-    /// The clock has jumped forward, or the machine was suspended. As in cron, a line with fixed times catches up once.
-    /// </summary>
+    /// <summary>Also covers a suspended machine. As in cron, a line with fixed times catches up once.</summary>
     public static void CatchUp(Decision decision, TimeSpan jump, string cause)
     {
         if (
@@ -85,9 +81,7 @@ public static class LocalJobs
             Pauses.Pause(decision, new JobCommand.Pause(job.Name, pause.Reason) { By = pause.By, Until = pause.Until });
     }
 
-    /// <summary>
-    /// Starts a manual run of the job's mirror under the same ID, or kills an execution. Repeating it changes nothing.
-    /// </summary>
+    /// <summary>Applies a manual run (under the same ID) or a kill from the job's mirror. Idempotent.</summary>
     public static void SyncExecution(Decision decision, OpenExecution wanted)
     {
         var id = wanted.Id;

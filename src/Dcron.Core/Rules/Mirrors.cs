@@ -5,14 +5,12 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>
-/// The scheduler's rules for a per-node crontab line. The node plans and runs it, and the scheduler's job is a mirror
-/// that records the node's reports. A mirror's attempts are on <see cref="Incarnation.Local"/>, so no order reaches an
-/// executor.
-/// </summary>
+/// <summary>The scheduler's rules for a per-node crontab line. The node plans and runs the line, and the scheduler's
+/// job is a mirror that records the node's reports. A mirror's attempts are on <see cref="Incarnation.Local"/>, so they
+/// are never sent to an executor.</summary>
 public static class Mirrors
 {
-    /// <summary>A node settles each due time within this period, unless the line is paused there.</summary>
+    /// <summary>A node runs or skips each due time within this period, unless the line is paused there.</summary>
     private static readonly TimeSpan SettledWithin = 2 * MisfirePolicy.Threshold;
 
     /// <param name="nodeClock">The node's time when it reported.</param>
@@ -66,10 +64,7 @@ public static class Mirrors
     public static void Record(Decision decision, SkipRecord skip) =>
         Skip(decision, skip.After, skip.Through, skip.Reason, skip.At);
 
-    /// <summary>
-    /// Creates skips for due times missing from the reported results. Later results would otherwise move the cursor
-    /// past them silently.
-    /// </summary>
+    /// <summary>Without these skips, later results would silently move the cursor past missing due times.</summary>
     public static IEnumerable<SkipRecord> FindGaps(
         JobState job,
         IEnumerable<SkipRecord> skips,
@@ -98,9 +93,7 @@ public static class Mirrors
         }
     }
 
-    /// <summary>
-    /// Ends the executions that the node does not know, for example because its data directory was lost.
-    /// </summary>
+    /// <summary>A node forgets its executions if, for example, its data directory is lost.</summary>
     public static void EndUnknown(Decision decision, Func<OpenExecution, bool> isUnknown, DateTimeOffset at)
     {
         foreach (var open in (decision.State?.Open ?? []).Where(isUnknown))
@@ -130,9 +123,7 @@ public static class Mirrors
         Skip(decision, job.Cursor, through, reason, decision.Now);
     }
 
-    /// <summary>
-    /// Whether a manual run should still be sent to the node. It must not start when the node returns days later.
-    /// </summary>
+    /// <summary>A manual run expires, so that it does not start when the node returns days later.</summary>
     public static bool IsRequested(OpenExecution open, DateTimeOffset now) =>
         open.IsManual && !Misfires.IsMisfire(open.Due, now);
 

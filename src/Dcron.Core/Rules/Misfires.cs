@@ -8,26 +8,20 @@ public static class Misfires
 {
     public static bool IsMisfire(DateTimeOffset due, DateTimeOffset now) => due < now - MisfirePolicy.Threshold;
 
-    /// <summary>
-    /// Settles all misfires, so that the next due time is at most <see cref="MisfirePolicy.Threshold"/> old. Returns
-    /// false if it must wait for a node.
-    /// </summary>
+    /// <summary>Plans or skips all misfires, so that the next due time is at most <see cref="MisfirePolicy.Threshold"/>
+    /// old. Returns false if planning must wait for a node.</summary>
     internal static bool Settle(Decision decision, string cause) =>
         SettleThrough(decision, LastMisfire(decision.Now), cause, unintended: true, due =>
             IsMisfire(decision.Job.Definition.GetPlannedStart(due), decision.Now)
         );
 
-    /// <summary>
-    /// Settles the due times of a pause. A pause is intentional, so the misfire policy applies to all of them, even
-    /// those only slightly late.
-    /// </summary>
+    /// <summary>A pause is intentional, so the policy applies to all its due times, even barely late ones.</summary>
     internal static bool SettlePause(Decision decision, string cause)
     {
         Rollbacks.Settle(decision);
         return SettleThrough(decision, JobState.TruncateToSecond(decision.Now), cause, unintended: false, _ => true);
     }
 
-    /// <summary>Skips every due time of a pause that has just ended.</summary>
     internal static void SkipPause(Decision decision, string reason)
     {
         if (!decision.Job.IsRevoking)
@@ -101,10 +95,7 @@ public static class Misfires
             .Where(due => !isMisfire(due));
     }
 
-    /// <summary>
-    /// The latest time at which a delayed due time may still start on its own. After that, it is settled together with
-    /// the other misfires.
-    /// </summary>
+    /// <summary>The latest start of a delayed due time. After that, it is handled as a misfire.</summary>
     public static DateTimeOffset LatestStart(JobDefinition job, DateTimeOffset due)
     {
         var start = job.GetPlannedStart(due);

@@ -3,22 +3,19 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>
-/// Handles dependencies on jobs that do not exist. These are allowed, so that a set of jobs can be saved and deleted in
-/// any order. They are reported in the responses to both, in lists, and by <c>why</c> and <c>dcron doctor</c>.
-/// </summary>
+/// <summary>Handles dependencies on jobs that do not exist. These are allowed, so that jobs can be saved and deleted in
+/// any order. They are reported in save and delete responses, in job lists, and by <c>why</c> and <c>dcron
+/// doctor</c>.</summary>
 public static class MissingParentRules
 {
-    /// <summary>The job's parents that do not exist, in declaration order.</summary>
+    /// <summary>In declaration order.</summary>
     public static ImmutableArray<JobId> Find(JobDefinition job, Func<JobId, bool> exists) =>
         job.Schedule is AfterSchedule after ? Find(after.Jobs, exists) : [];
 
     public static ImmutableArray<JobId> Find(IEnumerable<JobId> parents, Func<JobId, bool> exists) =>
         [.. parents.Where(parent => !exists(parent))];
 
-    /// <summary>
-    /// Whether these missing parents prevent the job from running. With <c>any</c>, one existing parent is enough.
-    /// </summary>
+    /// <summary>With the join mode <c>any</c>, one existing parent is enough.</summary>
     public static bool PreventRun(JobDefinition job, ImmutableArray<JobId> lost) =>
         job.Schedule is AfterSchedule after
         && !lost.IsEmpty

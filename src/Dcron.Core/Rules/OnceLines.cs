@@ -11,9 +11,9 @@ public static class OnceLines
 {
     /// <param name="current">Null if the job does not exist yet.</param>
     /// <param name="holders">Each connected node's version of the line.</param>
-    /// <param name="hasDeclared">Whether the scheduler knows the node's lines.</param>
-    /// <param name="awaitsNodes">The scheduler is new, so a node that has not reported probably still has the
-    /// line.</param>
+    /// <param name="hasDeclared">Whether a node has reported its lines.</param>
+    /// <param name="awaitsNodes">The scheduler has just become active, so a node that has not reported probably still
+    /// has the line.</param>
     /// <returns>Null if no node has the line.</returns>
     public static JobDefinition? Elect(
         JobDefinition? current,

@@ -3,10 +3,7 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>
-/// One-off schedules whose time has passed when they are saved. A job has no due time before it was saved, so they
-/// never run.
-/// </summary>
+/// <summary>Detects one-off jobs that never run because their time had passed when they were saved.</summary>
 public static class OneOffs
 {
     /// <param name="stored">The stored job with this name, before or after the schedule was saved. Null if there is
@@ -27,10 +24,7 @@ public static class OneOffs
             ];
     }
 
-    /// <summary>
-    /// Whether the scheduler is past the job's only due time, and neither that nor a manual run after it has an
-    /// execution.
-    /// </summary>
+    /// <summary>Whether the only due time has passed without an execution or a later manual run.</summary>
     public static bool IsMissed(JobView job) =>
         job.Definition.Schedule is OnceSchedule once
         && job.Cursor >= once.At
@@ -39,7 +33,7 @@ public static class OneOffs
             .Concat(job.Last.Select(last => last.Execution))
             .Any(run => CoversDueTime(run, once.At));
 
-    // A later run without a suffix belongs to the schedule that the job had before.
+    // A later run without a suffix belongs to the job's previous schedule.
     private static bool CoversDueTime(ExecutionId run, DateTimeOffset due) =>
         run.Due == due || (run.Due > due && !string.IsNullOrEmpty(run.Suffix));
 }

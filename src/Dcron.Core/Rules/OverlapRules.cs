@@ -35,12 +35,10 @@ public static class OverlapRules
     public static OverlapPolicy PolicyAtExecutor(JobDefinition job, OpenExecution open) =>
         IsEnforcedByExecutor(job) && !open.Forced ? job.Overlap : OverlapPolicy.Allow;
 
-    /// <summary>
-    /// Whether the next execution cannot be planned ahead, because only at its due time is it known whether it may run.
-    /// </summary>
+    /// <summary>Whether the next execution cannot be planned ahead of its due time.</summary>
     internal static bool IsDecidedWhenDue(JobState job, PlanningContext context)
     {
-        // A manual run may yet start a cooldown, and an executor forgets the attempts that have ended.
+        // A manual run may still start a cooldown, and an executor does not track ended attempts.
         if (job.Definition.Cooldown > TimeSpan.Zero)
             return true;
         // An armed attempt starts by its node's clock, even if the job should have been paused meanwhile.
@@ -51,7 +49,7 @@ public static class OverlapRules
         return FindQueueNode(job, context) is null || IsFull(job);
     }
 
-    /// <summary>Why the overlap policy skips a due time that has arrived, or null if it does not.</summary>
+    /// <summary>Why the overlap policy skips the current due time, or null if it does not.</summary>
     internal static string? WhySkipped(JobState job) =>
         job switch
         {
@@ -63,10 +61,8 @@ public static class OverlapRules
             _ => null,
         };
 
-    /// <summary>
-    /// Why the job's cooldown skips a due time that has arrived, or null if it does not. Due times during a run count
-    /// too: such a job is meant to be due more often than it runs, so they are not reported as overlaps.
-    /// </summary>
+    /// <summary>Why the job's cooldown skips the current due time, or null if it does not. Due times during a run also
+    /// count as cooldown rather than overlap, because such a job is meant to be due more often than it runs.</summary>
     internal static string? WhyCoolingDown(JobState job, DateTimeOffset due) =>
         job switch
         {
@@ -148,7 +144,7 @@ public static class OverlapRules
         return before is null ? null : $"overlap: waiting for {before.Id} to finish";
     }
 
-    /// <summary>The node that holds all open attempts, if there is exactly one and it is still eligible.</summary>
+    /// <summary>Null unless exactly one node holds all open attempts and it is still eligible.</summary>
     private static NodeInfo? FindQueueNode(JobState job, PlanningContext context, AttemptId? besides = null)
     {
         if (!IsEnforcedByExecutor(job.Definition))
@@ -177,7 +173,6 @@ public static class OverlapRules
         return EligibleNode(job.Definition, context, on);
     }
 
-    /// <summary>The node of a process, if it is eligible for the job.</summary>
     internal static NodeInfo? EligibleNode(JobDefinition job, PlanningContext context, Incarnation? on) =>
         on is { } process
         && Targeting.Find(context.Nodes, process) is { } node

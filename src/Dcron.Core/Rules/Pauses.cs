@@ -32,10 +32,7 @@ public static class Pauses
         return decision.WithReply(new JobReply.Accepted(JobChange.Updated, job.Revision, []));
     }
 
-    /// <summary>
-    /// Why a bulk pause that ends at <paramref name="until"/> leaves a job's pause unchanged, or null if it replaces
-    /// it.
-    /// </summary>
+    /// <summary>Null if a bulk pause that ends at <paramref name="until"/> replaces the existing pause.</summary>
     public static string? WhyKept(Pause? present, DateTimeOffset? until)
     {
         if (present?.Outlasts(until) != true)
@@ -44,8 +41,7 @@ public static class Pauses
         return $"it is already paused {end}{(present.Reason.Length > 0 ? $" ({present.Reason})" : "")}";
     }
 
-    /// <summary>Pauses a job that is being saved, unless it is already paused.</summary>
-    /// <param name="asked">The requested pause, or null.</param>
+    /// <summary>Pauses a job that is being saved, if requested and not already paused.</summary>
     internal static void ApplyRequestedPause(Decision decision, Pause? asked)
     {
         if (asked is null || asked.Until <= decision.Now || decision.State is not { Deleted: false, Pause: null } job)
@@ -101,7 +97,7 @@ public static class Pauses
         }
     }
 
-    /// <summary>Ends a job's own pause if it has expired. Pause rules are expired by their owner, not here.</summary>
+    /// <summary>Ends the job's own pause if it has expired. Pause rules expire elsewhere.</summary>
     internal static void EndIfExpired(Decision decision)
     {
         if (decision.Job.Pause is not { Rule: null, Until: { } until } || decision.Now < until)
@@ -125,7 +121,7 @@ public static class Pauses
         // A pause does not stop executions that were already due.
         if (decision.Job.Pause is null)
             Planning.PlanOnlyDue(decision);
-        // That planning may have made a guard pause the job, and a rule must not replace the job's own pause.
+        // Planning may have paused the job automatically, and a pause rule must not replace that pause.
         if (decision.State is { Deleted: false } job && (paused.Rule is null || job.Pause is not { Rule: null }))
             PauseAndRevoke(decision, paused);
     }

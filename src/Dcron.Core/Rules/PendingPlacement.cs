@@ -21,7 +21,6 @@ public static class PendingPlacement
     /// <summary>Whether the attempt has never had a node.</summary>
     internal static bool HasPlaceholderNode(AttemptId id) => id.Node == PlaceholderNode.Name;
 
-    /// <summary>Opens an execution that is to start at <paramref name="startAt"/> and has no node yet.</summary>
     internal static void Plan(Decision decision, ExecutionId id, Trigger trigger, DateTimeOffset startAt) =>
         Plan(
             decision,
@@ -51,7 +50,7 @@ public static class PendingPlacement
         {
             foreach (var attempt in open.Attempts)
             {
-                // Placing another attempt may have ended this one.
+                // Placing another attempt may have ended this attempt.
                 if (
                     attempt.Phase == AttemptPhase.Unplaced
                     && FindIfStillUnplaced(decision, seen, open, attempt) is { } still
@@ -63,7 +62,7 @@ public static class PendingPlacement
         }
     }
 
-    // A thousand attempts may be waiting, so search the state only if it has changed, which is rare.
+    // Up to 1,000 attempts may wait, so search the state only in the rare case that it changed.
     private static OpenExecution? FindIfStillUnplaced(
         Decision decision,
         JobState seen,
@@ -186,13 +185,12 @@ public static class PendingPlacement
         && !context.Slots.IsGranted(attempt.Id)
         && CountAttemptsWhenPlaced(job, context, open, attempt) > 0;
 
-    /// <summary>Explains what an unplaced attempt is waiting for.</summary>
     public static string WhyUnplaced(JobState job, PlanningContext context, OpenExecution open, OpenAttempt attempt) =>
         WaitsForSlot(job, context, open, attempt)
             ? $"waiting for a slot under the concurrency limit {string.Join(" and ", context.Slots.LimitsOf(job.Definition))}"
             : "waiting for a node: " + Targeting.WhyNoEligibleNode(job.Definition.EffectiveTarget, context.Nodes);
 
-    /// <summary>The number of attempts that placing it would create, or 0 if no node is eligible.</summary>
+    /// <summary>The number of attempts that placement would create, or 0 if no node is eligible.</summary>
     internal static int CountAttemptsWhenPlaced(
         JobState job,
         PlanningContext context,
@@ -215,7 +213,6 @@ public static class PendingPlacement
         return [];
     }
 
-    /// <summary>How long an execution of the job waits for a node.</summary>
     internal static TimeSpan GetNodeGrace(JobState job, PlanningContext context) =>
         job.Definition.Target.Wait ?? context.NoNodeGrace;
 

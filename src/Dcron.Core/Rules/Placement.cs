@@ -3,10 +3,7 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>
-/// Chooses the nodes of a job's executions according to its target. It is deterministic, because the nodes' load is an
-/// input.
-/// </summary>
+/// <summary>Chooses the nodes of a job's executions. Deterministic: node load is passed in.</summary>
 public static class Placement
 {
     /// <summary>Assumed for a node that has not reported its capacity.</summary>
@@ -30,7 +27,6 @@ public static class Placement
             : Targeting.TakeWrapping(eligible, IndexAfter(job.LastNode, eligible), wanted);
     }
 
-    /// <summary>One eligible node that is not in <paramref name="taken"/>; null when there is none.</summary>
     public static NodeInfo? ChooseOther(
         JobState job,
         PlanningContext context,
@@ -60,8 +56,7 @@ public static class Placement
         return GetLoad(job, b) < GetLoad(job, a) ? b : a;
     }
 
-    // The index of the first node whose name sorts after the last used one, wrapping around to 0. The nodes are sorted
-    // by name.
+    // The first node after the last used one in name order, wrapping around. Requires sorted nodes.
     private static int IndexAfter(string last, IReadOnlyList<NodeInfo> nodes)
     {
         var low = 0;
@@ -100,8 +95,8 @@ public static class Placement
         ];
     }
 
-    // The job's own open attempts count before their node reports them, so that attempts planned in one decision are
-    // spread too.
+    // Includes the job's own open attempts, even unreported ones, so that attempts planned in one decision are spread
+    // across nodes.
     private static double GetLoad(JobState job, NodeInfo node)
     {
         var own = 0;

@@ -3,11 +3,10 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>
-/// Turns due times into executions, or into skips with a reason. Every due time up to the cursor has become one or the
-/// other. The cursor moves when <see cref="JobState"/> applies their events. <see cref="SteadyJob"/> plans frequent
-/// jobs and moves its own copy of the cursor, and <see cref="SavedJobs"/> sets the cursor of a restored job.
-/// </summary>
+/// <summary>Turns due times into executions, or into skips with a reason. The job's cursor is the time through which
+/// this has been done. It moves when <see cref="JobState"/> applies the resulting events. <see cref="SteadyJob"/> plans
+/// frequent jobs and moves its own copy of the cursor, and <see cref="SavedJobs"/> sets the cursor of a restored
+/// job.</summary>
 public static class Planning
 {
     public const string SchedulerUnavailableCause = "no scheduler or no store was there to start it";
@@ -17,9 +16,7 @@ public static class Planning
     public static void Plan(Decision decision, string cause = SchedulerUnavailableCause) =>
         PlanThrough(decision, decision.Context.Horizon, cause);
 
-    /// <summary>
-    /// Plans only past due times and arms nothing ahead, because later ones are subject to the change being applied.
-    /// </summary>
+    /// <summary>Arms nothing ahead, because future due times are subject to the change being applied.</summary>
     internal static void PlanOnlyDue(Decision decision) =>
         PlanThrough(decision, decision.Now, SchedulerUnavailableCause);
 
@@ -106,13 +103,11 @@ public static class Planning
         return Instants.Later(start, again);
     }
 
-    /// <summary>
-    /// Plans or skips one execution at <paramref name="due"/>. Returns false if that must wait for a later call.
-    /// </summary>
+    /// <summary>Plans or skips one due time. Returns false if the decision must wait for a later call.</summary>
     internal static bool PlanOne(Decision decision, DateTimeOffset due, Trigger trigger)
     {
         var job = decision.Job;
-        // Placing the previous catch-up may have ended an execution, and with it paused the job.
+        // Placing the previous catch-up may have ended an execution and so paused the job.
         if (job.Pause is not null)
             return false;
         if (due > decision.Now && decision.Context.ShouldWaitForNodes(job.Definition.EffectiveTarget, due))
@@ -125,7 +120,7 @@ public static class Planning
             return SkipOne(decision, due, overlap);
 
         var id = ExecutionId.Scheduled(job.Name, due);
-        // Jitter may start later due times before this one, so it must not block their planning.
+        // With jitter, later due times may start first, so this one must not block their planning.
         if (decision.Context.Slots.IsLimited(job.Definition))
             return PlanWithoutNode(decision, id, trigger);
         if (OverlapRules.ChooseNodes(job, decision.Context, id, forced: false) is not { } nodes)
@@ -143,7 +138,7 @@ public static class Planning
             return true;
         }
 
-        // The job's own wait may exceed the misfire threshold, and must not delay later due times.
+        // The job's wait for a node may exceed the misfire threshold, and must not delay later due times.
         if (job.Definition.Target.Wait > TimeSpan.Zero)
             return PlanWithoutNode(decision, id, trigger);
         if (MayFindNode(decision, due, trigger))
@@ -201,7 +196,7 @@ public static class Planning
                 + PendingPlacement.GetNodeGrace(job, decision.Context);
     }
 
-    // Never skip ahead of time: the calendar, schedule or pause may still change, and a due time is settled only once.
+    // Never skip in advance: the calendar, schedule or pause may change, and a skip is final.
     private static bool SkipExcluded(Decision decision, DateTimeOffset due)
     {
         if (due > decision.Now)
@@ -242,8 +237,7 @@ public static class Planning
         }
     }
 
-    // Dependent jobs are notified of only the latest due times, because an outage or a pause may have skipped a
-    // million.
+    // An outage or pause may skip a million due times, so notify dependent jobs of only the latest.
     private static JobEvent.DueTimesSkipped CreateSkippedEvent(
         JobState job,
         PlanningContext context,
@@ -291,10 +285,7 @@ public static class Planning
         return new JobEvent.ExecutionPlanned(job.Name, now, id, trigger, attempts.MoveToImmutable());
     }
 
-    /// <summary>
-    /// When the first attempt on a node starts, for an execution that is to start at <paramref name="startAt"/> and
-    /// gets its nodes now.
-    /// </summary>
+    /// <summary>The start time of a node's first attempt, including the node's offset.</summary>
     internal static DateTimeOffset GetStartTimeOn(
         NodeInfo node,
         JobState job,
@@ -306,7 +297,7 @@ public static class Planning
         var hasOffset = job.Definition.HasNodeOffsets && trigger is Trigger.Schedule or Trigger.CatchUp;
         if (!hasOffset || node.Name == PendingPlacement.PlaceholderNode.Name)
             return startAt;
-        // After an outage or a wait, offsets from the due time would have passed, and all nodes would start together.
+        // After an outage or wait, offset from now instead, or all nodes would start together.
         return Instants.Later(startAt, JobState.TruncateToSecond(now)) + job.Definition.GetNodeOffset(node.Name);
     }
 

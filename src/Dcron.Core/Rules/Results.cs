@@ -9,10 +9,7 @@ namespace Dcron.Core.Rules;
 /// <summary>The rules for attempt results from executors, and for executors that leave the cluster.</summary>
 public static class Results
 {
-    /// <summary>
-    /// The assumed maximum clock skew. An attempt on a lost node counts as not started only if its start time is
-    /// further ahead than this.
-    /// </summary>
+    /// <summary>An attempt on a lost node counts as not started only if its start is further ahead than this.</summary>
     public static readonly TimeSpan ClockTolerance = TimeSpan.FromSeconds(1);
 
     /// <summary>Records an attempt's result. A result for an unknown or finished attempt is ignored.</summary>
@@ -26,7 +23,7 @@ public static class Results
             EndExecutionIfFinished(decision, id.Execution);
     }
 
-    /// <summary>Handles the confirmation that a revoked attempt has not started and never will.</summary>
+    /// <summary>The executor has confirmed that a revoked attempt has not started and never will.</summary>
     public static void HandleDisarmed(Decision decision, AttemptId id)
     {
         var attempt = Find(decision.State, id);
@@ -251,8 +248,7 @@ public static class Results
         );
         if (node is null && NotAllowed.Matches(result))
             return false;
-        // By this node's clock, the start time of a possibly started attempt on a lost node may still be slightly
-        // ahead.
+        // The lost attempt's start time may still be slightly in the future by this node's clock.
         var previous = open.Find(id)!;
         var startAt = retry is { } delay ? decision.Now + delay : Instants.Later(decision.Now, previous.StartAt);
         // If no node is available, the retry is recorded under the old node's name and waits unplaced.
@@ -270,8 +266,8 @@ public static class Results
         return true;
     }
 
-    // After a timeout, the exit code only shows how the command reacted to the signal. A linked executor of release
-    // 0.2.0 reports a success code as a failure; that work is done and must not be repeated.
+    // After a timeout the exit code is ignored, because it only reflects the signal. A linked executor of release 0.2.0
+    // reports a success exit code as a failure, and that completed work must not be repeated.
     private static bool IsRetryable(WorkSpec work, AttemptResult result) =>
         (result, work) switch
         {
@@ -308,8 +304,8 @@ public static class Results
     private static bool MayRunElsewhere(Decision decision, OpenExecution open, AttemptId id)
     {
         var job = decision.Job;
-        // A withdrawn execution's first attempt is planned again from the schedule. A retry belongs to a started
-        // execution, so it is not.
+        // A withdrawn execution's first attempt is planned again from the schedule. A retry is not, because its
+        // execution has started.
         var isPlannedAnew = open.Withdrawn && id.Number == 1;
         return MayStart(job, open)
             && !isPlannedAnew
@@ -318,7 +314,6 @@ public static class Results
             && !IsDroppedWithNode(job, decision.Context, open, id);
     }
 
-    // Whether an unstarted attempt of this execution may still start.
     private static bool MayStart(JobState job, OpenExecution open)
     {
         if (job.Deleted || open.KillReason is not null)
@@ -337,20 +332,20 @@ public static class Results
         && open.Attempts.All(a => a.Result is null or { Outcome: Outcome.Lost })
         && job.Definition.WhyExcluded(open.Due) is not null;
 
-    // An edit may ask for fewer nodes than the execution was planned for.
+    // An edit may have reduced the target's node count since the execution was planned.
     private static bool IsWithinNodeCount(JobState job, OpenExecution open, AttemptId id) =>
         job.Definition.Target.Nodes is not { } wanted
         || open.Attempts.Count(a =>
             a.Id.Number == id.Number && a.Phase is AttemptPhase.Armed or AttemptPhase.Unplaced or AttemptPhase.Ended
         ) < wanted;
 
-    // A job for all nodes need not run on a node that is gone. Only its last remaining attempt waits for a node.
+    // A job that targets all nodes can skip a removed node. Only its last remaining attempt waits for a node.
     private static bool IsDroppableAllNodesAttempt(JobState job, OpenExecution open, AttemptId id) =>
         job.Definition.Target.Nodes is null
         && open.Attempts.Any(a => a.Id != id && a.Phase != AttemptPhase.Unplaced && !a.NeverStarted);
 
-    // A job for all nodes need not run on a drained or stopping node either. A retry belongs to a started execution, so
-    // it moves instead.
+    // A job that targets all nodes skips a drained or stopping node. A retry moves to another node instead, because its
+    // execution has started.
     private static bool IsDroppedWithNode(JobState job, PlanningContext context, OpenExecution open, AttemptId id) =>
         id.Number == 1
         && IsDroppableAllNodesAttempt(job, open, id)

@@ -13,7 +13,7 @@ public static class Rollbacks
 {
     public const string Reason = "the store was rolled back to an earlier state; this may have run before the rollback";
 
-    /// <summary>Settles all work that has no executor and may have started during the missing window.</summary>
+    /// <summary>Skips or ends all work without an executor that may have started in the missing window.</summary>
     internal static void Settle(Decision decision)
     {
         if (FindApplicableRollback(decision) is { } rollback)
@@ -76,8 +76,7 @@ public static class Rollbacks
             ? rollback
             : null;
 
-    // A parent that runs again for the missing window must not repeat this job. A manual run after the rollback does
-    // trigger it.
+    // Rerunning a parent for the missing window must not trigger this job again, but a later manual run does.
     private static bool MayHaveRun(Join join, StoreRollback rollback) =>
         join.At <= rollback.At || (join is { Suffix.Length: 0, Again: false } && join.Due <= rollback.Through);
 }

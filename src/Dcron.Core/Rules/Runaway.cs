@@ -9,10 +9,8 @@ namespace Dcron.Core.Rules;
 /// </summary>
 public static class Runaway
 {
-    /// <summary>The author recorded for such a pause.</summary>
     public const string PausedBy = Definitions.Pause.ByRunawayGuard;
 
-    /// <summary>Pauses the job if it exceeds its rate limit.</summary>
     internal static void PauseIfRunaway(Decision decision)
     {
         if (decision.State is { Deleted: false } job && WhyOverLimit(job, decision.Context, job.Rate) is { } reason)
@@ -52,7 +50,7 @@ public static class Runaway
         if (limit == 0 || count <= limit)
             return false;
 
-        // Evaluate the schedule only above the floor, and only for as many due times as would justify the count.
+        // Evaluate the schedule only above the minimum limit, and stop once it has enough due times to allow the count.
         var factor = context.Runaway.Factor;
         var enough = (count + factor - 1) / factor;
         var from = job.Rate.Since - MisfirePolicy.Threshold;

@@ -25,10 +25,8 @@ public static class SavedJobs
                 )
             );
 
-    /// <summary>
-    /// The job's state without references to nodes or messages. Due times that are only armed return to the schedule,
-    /// and the rest count as settled.
-    /// </summary>
+    /// <summary>The job's state without references to nodes or messages. Future due times that are only armed will be
+    /// planned again, and all others count as handled.</summary>
     public static JobState FromJob(JobState job, DateTimeOffset now)
     {
         var scheduled = job.Open.Where(open => open.IsScheduled).ToList();
@@ -51,8 +49,8 @@ public static class SavedJobs
                     EndedAt = open.Left.IsEmpty ? now : null,
                 }
                 : job.Backfill,
-            // Partitions are read one after another, so a dependent job may have seen a result number that its parent
-            // would reuse.
+            // Partitions are backed up one by one, so a dependent job may have seen a result number that its restored
+            // parent would reuse.
             ParentOutbox = ParentOutbox.None,
             DependentInbox = job.DependentInbox with { UpstreamOffsets = [] },
         };

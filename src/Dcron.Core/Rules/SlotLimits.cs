@@ -12,7 +12,6 @@ public sealed record SlotLimits(int Cluster, ImmutableArray<(JobLabel Label, int
 
     public static readonly SlotLimits None = new(0, []);
 
-    /// <summary>Every limit by its name.</summary>
     public IEnumerable<(string Name, int Max)> All =>
         (Cluster > 0 ? [(AllJobs, Cluster)] : Enumerable.Empty<(string, int)>()).Concat(
             Labels.Select(l => (l.Label.ToString(), l.Max))

@@ -6,8 +6,7 @@ namespace Dcron.Core.Rules;
 /// </summary>
 public sealed class SlotQueue(SlotLimits limits, int partitions)
 {
-    // How long free slots are reserved for a request that needs several. It is limited because the attempts that it
-    // waits for may hang.
+    // Bounds how long free slots are held for a multi-slot request, since running attempts may hang.
     private static readonly TimeSpan MaxReservationTime = TimeSpan.FromMinutes(10);
 
     private readonly ImmutableArray<(string Name, int Max)> all = [.. limits.All];
@@ -26,8 +25,8 @@ public sealed class SlotQueue(SlotLimits limits, int partitions)
     private readonly HashSet<int> reportedPartitions = [];
     private readonly List<Grant> granted = [];
 
-    // Per limit, since when free slots have been reserved, and for which attempt first. That attempt may have been
-    // queued long before.
+    // Per limit, the attempt that free slots were first reserved for, and when. The attempt may have been queued much
+    // earlier.
     private readonly Dictionary<string, (AttemptId For, DateTimeOffset Since)> reservations = new(
         StringComparer.Ordinal
     );
@@ -62,7 +61,6 @@ public sealed class SlotQueue(SlotLimits limits, int partitions)
             ReleaseGrant(grant);
     }
 
-    /// <summary>Grants free slots to the next waiting requests.</summary>
     public ImmutableArray<Grant> GrantNext(DateTimeOffset now)
     {
         if (reportedPartitions.Count < partitions || waiting.Count == 0)
@@ -132,8 +130,8 @@ public sealed class SlotQueue(SlotLimits limits, int partitions)
 
     private bool IsGranted(QueueEntry place) => granted.Exists(g => g.Place.Request.Attempt == place.Request.Attempt);
 
-    // The limits that block an entry. Slots that become free under a full limit are reserved for it, or smaller jobs
-    // could starve a multi-node job.
+    // The limits that block an entry. Slots freed under a full limit are reserved for the entry, so that smaller jobs
+    // cannot starve a multi-node job.
     private List<string> FindBlockingLimits(QueueEntry place, Dictionary<string, AttemptId> kept, DateTimeOffset now)
     {
         var lacking = new List<string>();
@@ -149,7 +147,7 @@ public sealed class SlotQueue(SlotLimits limits, int partitions)
         return lacking;
     }
 
-    // Requests that waited alongside the first share its reservation period.
+    // Requests that were already waiting when the reservation began share its time limit.
     private DateTimeOffset GetReservationStart(string limit, QueueEntry place, DateTimeOffset now)
     {
         if (!reservations.TryGetValue(limit, out var reservation))

@@ -16,15 +16,13 @@ public sealed class SlotState(SlotLimits limits)
     /// <summary>After a change, call <see cref="UpdateUsage"/> for each job whose limits differ.</summary>
     public SlotLimits Limits { get; set; } = limits;
 
-    /// <summary>False if there are no limits and no job is still counted under a removed one.</summary>
+    /// <summary>False if no limit is set and no job is still counted under a removed limit.</summary>
     public bool IsInUse => Limits.Cluster > 0 || !Limits.Labels.IsEmpty || reported.Count > 0;
 
     /// <summary>The latest <see cref="UpdateUsage"/> of each job that holds a slot or waits for one.</summary>
     public IEnumerable<JobSlots> Reported => reported.Values;
 
-    /// <summary>
-    /// Whether any limit applies to a job. Such a job is not armed ahead, because slots are granted at the due time.
-    /// </summary>
+    /// <summary>A job under a limit is not armed ahead, because slots are granted at the due time.</summary>
     public bool IsLimited(JobDefinition job) => !Limits.GetLimitNames(job).IsEmpty;
 
     public ImmutableArray<string> LimitsOf(JobDefinition job) => Limits.GetLimitNames(job);

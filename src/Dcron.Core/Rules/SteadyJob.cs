@@ -5,15 +5,12 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>
-/// A fast path for a job that is due so often that several executions are armed, and whose executions simply succeed in
-/// order. It emits the same events as the rules, but mutates its state in place, because updating a
-/// <see cref="JobState"/> allocates a dozen objects per execution. It declines any other case, and the rules then
-/// continue from its <see cref="State"/>.
-/// </summary>
-/// <remarks>
-/// This is only an optimization. SteadyJobSpec verifies that its events and state equal those of the rules.
-/// </remarks>
+/// <summary>A fast path for a frequent job that has several armed executions, which all succeed in order. It emits the
+/// same events as the general rules, but mutates its state in place, because updating a <see cref="JobState"/>
+/// allocates a dozen objects per execution. In any other case, the general rules continue from its
+/// <see cref="State"/>.</summary>
+/// <remarks>This is only an optimization. SteadyJobSpec verifies that its events and state equal those of the general
+/// rules.</remarks>
 public sealed class SteadyJob
 {
     private const int MinArmed = 2;
@@ -58,10 +55,9 @@ public sealed class SteadyJob
 
     public int ArmedCount => armed.Count;
 
-    /// <summary>Whether its oldest open execution was due by this instant.</summary>
     public bool WasDueBy(DateTimeOffset instant) => armed.TryPeek(out var oldest) && oldest.Due <= instant.UtcTicks;
 
-    /// <summary>Whether it has open executions, and all of them are due within this range.</summary>
+    /// <summary>False if there are no armed executions.</summary>
     public bool IsArmedWithin(DateTimeOffset after, DateTimeOffset through) =>
         armed.Count > 0 && !WasDueBy(after) && cursor <= through;
 
@@ -70,7 +66,6 @@ public sealed class SteadyJob
 
     private (DateTimeOffset Due, DateTimeOffset At) Latest => last[(succeeded - 1) % last.Length];
 
-    // Earliest start for a job that forbids overlap.
     private DateTimeOffset EarliestStart
     {
         get
@@ -184,7 +179,6 @@ public sealed class SteadyJob
         return false;
     }
 
-    /// <summary>The processes on which its attempts are armed.</summary>
     public IEnumerable<Incarnation> Processes => armed.Select(fire => fire.On);
 
     /// <summary>Whether the execution ended while the job was on the fast path.</summary>

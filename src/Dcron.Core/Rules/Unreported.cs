@@ -24,7 +24,6 @@ public static class Unreported
     public static DateTimeOffset? FirstDue(JobDefinition job, DateTimeOffset cursor, DateTimeOffset updatedAt) =>
         job.IsLocal ? job.NextDue(Instants.Later(cursor, updatedAt)) : null;
 
-    /// <summary>Null if no report is overdue.</summary>
     internal static string? WhyOverdue(JobView job, DateTimeOffset now) =>
         job is { Pause: null, Fault: null }
         && FirstDue(job.Definition, job.Cursor, job.UpdatedAt) is { } due

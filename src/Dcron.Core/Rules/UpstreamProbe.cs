@@ -36,10 +36,10 @@ public sealed record UpstreamProbe
 
     private ImmutableHashSet<JobId> Seen { get; init; }
 
-    /// <summary>The next job to check, or null if none is left.</summary>
+    /// <summary>Null if no job is left.</summary>
     public JobId? Next => Remaining.IsEmpty ? null : Remaining.Peek().Job;
 
-    /// <summary>Why no result will arrive. Null until a job has been checked.</summary>
+    /// <summary>Null until a job has been checked.</summary>
     public Cause? Cause { get; private init; }
 
     /// <summary>
@@ -72,7 +72,7 @@ public sealed record UpstreamProbe
         };
     }
 
-    // Whether the job has an open execution for the due time, or a result not yet delivered to its dependent jobs.
+    // Whether the job has an open execution or an undelivered result for the due time.
     private bool IsPending(JobState job) =>
         job.Open.Any(open => open.Due == Due && (open.InPlaceOf ?? open.Id.Suffix ?? "") == Suffix)
         || job.ParentOutbox.Undelivered.Any(end => end.Due == Due && end.Suffix == Suffix);

@@ -39,7 +39,7 @@ public static class WatchedJobs
                 Timeout = job.Timeout,
             };
 
-    /// <summary>Returns the refusal of a client's command, or null if the command is allowed.</summary>
+    /// <summary>Null if the client's command is allowed.</summary>
     /// <param name="hasDeclared">Whether a node is connected. A job whose nodes are all gone may be deleted.</param>
     public static JobReply? RefuseIfRestricted(JobCommand command, JobState? job, Func<string, bool> hasDeclared)
     {

@@ -5,14 +5,11 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Core.RunReports;
 
-/// <summary>
-/// Counts a job's due times from its view and its <see cref="JobSummary"/>, with the same result as
-/// <see cref="Accounting"/> on its full history. Successes and trimmed due times are only counted. It declines a job if
-/// the scheduler may have more information.
-/// </summary>
+/// <summary>Counts a job's due times from its view and its <see cref="JobSummary"/>, with the same result as
+/// <see cref="Accounting"/> on its full history. Successes and trimmed due times are counted without details. A job is
+/// not counted if the scheduler may have more information.</summary>
 /// <param name="now">A time after the views were taken and before the summaries were read.</param>
-/// <param name="isLive">False if the views may be outdated. Their open and pending entries are then not
-/// trusted.</param>
+/// <param name="isLive">If false, the views' open and pending entries are not trusted.</param>
 public sealed class BulkAccounting(RunReportTally tally, RunReportWindow window, DateTimeOffset now, bool isLive)
 {
     private readonly SharedDueTimes shared = new(window.After, window.Through);
@@ -122,12 +119,12 @@ public sealed class BulkAccounting(RunReportTally tally, RunReportWindow window,
         return false;
     }
 
-    // Later due times are pending, even if the history is trimmed beyond them.
+    // Due times after the cursor, now or a pause are pending, even if the history is trimmed past them.
     private DateTimeOffset TrimmedThrough(JobView job, DateTimeOffset mark) =>
         Instants.Earlier(Instants.Earlier(mark, job.Cursor), Instants.Earlier(now, job.Pause?.At ?? now));
 
-    // The view receives outcomes before the history does. A success needs no details; any other difference requires
-    // asking the scheduler.
+    // Outcomes reach the view before the history. A missing success can be added as it is; any other difference
+    // requires asking the scheduler.
     private bool TryAddUnrecorded(JobView job, RecordedRange others)
     {
         var added = 0;
@@ -163,7 +160,6 @@ public sealed class BulkAccounting(RunReportTally tally, RunReportWindow window,
         return true;
     }
 
-    /// <returns>The execution with this ID, or else another one with the same due time.</returns>
     private static RecordedExecution? FindDue(ImmutableArray<RecordedExecution> executions, ExecutionId id)
     {
         RecordedExecution? found = null;
@@ -173,8 +169,8 @@ public sealed class BulkAccounting(RunReportTally tally, RunReportWindow window,
         return found;
     }
 
-    // The scheduler still holds recently trimmed executions, which matters unless the view's outcomes reach further
-    // back. An execution that began after the view was taken may have more attempts.
+    // Recently trimmed executions are still known to the scheduler, and may be missing here unless the view's outcomes
+    // reach further back. An execution that began after the view was taken may have more attempts.
     private bool MayBeIncomplete(JobView job, RecordedRange others)
     {
         if (others.TrimmedThrough > now - (2 * ExecutionFacts.RecordingGrace) && !HasAllRecentOutcomes(job))

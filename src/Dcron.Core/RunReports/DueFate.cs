@@ -11,7 +11,7 @@ public enum Fate
     /// <summary>Succeeded, on the first run or on a rerun.</summary>
     Ran,
 
-    /// <summary>It failed, timed out, was lost, or was killed while it ran.</summary>
+    /// <summary>Failed, timed out, lost, or killed while running.</summary>
     Failed,
 
     /// <summary>Did not start, and the skip was not intended.</summary>
@@ -51,11 +51,11 @@ public sealed record DueFate(JobId Job, Fate Fate, AccountingEntry Entry)
     /// </summary>
     public bool CanRunAgain => IsFailure && !IsBlockedByUpstream && !IsLocal;
 
-    /// <summary>Whether it ended unsuccessfully or was finally skipped, and so can be marked as succeeded.</summary>
+    /// <summary>True if the due time failed or its skip is final.</summary>
     public bool CanBeMarked =>
         !IsLocal && (IsFailure || Fate == Fate.LeftOut) && Entry.Outcome != DueTimeOutcome.Pending;
 
-    /// <summary>Whether it belongs to a per-node crontab line, which only its own node can run.</summary>
+    /// <summary>Such a due time can be run only by the line's own node.</summary>
     public bool IsLocal { get; init; }
 
     /// <summary>The upstream job that the reason names, in the format of <see cref="Cause.Text"/>.</summary>
@@ -98,7 +98,7 @@ public sealed record DueFate(JobId Job, Fate Fate, AccountingEntry Entry)
         var own = runs.Where(run => (run.InPlaceOf ?? run.Id).Suffix == suffix).ToList();
         if (own.Count == 0)
             return null;
-        // As in Accounting, only a later rerun overrides a mark.
+        // As in Accounting, only a later rerun overrides a run that was marked as succeeded.
         var isMarked = own.Exists(IsMark);
         // An unfinished rerun does not record which execution it replaces.
         var latest = own.Concat(runs.Where(run => run is { Outcome: null, Trigger: Trigger.Backfill }))

@@ -55,7 +55,7 @@ public sealed record ReportedAlert(AlertKind Kind, ImmutableArray<JobId> Jobs, s
                 .Select(a => new Alert(AlertWords.ParseKind(a.Kind), name.Value, a.At, a.Cause))
                 .ToList();
 
-            // A failed job has usually missed its deadline too. Do not count that as a second problem.
+            // A failed job has usually missed its deadline too, which is not a separate problem.
             bool IsSeparateProblem(Alert alert) =>
                 !explained.Contains(name)
                 || alert.Kind is AlertKind.Late or AlertKind.TooLong or AlertKind.TooShort or AlertKind.Paused;

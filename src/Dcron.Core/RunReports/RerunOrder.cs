@@ -10,9 +10,7 @@ namespace Dcron.Core.RunReports;
 /// </summary>
 public static class RerunOrder
 {
-    /// <summary>
-    /// How long to wait for a dependent step to start. It never starts if its job has forgotten that due time.
-    /// </summary>
+    /// <summary>How long to wait for a dependent job. It never starts if it no longer tracks the due time.</summary>
     public static readonly TimeSpan DependentStartTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>Whether every job of the workflow has finished all due times before this one.</summary>
@@ -29,7 +27,7 @@ public static class RerunOrder
         job.Definition.Overlap is OverlapPolicy.Skip or OverlapPolicy.Replace
         && job.Open.Any(open => open.Id.Due <= now);
 
-    // No execution is open between the end of a parent and the start of its dependent job.
+    // Covers the gap between a parent's end and its dependent job's start, when no execution is open.
     private static bool IsAboutToStart(
         JobView job,
         Dictionary<JobId, JobView> jobs,

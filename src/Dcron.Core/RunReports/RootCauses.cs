@@ -5,7 +5,7 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Core.RunReports;
 
-/// <summary>Why a due time went wrong.</summary>
+/// <summary>Why a due time failed or did not run.</summary>
 /// <param name="IsShared">Whether the same text from other jobs implies the same cause. That is not true of "exit code
 /// 1".</param>
 public sealed record Diagnosis(string Text, bool IsShared)
@@ -96,11 +96,11 @@ public static class RootCauses
         (string, bool, string, JobId?) KeyOf(DueFate root)
         {
             var (text, isShared) = Diagnose(root);
-            // A mark's note is written by a user, so it is compared verbatim.
+            // The note of a run marked as succeeded is user text, so compare it verbatim.
             if (root.Fate == Fate.Marked)
                 return (RunReportWords.State(root), false, text, null);
 
-            // The normalized shape ignores digits, which would group reasons about web1 with those about web2.
+            // The grouping key ignores digits, so it would merge reasons about nodes web1 and web2.
             if (Unreported.IsReason(text) || StoredReason.IsUnrecorded(text))
                 return (RunReportWords.State(root), false, text, null);
             if (!shapes.TryGetValue((root.Job, text), out var shape))
@@ -125,7 +125,7 @@ public static class RootCauses
         return group.Root.Fate is Fate.Ran or Fate.Marked ? 2 : 3;
     }
 
-    // Walks down through the skipped steps, then up from them to every failure that they wait for.
+    // Finds the skipped downstream steps, then every other upstream failure that blocks them.
     private static RunReportGroup WithBlocked(
         RunReportGroup group,
         Dictionary<(JobId, DateTimeOffset), DueFate> known,
@@ -149,8 +149,8 @@ public static class RootCauses
         return blocked.Count == 0 ? group : group with { Blocked = [.. blocked], OtherBlockers = [.. others] };
     }
 
-    // The reason names the original cause. If that has since been repaired, the cause is an upstream job that is still
-    // failing.
+    // The skip reason names the job that first failed. If that job has since been repaired, the root cause is another
+    // upstream job that is still failing.
     private static DueFate FindRootCause(
         DueFate due,
         Dictionary<(JobId, DateTimeOffset), DueFate> known,

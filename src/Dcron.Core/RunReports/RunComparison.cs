@@ -25,7 +25,7 @@ public sealed record RunComparison(
     /// <summary>Job fields that differ between the two revisions, if both are still stored.</summary>
     public ImmutableArray<Difference> Edits { get; init; } = [];
 
-    /// <summary>Authors of the edits, if the audit log has them.</summary>
+    /// <summary>Empty if the audit log does not have them.</summary>
     public ImmutableArray<string> Authors { get; init; } = [];
 
     /// <summary>
@@ -48,7 +48,6 @@ public sealed record RunComparison(
                 $"edited by {string.Join(" and ", Authors)}{(at is null ? "" : $", {window.FormatTime(at.Value)}")}",
         };
 
-    /// <summary>Whether the lines contain more than the cause, which is already displayed.</summary>
     public bool HasLinesBeyond(string cause) => Lines.Any(line => line.Trim() != cause);
 
     /// <summary>Compares two runs. Both must include their output.</summary>

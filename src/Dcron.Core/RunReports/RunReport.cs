@@ -57,7 +57,7 @@ public sealed class RunReportCounts
 
     public long this[Fate fate] => counts[(int)fate];
 
-    /// <summary>The first three outcomes always, and the others if their count is not zero.</summary>
+    /// <summary>Succeeded, failed and did not run are always shown, the other outcomes only if nonzero.</summary>
     public IEnumerable<Fate> DisplayedFates =>
         Enum.GetValues<Fate>().Where(fate => fate <= Fate.NeverRan || this[fate] > 0);
 
@@ -86,9 +86,8 @@ public sealed record RunReportGroup(string Cause, ImmutableArray<DueFate> Roots,
 
     public ImmutableArray<JobId> Jobs { get; } = [.. Roots.Select(root => root.Job).Distinct()];
 
-    /// <summary>
-    /// The roots to rerun: the latest of each job, up to the number of missed due times that dependent jobs retain.
-    /// </summary>
+    /// <summary>The latest root failures of each job, up to the number of missed due times that dependent jobs
+    /// retain.</summary>
     public ImmutableArray<ExecutionId> Reruns =>
         field.IsDefault
             ? field = [.. Latest(Roots.Where(root => root.CanRunAgain)).Select(root => root.RerunTarget)]
@@ -105,7 +104,6 @@ public sealed record RunReportGroup(string Cause, ImmutableArray<DueFate> Roots,
     /// </summary>
     public ImmutableArray<DueFate> OtherBlockers { get; init; } = [];
 
-    /// <summary>All executions that must be rerun for the blocked steps to run.</summary>
     public IEnumerable<ExecutionId> Repairs =>
         Reruns.IsEmpty ? [] : Reruns.Concat(OtherBlockers.Select(due => due.RerunTarget)).Take(MaxReruns);
 
@@ -119,12 +117,10 @@ public sealed record RunReportGroup(string Cause, ImmutableArray<DueFate> Roots,
 
     public ImmutableArray<ChainStep> Chain => Workflow.Steps;
 
-    /// <summary>
-    /// Compares <see cref="Root"/> with the last successful run. Null if it did not run or did not fail.
-    /// </summary>
+    /// <summary>Null if <see cref="Root"/> did not run or did not fail.</summary>
     public RunComparison? Comparison { get; init; }
 
-    /// <summary>Sentences about later events of the job of <see cref="Root"/>. May be empty.</summary>
+    /// <summary>Describes what has happened to the job of <see cref="Root"/> since. May be empty.</summary>
     public string Since { get; init; } = "";
 
     internal static IEnumerable<DueFate> Latest(IEnumerable<DueFate> roots) =>

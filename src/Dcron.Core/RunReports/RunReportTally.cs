@@ -8,7 +8,7 @@ public sealed class RunReportTally
 {
     private const int MaxSteps = 64;
 
-    // An execution is reported as notable only after it has been open this long.
+    // An execution that is running or waiting is described individually only after this long.
     private static readonly TimeSpan LongOpenThreshold = TimeSpan.FromMinutes(15);
     private static readonly int[] StepMinutes = [1, 2, 5, 10, 15, 30, 60, 120, 180, 360, 720, 1440];
 
@@ -25,7 +25,7 @@ public sealed class RunReportTally
         stepTicks =
             TimeSpan.TicksPerMinute
             * StepMinutes.FirstOrDefault(minutes => length.TotalMinutes <= minutes * MaxSteps, 7 * 1440);
-        // Steps are aligned to round times in the report's time zone.
+        // Buckets are aligned to round times in the report's time zone.
         var first = from.AddTicks(-(TimeZoneInfo.ConvertTime(from, question.Window.Zone).Ticks % stepTicks));
         var count = 1 + (int)(Math.Max(0, (question.Window.Through - first).Ticks) / stepTicks);
         Steps =
@@ -40,16 +40,11 @@ public sealed class RunReportTally
 
     public ImmutableArray<RunReportStep> Steps { get; }
 
-    /// <summary>
-    /// Due times to describe individually. Includes jobs outside the query, because they may have blocked a job within
-    /// it.
-    /// </summary>
+    /// <summary>Includes jobs outside the query, because they may have blocked a job within it.</summary>
     public List<DueFate> Notable { get; } = [];
 
-    /// <summary>Jobs with due times older than their history retention.</summary>
     public SortedSet<JobId> Trimmed { get; } = [];
 
-    /// <summary>Jobs that could not be counted.</summary>
     public SortedSet<JobId> UnreadJobs { get; } = [];
 
     /// <param name="dueTimes">In Unix seconds, ascending.</param>
@@ -82,7 +77,7 @@ public sealed class RunReportTally
         }
     }
 
-    // The last node may start a whole jitter after the first.
+    // With per-node offsets, the last node may start up to the jitter later than the first.
     private static TimeSpan GetLongOpenThreshold(JobDefinition job) =>
         job.HasNodeOffsets ? LongOpenThreshold + job.Jitter : LongOpenThreshold;
 

@@ -68,7 +68,7 @@ public static class RunReportWords
         return $"{group.Title()}{cause}. {group.Consequence()}".TrimEnd();
     }
 
-    /// <summary>When it was due, and where and how it ended.</summary>
+    /// <summary>The group's due times, rerun time, node and failure reason.</summary>
     public static string Circumstances(this RunReportGroup group, RunReportWindow window)
     {
         var first = window.FormatTime(group.Roots.Min(root => root.Due));
@@ -79,7 +79,7 @@ public static class RunReportWords
             group.Root.Fate == Fate.Failed && entry.Reason.Length > 0 && entry.Reason != group.Cause
                 ? $" · {StoredReason.Display(entry.Reason)}"
                 : "";
-        // Without the rerun time, a rerun that fails immediately would look as if it had never started.
+        // Show the rerun time, or a rerun that fails at once would look as if it never started.
         var again = group.Root is { IsRerun: true, Entry.StartedAt: { } at } ? $" · rerun {window.FormatTime(at)}" : "";
         return $"Due {first}{(first == last ? "" : $" to {last}")}{again}{node}{reason}";
     }

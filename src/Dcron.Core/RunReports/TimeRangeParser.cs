@@ -151,8 +151,7 @@ internal sealed class TimeRangeParser(DateTimeOffset now, TimeZoneInfo zone)
                 : null,
         };
 
-    // Caps the duration above the allowed maximum, so that it is still rejected but subtracting it from now cannot
-    // overflow.
+    // Caps the duration at twice the maximum, so it is still rejected but cannot cause an overflow.
     private static TimeSpan? ParseDuration(string text)
     {
         var words = text.Split(' ');

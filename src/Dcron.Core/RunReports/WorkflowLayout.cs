@@ -4,7 +4,7 @@ namespace Dcron.Core.RunReports;
 /// <param name="Step">Null if the slot only carries the edges of <paramref name="Job"/> to a later layer.</param>
 public sealed record GraphSlot(JobId Job, ChainStep? Step)
 {
-    /// <summary>Its share of the layer, relative to the other slots.</summary>
+    /// <summary>The slot's share of the layer, relative to the other slots.</summary>
     public int Weight => Step is null ? 1 : 5;
 }
 

@@ -28,7 +28,6 @@ public enum AfterJoin
 /// </summary>
 public sealed class AfterSchedule : Schedule
 {
-    /// <summary>The maximum number of parents.</summary>
     public const int MaxJobs = 20;
 
     private const string TextPrefix = "after ";
@@ -49,7 +48,6 @@ public sealed class AfterSchedule : Schedule
 
     public AfterJoin Join { get; }
 
-    /// <summary>Whether a recorded schedule text belongs to an <c>after</c> schedule.</summary>
     public static bool IsAfterText(string text) => text.StartsWith(TextPrefix, StringComparison.Ordinal);
 
     public override DateTimeOffset? Next(DateTimeOffset after) => null;

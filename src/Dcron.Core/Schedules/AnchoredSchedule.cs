@@ -28,7 +28,7 @@ public sealed partial class AnchoredSchedule : Schedule
     /// <summary>The first due time, in UTC.</summary>
     public DateTimeOffset Start { get; }
 
-    /// <summary>The start in the schedule's zone. If a clock change skips that time, later days still use it.</summary>
+    /// <summary>The start in the schedule's zone. Later days use this time even if a clock change skipped it.</summary>
     internal DateTime LocalStart { get; }
 
     public override DateTimeOffset? Next(DateTimeOffset after)

@@ -33,7 +33,7 @@ internal sealed class CronFields
 
     public static string[] Split(string text) => text.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries);
 
-    /// <summary>The schedule that is due when either of the two day fields matches.</summary>
+    /// <summary>A schedule text that is due when either the day of month or the day of week matches.</summary>
     public static string EitherDay(string[] fields) =>
         string.Join(
             ' ',

@@ -19,14 +19,12 @@ internal static class CronHints
         return IsProse(text) ? ProseHint : "";
     }
 
-    /// <summary>Whether the text begins with a word that cannot be a cron name.</summary>
+    /// <summary>Whether the text begins with a word too long to be a month or weekday abbreviation.</summary>
     public static bool IsProse(string text) =>
         text.Split(' ', '\t')[0] is { Length: > 3 } word && word.All(char.IsLetter);
 
-    /// <summary>
-    /// A hint for a star whose step exceeds the field's range, where cron would restart the count each time. Null for
-    /// any other field.
-    /// </summary>
+    /// <summary>A hint for <c>*/n</c> where n exceeds the field's range, so cron would not run at that interval. Null
+    /// otherwise.</summary>
     /// <param name="field">0 for the second, 1 for the minute, 2 for the hour.</param>
     public static string? ForOversizedStep(string text, int field)
     {

@@ -1,9 +1,6 @@
 namespace Dcron.Core.Schedules;
 
-/// <summary>
-/// Macros such as <c>@daily</c>. Each means exactly its cron expression, without load spreading, which only <c>H</c>
-/// provides.
-/// </summary>
+/// <summary>Macros such as <c>@daily</c>. Each is a fixed expression; only <c>H</c> spreads load.</summary>
 internal static class CronMacros
 {
     private static readonly Dictionary<string, string> Expansions = new()

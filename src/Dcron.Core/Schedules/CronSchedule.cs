@@ -35,10 +35,9 @@ public sealed class CronSchedule : Schedule
     /// <summary>The normalized Cronos expression, with any macro expanded.</summary>
     internal string Expression { get; }
 
-    /// <summary>Whether the due times depend on the job's name.</summary>
     internal bool IsHashed { get; private init; }
 
-    /// <summary>cron's term for a line whose minute or hour starts with a star.</summary>
+    /// <summary>cron calls such a line a wildcard job.</summary>
     internal bool IsWildcard =>
         CronFields.Split(Text[0] == '@' ? Expression : Text) is [.., var minute, var hour, _, _, _]
         && (minute[0] == '*' || hour[0] == '*');

@@ -5,7 +5,6 @@ namespace Dcron.Core.Schedules;
 /// <summary>Describes cron expressions in English.</summary>
 internal static class CronWords
 {
-    // The maximum number of times of day to list individually.
     private const int MaxTimes = 4;
     private const int MaxDays = 8;
 

@@ -2,10 +2,8 @@ using System.Text.RegularExpressions;
 
 namespace Dcron.Core.Schedules;
 
-/// <summary>
-/// Recognizes other schedulers' expressions among the texts that Dcron rejects. <see cref="ScheduleWarnings"/> covers
-/// those it accepts.
-/// </summary>
+/// <summary>Recognizes other schedulers' expressions that Dcron rejects. <see cref="ScheduleWarnings"/> covers those it
+/// accepts.</summary>
 internal static partial class ForeignSchedules
 {
     private const string AwsCron = "an AWS cron expression";
@@ -23,7 +21,7 @@ internal static partial class ForeignSchedules
         if (translation.TryAdvise(context.Zone.IsUtc ? null : context.TimeZone, context.Job, out var advice))
             return $"'{text}' is {dialect}; in Dcron, {advice}";
 
-        // Six fields with a '?' for a day are also Dcron syntax, so its per-field errors are more helpful.
+        // Six fields with '?' are also Dcron syntax, so Dcron's per-field errors are more helpful.
         return dialect == Quartz && CronFields.Split(text).Length == 6
             ? null
             : $"'{text}' looks like {dialect}, but has no exact equivalent: {advice}";
@@ -73,7 +71,7 @@ internal static partial class ForeignSchedules
                     : Translation.Unsupported("expected a date and time, such as at(2027-01-08T06:00:00)")
             ),
 
-            // Systems Manager also takes a leading seconds field.
+            // AWS Systems Manager also accepts a leading seconds field.
             _ => (
                 AwsCron,
                 (fields.Length == 7 ? QuartzCron.FromQuartz(fields) : QuartzCron.FromAws(fields))
@@ -93,8 +91,8 @@ internal static partial class ForeignSchedules
             }
             : Translation.Unsupported("expected a number of minutes, hours or days, such as rate(5 minutes)");
 
-    // The prefix is the syntax of robfig/cron, as in Kubernetes and Dkron. There either day field may match, and the
-    // week ends on Saturday.
+    // Translates robfig/cron syntax (Kubernetes, Dkron), in which either day field may match and the week ends on
+    // Saturday.
     private static Translation FromPrefixed(string zone, string rest)
     {
         var fields = CronFields.Split(rest);

@@ -16,7 +16,7 @@ internal static partial class HashRanges
     /// <param name="position">The field's index, from 0 (second) to 5 (day of week).</param>
     public static string? Resolve(string field, int position, JobId job)
     {
-        // Do not change this text: that would move the due times of stored jobs.
+        // Do not change the hashed string: that would move the due times of stored jobs.
         var hash = StableHash.Compute($"{job}/H{position}");
         var (_, first, last) = CronFields.FieldRanges[position];
         var items = field.Split(',').Select(item => OccurIn(item) ? Resolve(item, first, last, hash) : item).ToList();

@@ -11,10 +11,7 @@ public sealed class ManualSchedule : Schedule
     public override DateTimeOffset? Next(DateTimeOffset after) => null;
 }
 
-/// <summary>
-/// <c>@reboot</c>: never due by time. The scheduler runs the job once when a cluster starts, not when one of its
-/// machines does.
-/// </summary>
+/// <summary><c>@reboot</c>: runs once when the cluster starts, not when one of its machines boots.</summary>
 public sealed class ClusterStartSchedule : Schedule
 {
     public const string Keyword = "@reboot";

@@ -24,10 +24,9 @@ public abstract class Schedule : IEquatable<Schedule>
     /// </summary>
     public abstract DateTimeOffset? Next(DateTimeOffset after);
 
-    /// <summary>
-    /// The same schedule under cron's daylight-saving rules. If its minute or hour starts with a star, it skips a gap
-    /// and runs in both passes of a repeated hour. Otherwise it runs after the gap, and in the first pass only.
-    /// </summary>
+    /// <summary>The same schedule under cron's daylight-saving rules. If its minute or hour starts with a star, it
+    /// omits the times that a clock change skips, and runs in both passes of a repeated hour. Otherwise it runs right
+    /// after the skipped times, and in the first pass only.</summary>
     public virtual Schedule WithCronDaylightSaving() => this;
 
     /// <summary>
@@ -36,7 +35,7 @@ public abstract class Schedule : IEquatable<Schedule>
     /// </summary>
     internal virtual bool HasSameTimesAs(Schedule other) => Equals(other);
 
-    /// <summary>The hash code that goes with <see cref="HasSameTimesAs"/>.</summary>
+    /// <summary>A hash code consistent with <see cref="HasSameTimesAs"/>.</summary>
     internal virtual int HashOfTimes() => GetHashCode();
 
     public virtual bool Equals(Schedule? other) =>

@@ -13,7 +13,7 @@ public static class ScheduleParser
     internal const string Field = "schedule";
     internal const string ZoneField = "timezone";
 
-    /// <summary>Bounds the work that one text can cause. No reasonable schedule is longer.</summary>
+    /// <summary>Bounds the cost of parsing. No reasonable schedule is longer.</summary>
     internal const int MaxLength = 1000;
 
     private static readonly string[] Keywords =

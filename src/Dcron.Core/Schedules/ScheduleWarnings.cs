@@ -29,7 +29,7 @@ public static class ScheduleWarnings
                 + $"{Advise("AWS", aws)}. To keep it as it is, replace '?' with '*'"
             : null;
 
-    // Weekday 0 has no translation, because it indicates a dialect that numbers days as Dcron does, such as Spring's.
+    // Weekday 0 gives no warning: it implies a dialect that numbers days as Dcron does, such as Spring.
     private static string? CheckQuartzWeekdays(CronSchedule cron, string[] fields) =>
         QuartzCron.FromQuartz(fields) is { Text: { } text } quartz
         && !AreSameWeekdays(CronFields.Split(cron.Expression)[^1], CronFields.Split(text)[^1])

@@ -1,9 +1,7 @@
 namespace Dcron.Core.Schedules;
 
-/// <summary>
-/// A cache of parsed cron schedules. Many jobs share few schedules, and a private copy is a sixth of a job's memory.
-/// Schedules are immutable, so sharing is safe, and a hash collision only causes the evicted one to be parsed again.
-/// </summary>
+/// <summary>Shares parsed cron schedules between jobs, because a private copy is a sixth of a job's memory. Schedules
+/// are immutable, so sharing is safe. A hash collision only causes the evicted schedule to be parsed again.</summary>
 internal static class SharedSchedules
 {
     private static readonly CronSchedule?[] Buckets = new CronSchedule?[1 << 16];

@@ -53,8 +53,7 @@ public static class TimeZones
 
     internal static Func<long, long>? SystemOffsetsOf(string id)
     {
-        // Whether another spelling such as "europe/berlin" is found depends on the file system and on what was looked
-        // up before.
+        // Require the exact ID: whether "europe/berlin" is found depends on the file system and on earlier lookups.
         if (!TimeZoneInfo.TryFindSystemTimeZoneById(id, out var zone) || zone.Id != id)
             return null;
         return utcTicks => zone.GetUtcOffset(new DateTime(utcTicks, DateTimeKind.Utc)).Ticks;

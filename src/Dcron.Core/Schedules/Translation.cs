@@ -10,7 +10,7 @@ internal sealed record Translation(string? Text)
     /// <summary>The zone that the expression names, or null for the job's zone.</summary>
     public string? TimeZone { get; init; }
 
-    /// <summary>The year field, in cron syntax.</summary>
+    /// <summary>In cron syntax.</summary>
     public string Years { get; init; } = "*";
 
     public string? Remark { get; init; }
@@ -65,8 +65,8 @@ internal sealed record Translation(string? Text)
         return true;
     }
 
-    // Cronos needs a start before a step, and rejects a step beyond the field's range, as in 0/60. A crontab also needs
-    // an end.
+    // Cronos needs a start before a step, and rejects a step beyond the field's range, as in 0/60. Crontab syntax also
+    // needs the range's end.
     private static string NormalizeStep(string item, int position)
     {
         if (

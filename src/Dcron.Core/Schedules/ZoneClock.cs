@@ -10,9 +10,7 @@ namespace Dcron.Core.Schedules;
 /// </summary>
 internal sealed class ZoneClock
 {
-    /// <summary>
-    /// The latest supported instant: two days before the maximum, so that adding an offset cannot overflow.
-    /// </summary>
+    /// <summary>Two days before the maximum date, so that adding an offset cannot overflow.</summary>
     public static readonly long LastTick = DateTime.MaxValue.Ticks - (2 * TimeSpan.TicksPerDay);
 
     public static readonly ZoneClock Utc = new(_ => 0);
@@ -44,7 +42,6 @@ internal sealed class ZoneClock
         return null;
     }
 
-    /// <summary>The period that contains this instant.</summary>
     public OffsetPeriod GetPeriodAt(long utcTicks)
     {
         var asked = Volatile.Read(ref lastUsed);
@@ -66,7 +63,7 @@ internal sealed class ZoneClock
     /// </summary>
     public long ToUtcTicks(long localTicks)
     {
-        // No zone is further from UTC than this.
+        // Start two days earlier, which exceeds every zone's UTC offset.
         var stretch = GetPeriodAt(Math.Max(localTicks - (2 * TimeSpan.TicksPerDay), 0));
         while (localTicks >= stretch.End + stretch.Offset && stretch.End < LastTick)
             stretch = GetPeriodAt(stretch.End);

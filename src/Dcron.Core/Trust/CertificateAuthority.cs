@@ -7,12 +7,11 @@ namespace Dcron.Core.Trust;
 /// <summary>A certificate authority with its key.</summary>
 public sealed class CertificateAuthority
 {
-    /// <summary>The default lifetime of a node certificate.</summary>
     public static readonly TimeSpan Lifetime = TimeSpan.FromDays(90);
 
     private const int CaLifetimeYears = 30;
 
-    // Each predecessor adds a kilobyte to every certificate.
+    // Each previous CA adds a kilobyte to every certificate.
     private const int MaxPredecessors = 8;
 
     // Certificates are backdated by this much to tolerate clock skew.
@@ -20,8 +19,8 @@ public sealed class CertificateAuthority
 
     private readonly string key;
 
-    // This CA's certificate, then for each predecessor, newest first, its cross-signature of its successor and its own
-    // certificate.
+    // This CA's certificate, then two per previous CA, newest first: the certificate with which it cross-signed its
+    // successor, and its own.
     private readonly ImmutableArray<X509Certificate2> lineage;
 
     private CertificateAuthority(ImmutableArray<X509Certificate2> lineage, ECDsa key)

@@ -70,7 +70,7 @@ public static class Chains
     public static bool IsRoot(X509Certificate2 certificate) =>
         certificate.SubjectName.RawData.AsSpan().SequenceEqual(certificate.IssuerName.RawData);
 
-    /// <summary>The issuer's name, sanitized for logging because it is untrusted input.</summary>
+    /// <summary>Sanitized for logging, because it is untrusted input.</summary>
     public static string IssuerOf(X509Certificate2 certificate) =>
         Printable(certificate.GetNameInfo(X509NameType.SimpleName, forIssuer: true));
 
@@ -99,8 +99,8 @@ public static class Chains
             : $"the certificate of {NameOf(certificate)} {wrong}; this machine's time is {now:u}";
     }
 
-    // A TLS server does not send its root, and a fingerprint is not a key. So a certificate embeds its issuers in the
-    // extension that normally links to them.
+    // A TLS server does not send its root certificate, and a fingerprint alone cannot verify a signature. So each
+    // certificate embeds its issuers in the Authority Information Access extension.
     internal static X509Extension EmbedIssuers(IEnumerable<X509Certificate2> issuers) =>
         new X509AuthorityInformationAccessExtension(
             ocspUris: null,

@@ -34,7 +34,7 @@ public sealed record ClusterTrust(string Id, long Version, string Authority, Imm
     /// <summary>The nodes that hold the CA's private key.</summary>
     public IEnumerable<TrustedNode> Schedulers() => Admitted().Where(node => node.Roles.Contains(NodeRoles.Scheduler));
 
-    /// <summary>The nodes that answer joins and renewals.</summary>
+    /// <summary>The nodes that handle join and certificate renewal requests.</summary>
     public IEnumerable<TrustedNode> Signers() => Schedulers().Where(node => node.Https.Length > 0);
 }
 

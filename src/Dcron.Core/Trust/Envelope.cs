@@ -21,8 +21,7 @@ public static class Envelope
         return box;
     }
 
-    /// <exception cref="CryptographicException">It was sealed with another key or for another purpose, or was
-    /// modified.</exception>
+    /// <exception cref="CryptographicException">The key or purpose is wrong, or the data was modified.</exception>
     public static byte[] Open(ReadOnlySpan<byte> key, string purpose, ReadOnlySpan<byte> box)
     {
         if (box.Length < HeaderSize)

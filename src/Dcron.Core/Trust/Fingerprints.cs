@@ -10,9 +10,7 @@ public static class Fingerprints
     internal const int Length = 22;
     internal const string Alphabet = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
 
-    /// <summary>
-    /// The fingerprint of the certificate's public key, which is the same for all certificates of that key.
-    /// </summary>
+    /// <summary>Fingerprints the public key, so all certificates of one key have the same value.</summary>
     public static string Compute(X509Certificate2 certificate) =>
         Compute(certificate.PublicKey.ExportSubjectPublicKeyInfo());
 

@@ -26,9 +26,7 @@ public sealed record NodeCredentials(
     public static NodeCredentials ForBuiltInAuthority(X509Certificate2 certificate, ClusterTrust cluster) =>
         new(certificate, Pem.ReadCertificates($"{cluster.Authority}\n{cluster.Next?.Certificate}"), cluster);
 
-    /// <summary>
-    /// The identity that a certificate claims, without validating it. Null if it is not a node certificate.
-    /// </summary>
+    /// <summary>The certificate is not validated. Null if it is not a node certificate.</summary>
     public NodeIdentity? IdentityOf(X509Certificate2 certificate)
     {
         if (RolesByName is null)
@@ -59,7 +57,7 @@ public sealed record NodeCredentials(
             return Refused($"its certificate belongs to another cluster ({identity.Cluster})");
         if (RevokedAt(peer) is { } at)
             return Refused($"the certificate of {identity.Name} was revoked at {at:u}");
-        // A CA is rotated because its key may be compromised, so accept only known nodes meanwhile.
+        // The CA's key may be compromised, so accept only known nodes during a rotation.
         if (Cluster.IsRotating() && !IsListed(peer))
             return Refused($"{identity.Name} is not a known node of the cluster, and a CA rotation is in progress");
         return host is null || MatchesHost(peer, host)
@@ -92,7 +90,7 @@ public sealed record NodeCredentials(
         Uri.CheckHostName(host) != UriHostNameType.Unknown
         && certificate.MatchesHostname(host.Trim('[', ']'), allowWildcards: true, allowCommonName: false);
 
-    // Without a common name, NameOf falls back to other parts of the certificate, depending on the platform.
+    // Without a common name, the subject name falls back to other fields, depending on the platform.
     private static string WhyNoRole(X509Certificate2 peer) =>
         peer
             .SubjectName.EnumerateRelativeDistinguishedNames()

@@ -61,7 +61,7 @@ public static class NodeKeys
         return $"{ExportPublicKey(ephemeral)}.{Convert.ToBase64String(bytes)}.{Convert.ToBase64String(tag)}";
     }
 
-    /// <exception cref="CryptographicException">The text was sealed for another key, or was modified.</exception>
+    /// <exception cref="CryptographicException">The text was encrypted for another key, or was modified.</exception>
     public static string Open(string sealedText, ECDsa key)
     {
         if (sealedText.Split('.') is not [var once, var text, var tag])

@@ -17,7 +17,7 @@ public sealed record Token(string Kind, string Id, string Secret, string? Finger
 {
     public const string Prefix = "dcron_";
 
-    /// <summary>The kind of an invitation.</summary>
+    /// <summary>The <see cref="Kind"/> of a node invitation token.</summary>
     public const string Join = "join";
 
     private const int IdLength = 12;
@@ -70,7 +70,7 @@ public sealed record Token(string Kind, string Id, string Secret, string? Finger
         return token is not null;
     }
 
-    /// <summary>Compares a hash with <see cref="Hash"/> in constant time.</summary>
+    /// <summary>Compares in constant time.</summary>
     public bool Matches(string hash) =>
         CryptographicOperations.FixedTimeEquals(Encoding.ASCII.GetBytes(Hash), Encoding.ASCII.GetBytes(hash));
 

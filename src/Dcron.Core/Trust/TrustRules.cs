@@ -67,8 +67,8 @@ public static class TrustRules
     {
         var cluster = state.Cluster;
         var named = state.Cluster.FindByName(node.Name);
-        // Only an external CA can give a name a new key. An unknown node got its certificate from such a CA, or before
-        // a restore.
+        // A known name can get a new key only from an external CA. An unknown node is accepted: its certificate is from
+        // an external CA or predates a restore.
         if (cluster.FindByKey(node.Key) is { } holder ? holder != named : named is not null && cluster.HasAuthority())
             return state;
         // Nodes that share a certificate would overwrite each other's reports forever, so the newest certificate wins.
@@ -211,11 +211,11 @@ public static class TrustRules
         var next = cluster with
         {
             Nodes = cluster.Nodes.Replace(node, node with { RevokedAt = now }),
-            // A scheduler node knows the CA's key, and that of any CA being introduced, so rotate.
+            // A scheduler node knows the private keys of the current and next CA, so rotate the CA.
             WantsAuthority =
                 cluster.WantsAuthority || (cluster.HasAuthority() && node.Roles.Contains(NodeRoles.Scheduler)),
         };
-        // Any node other than a plain executor could have created an invitation to rejoin with.
+        // Drop unused invitations unless the node is only an executor: it could have created one to rejoin.
         return WithNewVersion(node.Roles is [NodeRoles.Executor] ? state : WithoutOpenInvitations(state), next, now);
     }
 
@@ -235,7 +235,7 @@ public static class TrustRules
         return WithNewVersion(state, state.Cluster with { Next = next with { Signs = true } }, now);
     }
 
-    // The version follows the clock, so that a change after a restore from backup is newer than the nodes' copies.
+    // The version is time-based, so a change after a restore is still newer than the nodes' copies.
     private static TrustState WithNewVersion(TrustState state, ClusterTrust cluster, DateTimeOffset now) =>
         state with
         {
@@ -243,6 +243,5 @@ public static class TrustRules
         };
 }
 
-/// <param name="Members">Names of the nodes that are in the cluster now.</param>
 /// <param name="SharesStore">Whether more than one scheduler node can use the store.</param>
 public sealed record TrustContext(DateTimeOffset Now, ImmutableArray<string> Members, bool SharesStore);

@@ -30,7 +30,7 @@ public sealed record TrustState(
         ];
     }
 
-    /// <summary>Why the invitation does not admit this key, as sentences, or null if it does.</summary>
+    /// <summary>An error message if the invitation does not admit this key, or else null.</summary>
     public string? WhyNotInvited(string id, string hash, string key, DateTimeOffset now)
     {
         const string remedy = "Create a new one with 'dcron node invite'.";

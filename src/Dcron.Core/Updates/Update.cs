@@ -23,8 +23,7 @@ public abstract record Update(DateTimeOffset At)
     public sealed record TermBegan(DateTimeOffset At, long Term, string Node) : Update(At);
 
     /// <summary>A watchdog alarm: the scheduler, or some of its partitions, stopped responding.</summary>
-    /// <param name="What">Describes the unresponsive scheduler or partitions.</param>
-    /// <param name="DueMeanwhile">At least this many due times have passed since its last response.</param>
+    /// <param name="DueMeanwhile">A lower bound.</param>
     public sealed record SchedulerSilent(DateTimeOffset At, long Term, string Node, string What, int DueMeanwhile)
         : Update(At);
 }

@@ -58,7 +58,6 @@ public sealed record CronFlavor(string Name, string Title, ImmutableArray<string
     /// <summary>A command that cannot enter its home directory does not start.</summary>
     public bool NeedsHome { get; private init; }
 
-    /// <summary>Root's lines in system crontabs also get a PAM session.</summary>
     public bool UsesPamForSystemRoot { get; private init; } = true;
 
     public ImmutableArray<string> PamServices { get; private init; } = ["cron"];
@@ -77,15 +76,12 @@ public sealed record CronFlavor(string Name, string Title, ImmutableArray<string
     /// </summary>
     public bool ReadsAnyFileName { get; private init; }
 
-    /// <summary>Whether a syntax error disables the whole file, rather than only its line.</summary>
     public bool IgnoresBrokenFile { get; private init; } = true;
 
     /// <summary>Without <c>cron.allow</c> and <c>cron.deny</c>, every user may have a crontab.</summary>
     public bool AllowsAllByDefault { get; private init; } = true;
 
-    /// <summary>
-    /// Its <c>crontab</c> command expects three header lines in a user's file, and does not show them.
-    /// </summary>
+    /// <summary>Whether the <c>crontab</c> command expects and hides three header lines in a user's file.</summary>
     public bool HidesSpoolHeader { get; private init; } = true;
 
     /// <summary>Matches <c>ID</c> first, then <c>ID_LIKE</c>. An unknown system gets Debian's flavor.</summary>

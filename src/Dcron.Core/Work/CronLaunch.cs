@@ -8,9 +8,7 @@ public sealed record CronLaunch
 {
     public CronFlavor Flavor { get; init; } = CronFlavor.Debian;
 
-    /// <summary>
-    /// The file and line that <c>dcrond --crontab</c> names in its log. Null if the run is not logged.
-    /// </summary>
+    /// <summary>The file and line that <c>dcrond --crontab</c> logs. Null if the run is not logged.</summary>
     public (string File, int Line)? LogLocation { get; init; }
 
     /// <summary>The program that mails the output, or null to send no mail.</summary>

@@ -2,10 +2,8 @@ using System.Net;
 
 namespace Dcron.Core.Work;
 
-/// <summary>
-/// Applies curl's interpretation of <c>no_proxy</c> to a proxy. .NET supports neither <c>*</c>, networks, nor a domain
-/// without a leading dot.
-/// </summary>
+/// <summary>Applies curl's rules for <c>no_proxy</c>, because .NET does not support <c>*</c>, networks, or a domain
+/// without a leading dot.</summary>
 public sealed class ProxyRules(IWebProxy inner, string noProxy) : IWebProxy
 {
     private readonly string[] entries = noProxy.Split([',', ' ', '\t'], StringSplitOptions.RemoveEmptyEntries);

@@ -21,9 +21,7 @@ public sealed record ShellWork : WorkSpec
 {
     public const string KindName = "shell";
 
-    /// <summary>
-    /// As <see cref="WorkingDirectory"/> or its first segment, this means the home directory of the job's account.
-    /// </summary>
+    /// <summary>At the start of <see cref="WorkingDirectory"/>, the home directory of the job's account.</summary>
     public const string HomeDirectory = "~";
 
     public override string Kind => KindName;

@@ -48,7 +48,7 @@ public static class YamlDocuments
     }
 }
 
-/// <param name="why">Without a full stop.</param>
+/// <param name="why">The error, without a trailing period.</param>
 public sealed class UnreadableYamlException(int line, int column, string why)
     : Exception($"line {line}, column {column}: {why}")
 {

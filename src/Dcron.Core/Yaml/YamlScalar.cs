@@ -37,9 +37,7 @@ internal static partial class YamlScalar
 
     private static bool IsNull(string text) => text is "" or "~" or "null" or "Null" or "NULL";
 
-    /// <summary>
-    /// Whether the unquoted text would be read as something else, by this parser or by a YAML 1.1 parser.
-    /// </summary>
+    /// <summary>Whether this parser or a YAML 1.1 parser would misread the text without quotes.</summary>
     public static bool NeedsQuotes(string text)
     {
         if (text is "" or "~" or "<<" or "=")
@@ -124,7 +122,7 @@ internal static partial class YamlScalar
     )]
     private static partial Regex Yaml11LiteralRegex();
 
-    // Exact conversion of a very long integer is slow, so a longer one is read as a floating-point number.
+    // Exact conversion is slow, so integers over 100 digits are read as floating-point.
     [GeneratedRegex("^[-+]?[0-9]{1,100}$", RegexOptions.ExplicitCapture, Timeout.Infinite)]
     private static partial Regex IntegerRegex();
 

@@ -17,7 +17,7 @@ internal sealed class YamlToJson(IParser parser, int maxCopiedBytes)
 {
     private const int MaxDepth = 32;
 
-    // The memory of a parsed JSON token, besides its text.
+    // The memory overhead of a parsed JSON token.
     private const int TokenBytes = 32;
 
     private readonly Dictionary<AnchorName, List<ParsingEvent>> anchors = [];
@@ -197,6 +197,5 @@ internal sealed class YamlToJson(IParser parser, int maxCopiedBytes)
 
     private static YamlException CreateError(ParsingEvent at, string message) => new(at.Start, at.End, message);
 
-    /// <param name="IsCopy">Whether the source replays the target of an alias.</param>
     private sealed record Source(Func<ParsingEvent> Next, bool IsCopy);
 }

@@ -3,10 +3,8 @@ using System.Text.Json;
 
 namespace Dcron.Node.Certificates;
 
-/// <summary>
-/// JSON POST requests to a signing node, for machines that cannot use remoting yet or any longer. Fields may only be
-/// added, with defaults.
-/// </summary>
+/// <summary>The HTTPS requests that a machine sends to a signing node when it cannot use remoting: before it joins, or
+/// after its certificate expires. Fields may only be added, with defaults.</summary>
 internal static class JoinProtocol
 {
     /// <summary>
@@ -50,7 +48,7 @@ internal sealed record JoinRequest(
     string Signature
 );
 
-/// <param name="Settings">As HOCON.</param>
+/// <param name="Settings">The new node's settings, as HOCON.</param>
 /// <param name="StoreGrant">Null if the node should not run etcd.</param>
 internal sealed record JoinAnswer(IssuedCertificate Issued, string Settings, string? StoreGrant);
 

@@ -26,10 +26,7 @@ internal sealed class ReachabilityCheck : IDisposable
 
     public string Nonce { get; } = RandomNumberGenerator.GetHexString(NonceLength);
 
-    /// <summary>
-    /// Returns why the joining machine is not reachable at this address, as a clause, or null if it is. It sends no
-    /// data.
-    /// </summary>
+    /// <summary>Returns why the joining machine is unreachable, as a clause, or null. Sends no data.</summary>
     public static async Task<string?> ProbeAsync(DnsEndPoint address, string nonce, TimeProvider clock)
     {
         const string otherProgram = "another program is listening on that port";

@@ -7,9 +7,7 @@ using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Certificates;
 
-/// <summary>
-/// A <see cref="JoinProtocol"/> client for one node. It sends nothing until the node's certificate is verified.
-/// </summary>
+/// <summary>A <see cref="JoinProtocol"/> client. It sends nothing until the server is verified.</summary>
 internal sealed class SignerClient : IDisposable
 {
     private readonly string address;

@@ -18,7 +18,6 @@ internal abstract class TrustFiles(string folder, NodeCredentials first, TimePro
 
     protected TimeProvider Clock { get; } = clock;
 
-    /// <summary>Held for every change.</summary>
     protected Lock Gate { get; } = new();
 
     public static string FolderIn(string dataDir) => Path.Combine(dataDir, "trust");
@@ -30,7 +29,7 @@ internal abstract class TrustFiles(string folder, NodeCredentials first, TimePro
         {
             if (cluster.Id != Trust.Current.Cluster.Id || cluster.Version <= Trust.Current.Cluster.Version)
                 return;
-            // A revoked node never gets the key of the new authority, which Prepare needs.
+            // A revoked node never gets the new CA's key, which PrepareCredentials needs.
             var updated = Trust.Current with { Cluster = cluster };
             var next = updated.RevokedAt(updated.Certificate) is null ? PrepareCredentials(cluster) : updated;
             WriteCluster(Folder, cluster);
@@ -50,7 +49,7 @@ internal abstract class TrustFiles(string folder, NodeCredentials first, TimePro
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // The next start reads it from the store again.
+            // The next start reads the revocation from the store again.
         }
     }
 

@@ -4,12 +4,9 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Node.Certificates;
 
-/// <summary>
-/// The credentials from the built-in CA that <c>init</c> or <c>join</c> has written. A scheduler node also stores the
-/// CA's key here, and signs certificates.
-/// </summary>
+/// <summary>The credentials from the built-in CA that <c>init</c> or <c>join</c> has written. A scheduler node also
+/// stores the CA's key here, and signs certificates.</summary>
 /// <param name="hosts">The host names that this node's certificate must cover.</param>
-/// <param name="lifetime">The lifetime of the certificates that this node signs.</param>
 /// <exception cref="TrustException">The files cannot be used.</exception>
 internal sealed class TrustFolder(string folder, ImmutableArray<string> hosts, TimeSpan lifetime, TimeProvider clock)
     : TrustFiles(folder, Read(folder), clock)
@@ -87,10 +84,7 @@ internal sealed class TrustFolder(string folder, ImmutableArray<string> hosts, T
     public static string FormatRevokedMessage(string node, DateTimeOffset at) =>
         $"The node {node} {RevokedPhrase} {at:u}. To rejoin, move its data directory elsewhere and join with a new invitation";
 
-    /// <summary>
-    /// Requests a renewal only to learn whether this node is revoked. Returns a signer's revocation message, or null if
-    /// there is none.
-    /// </summary>
+    /// <summary>Requests a renewal only to learn whether this node is revoked. Null if no signer says so.</summary>
     public async Task<string?> AskIfRevokedAsync(CancellationToken cancel)
     {
         var answers = await Task.WhenAll(

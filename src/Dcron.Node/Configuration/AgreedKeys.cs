@@ -23,13 +23,10 @@ internal static class AgreedKeys
         "dcron.trash.max-age",
     ];
 
-    // The scheduler must know how long an executor may start work without confirmation.
+    // The scheduler must know the duration of the executors' execution lease.
     private static readonly string[] SharedDurationKeys = ["dcron.executor.warrant"];
 
-    /// <summary>
-    /// The settings that a node with these roles advertises, by key. Values are normalized, so that equal ones have
-    /// equal text.
-    /// </summary>
+    /// <summary>Values are normalized, so that equal values have equal text.</summary>
     public static ImmutableSortedDictionary<string, string> Collect(
         SettingsReader keys,
         IReadOnlyCollection<string> roles

@@ -35,7 +35,7 @@ internal sealed class AlertSettingsReader(SettingsReader all)
         text => ParseSize(text) is 0 or >= MinSize
     );
 
-    // Each of these types has a shorthand channel named after it, for setups that need only one.
+    // A single channel of these types can be configured directly under dcron.alerts.TYPE.
     internal static readonly string[] ShorthandTypes = ["webhook", "slack", "teams", "email"];
 
     private static readonly Expected Types = Expected.OneOf([.. ShorthandTypes, "http"]);
@@ -71,10 +71,7 @@ internal sealed class AlertSettingsReader(SettingsReader all)
     private readonly Dictionary<string, SmtpSettings> mailServers = [];
     private TimeSpan repeat;
 
-    /// <summary>
-    /// The <c>dcron.alerts.smtp</c> settings, read on first use. Channels share the instance, because OAuth tokens are
-    /// cached by it.
-    /// </summary>
+    /// <summary>Read on first use. Channels share the instance, because it keys the OAuth token cache.</summary>
     public SmtpSettings? DefaultSmtp { get; set; }
 
     private int PerHour => root.Number("per-hour", 1, 1_000_000, 60);
@@ -256,7 +253,7 @@ internal sealed class AlertSettingsReader(SettingsReader all)
                 .Select(text => JobLabel.TryParse(text, out var label) ? label : default),
         ];
 
-    // A channel's own server inherits no credential, because that would be sent to another host.
+    // A channel's own SMTP server inherits no credentials: they would leak to another host.
     private SmtpSettings ReadMailServer(SettingsReader? own)
     {
         var shared = root.Under("smtp");

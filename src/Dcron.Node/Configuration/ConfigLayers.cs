@@ -33,7 +33,6 @@ internal static class ConfigLayers
         return read;
     }
 
-    /// <summary>The settings that differ from the defaults.</summary>
     public static IEnumerable<Setting> GetNonDefault(Settings settings) =>
         settings.All.Where(setting =>
             !setting.IsEmptySection && DefaultSettings.Value.Find(setting.Path)?.ToHocon() != setting.ToHocon()

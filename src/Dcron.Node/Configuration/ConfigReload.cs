@@ -70,7 +70,6 @@ internal static class ConfigReload
             throw new ConfigException(Tags, why);
     }
 
-    /// <summary><paramref name="running"/> with the reloadable settings of <paramref name="read"/>.</summary>
     public static NodeConfig Merge(NodeConfig running, NodeConfig read)
     {
         var given = new Settings(

@@ -3,9 +3,7 @@ using Dcron.Runners.Connectors;
 
 namespace Dcron.Node.Configuration;
 
-/// <summary>
-/// Validates the connectors directory, so that an error is reported at startup rather than by a failing job.
-/// </summary>
+/// <summary>Validates the connectors directory at startup, so that errors show before a job fails.</summary>
 internal static class ConnectorKeys
 {
     /// <summary>Adds the connectors tag to an executor's tags if the connectors are installed.</summary>

@@ -108,7 +108,7 @@ internal static class CrontabKeys
         return CronFlavor.All.FirstOrDefault(flavor => flavor.Name == name) ?? SystemCron.Detect().Flavor;
     }
 
-    // Check the owner and permissions, because another user could have created the directory first.
+    // Checks owner and permissions, because another user may have created the directory first.
     private static bool TryCreatePrivate(string folder)
     {
         try

@@ -155,8 +155,7 @@ internal sealed class FallbackConfig
         };
     }
 
-    // A section that is still invalid falls back from the current settings to the last valid ones, and then to the
-    // defaults.
+    // An invalid section falls back to its last valid settings, and then to the defaults.
     private NodeConfig? Read(string? name, HostIdentity? host)
     {
         List<Setting>[] sources = [given, lastValid, []];
@@ -211,7 +210,7 @@ internal sealed class FallbackConfig
         if (trust is not null || !keys.IsSet(TrustSettings.ClusterKey))
             return (trust, null);
 
-        // The node's certificate is enough for HTTPS if another file of its directory is damaged.
+        // If another trust file is damaged, the node's certificate is still enough for HTTPS.
         var own = Path.Combine(TrustFiles.FolderIn(ConfigLayers.DataDirOf(all.All)), TrustFolder.NodeFile);
         try
         {

@@ -58,7 +58,6 @@ internal sealed class KnownKeys
         openSections = [.. this.reference.All.Where(setting => setting.IsEmptySection).Select(setting => setting.Path)];
     }
 
-    /// <summary>The keys under dcron.</summary>
     public static KnownKeys ForDcron(IEnumerable<Setting> references) => new(references);
 
     /// <summary>The keys under akka, from the resources embedded in the Akka assemblies.</summary>
@@ -70,7 +69,6 @@ internal sealed class KnownKeys
         Constraints.GetValueOrDefault(path)
         ?? (this.reference.Find(path) is { IsEmptySection: false } setting ? Expected.From(setting) : null);
 
-    /// <summary>Returns the setting's problem, or null if it is valid.</summary>
     public Problem? Check(Setting setting)
     {
         if (!IsKnown(setting.Path))
@@ -86,7 +84,7 @@ internal sealed class KnownKeys
     /// <summary>The most similar known key, or several joined by "or". Null if none is similar.</summary>
     public string? Suggest(string path)
     {
-        // Look for a missing section first, because it has a larger edit distance than an unrelated sibling key.
+        // Try an omitted section first: by edit distance, an unrelated sibling key would win.
         var typed = HoconPath.Split(path);
         var paths = this.reference.All.Select(s => s.Path);
         var longer = paths

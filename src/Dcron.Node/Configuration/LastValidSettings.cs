@@ -9,12 +9,8 @@ namespace Dcron.Node.Configuration;
 /// <summary>A node's configuration files, as named by <c>--config</c>, and their settings.</summary>
 internal sealed record ConfigFiles(IReadOnlyCollection<string> Names, ImmutableArray<Setting> Settings);
 
-/// <summary>
-/// The last valid file settings of a node with crontabs. The environment and <c>--set</c> are not stored. The only
-/// secrets stored are those of the notification channels, which must report the invalid configuration.
-/// </summary>
-/// <param name="Name">The node's name.</param>
-/// <param name="Fingerprint">See <see cref="FingerprintOf"/>.</param>
+/// <summary>The last valid file settings of a node with crontabs. The environment and <c>--set</c> are not stored. The
+/// only secrets stored are those of the notification channels, which must report the invalid configuration.</summary>
 internal sealed record LastValidSettings(string Name, string Fingerprint, ImmutableArray<Setting> Settings)
 {
     private const string NameKey = "last-valid.name",
@@ -22,7 +18,7 @@ internal sealed record LastValidSettings(string Name, string Fingerprint, Immuta
 
     private static readonly string[] FingerprintedKeywords = ["crontabs", "executor", "include"];
 
-    // Executors prevent jobs from using this directory for output files.
+    // Stored under keys/, where executors do not let jobs write output files.
     public static string FileIn(string dataDir) => Path.Combine(dataDir, "keys", "last-valid.conf");
 
     /// <summary>Returns null if the file is missing or damaged.</summary>
@@ -47,7 +43,7 @@ internal sealed record LastValidSettings(string Name, string Fingerprint, Immuta
         }
     }
 
-    /// <summary>Stores them, or deletes them if the node no longer watches crontabs.</summary>
+    /// <summary>Saves the settings, or deletes the file if the node no longer watches crontabs.</summary>
     /// <exception cref="IOException"/>
     /// <exception cref="UnauthorizedAccessException"/>
     public static void Update(NodeConfig config)
@@ -111,7 +107,7 @@ internal sealed record LastValidSettings(string Name, string Fingerprint, Immuta
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // A shipped file is not found under its bare name, and most nodes have no node.conf.
+            // Expected: a bundled file is named without its path, and most nodes have no node.conf.
         }
 
         return lines;

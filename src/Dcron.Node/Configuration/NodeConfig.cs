@@ -61,19 +61,13 @@ internal sealed record NodeConfig
     /// </summary>
     public bool IsFallback { get; init; }
 
-    /// <summary>
-    /// TLS is configured but no certificate is usable, so the HTTP port stays closed. Only set in a fallback
-    /// configuration.
-    /// </summary>
+    /// <summary>Fallback only: TLS is configured without a usable certificate, so HTTP stays closed.</summary>
     public bool LacksCertificate { get; init; }
 
     /// <summary>Null if the configuration was not loaded from files.</summary>
     public ConfigFiles? Files { get; init; }
 
-    /// <summary>
-    /// The machine that the node's name is derived from. Null if the name is configured or comes from the node's
-    /// certificate.
-    /// </summary>
+    /// <summary>Null if the node's name is configured or comes from its certificate.</summary>
     public required HostIdentity? NamedAfter { get; init; }
 
     public string CrontabFolder => Path.GetFullPath(Path.Combine(DataDir, $"{Name}.crontabs"));
@@ -104,7 +98,7 @@ internal sealed record NodeConfig
     /// <summary>The URL at which browsers reach the node behind a proxy, or null.</summary>
     public required Uri? PublicUrl { get; init; }
 
-    /// <summary>The CORS origins that may call the Dkron API. <c>*</c> allows any origin.</summary>
+    /// <summary>The origins that may call the Dkron API. <c>*</c> allows any origin.</summary>
     public required ImmutableArray<string> HttpOrigins { get; init; }
 
     public required AccessSettings Access { get; init; }

@@ -47,7 +47,6 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys dcro
     private readonly List<Problem> problems = [];
     private readonly List<string> warnings = [];
 
-    // Unknown keys that resemble one whose value is secret.
     private readonly HashSet<string> misspelled = [];
 
     private SettingsReader Keys => field ??= new SettingsReader(settings, problems);
@@ -446,15 +445,12 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys dcro
             );
     }
 
-    // These patterns use a timeout instead of the non-backtracking engine, which would have to be compiled at every
-    // startup.
+    // The regexes use a timeout: the non-backtracking engine would be compiled at every startup.
     private const int MatchTimeout = 60_000;
 
     private const long MaxOutput = 2 * 1024 * 1024;
 
-    /// <summary>
-    /// The longest time that replacing a dead scheduler may take with the failure detector of dcron.conf.
-    /// </summary>
+    /// <summary>The longest failover after a scheduler crash, with the failure detector of dcron.conf.</summary>
     private static readonly TimeSpan MaxFailoverTime = TimeSpan.FromSeconds(12);
 
     private void ThrowIfProblems()

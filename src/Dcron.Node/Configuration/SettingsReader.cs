@@ -34,7 +34,6 @@ internal sealed class SettingsReader(Settings settings, List<Problem> problems, 
         return Under(key);
     }
 
-    /// <summary>The keys directly below this section.</summary>
     public IEnumerable<string> Keys() =>
         settings
             .Under(section)
@@ -60,7 +59,7 @@ internal sealed class SettingsReader(Settings settings, List<Problem> problems, 
         return Find(key)?.Text is { Length: > 0 } text ? text : otherwise;
     }
 
-    /// <summary>Reads a list. A single string counts as a list of one.</summary>
+    /// <summary>A single string counts as a list of one.</summary>
     public ImmutableArray<string> List(string key) =>
         Find(key)?.List ?? (Find(key)?.Text is { Length: > 0 } text ? [text] : []);
 

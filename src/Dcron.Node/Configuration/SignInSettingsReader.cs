@@ -23,7 +23,6 @@ internal sealed class SignInSettingsReader(SettingsReader keys)
         ClientCertificateSettings.NormalizeSerial(text).All(char.IsAsciiHexDigit)
     );
 
-    /// <param name="authRequired">Whether this node requires authentication.</param>
     /// <param name="https">Whether this node serves HTTPS itself.</param>
     public SignInSettings Read(bool authRequired, bool https)
     {

@@ -58,7 +58,7 @@ internal sealed class StoreSettings(SettingsReader keys, string dataDir, Immutab
         return store;
     }
 
-    // History has its own file because SQLite allows one writer per file, and history must not block the journal.
+    // SQLite allows one writer per file, so history has its own file and never blocks the journal.
     /// <summary>Returns null if the history is in etcd.</summary>
     public SqlStore? ReadHistory()
     {

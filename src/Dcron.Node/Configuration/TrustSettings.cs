@@ -22,17 +22,14 @@ internal sealed class TrustSettings(SettingsReader keys)
         NodeAddress.IsHost
     );
 
-    /// <summary>Whether the node is configured with a certificate, even an unreadable one.</summary>
+    /// <summary>True even if the certificate is unreadable.</summary>
     public static bool IsOn(Settings settings) =>
         settings.Find(ClusterKey)?.Text?.Length > 0 || settings.Find(CertificateKey)?.Text?.Length > 0;
 
     public static IEnumerable<string> GetSeedAddresses(ClusterTrust cluster) =>
         cluster.Schedulers().Select(node => $"akka.tcp://dcron@{node.Remoting}");
 
-    /// <summary>
-    /// Opens the trust files and derives the node name and seeds from them. Returns null if the node has no
-    /// certificate, or on an error.
-    /// </summary>
+    /// <summary>Also derives the node name and seeds. Null if there is no certificate, or on an error.</summary>
     public TrustFiles? Open()
     {
         var own = ReadCertificateFiles("dcron.trust");

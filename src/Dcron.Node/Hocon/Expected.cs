@@ -52,7 +52,6 @@ internal sealed record Expected(string What, string Example, Func<string, bool> 
     public static Expected OneOf(params string[] words) =>
         new("one of " + string.Join(", ", words), words[0], words.Contains);
 
-    /// <summary>Infers the expected type from a default value in reference.conf.</summary>
     public static Expected From(Setting reference)
     {
         if (reference.List is not null)

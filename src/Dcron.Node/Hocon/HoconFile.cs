@@ -15,7 +15,6 @@ internal sealed class HoconFile
     private readonly List<Assignment> assignments = [];
     private int bytesLeft = MaxBytes;
 
-    /// <summary>The directory of the configuration files that come with the program.</summary>
     public static string ShippedFolder => Path.Combine(AppContext.BaseDirectory, "hocon");
 
     /// <param name="below">Lower configuration layers that the file's substitutions can refer to.</param>
@@ -89,7 +88,7 @@ internal sealed class HoconFile
     {
         try
         {
-            // A pipe or a device has no length to check first.
+            // Read in chunks, because a pipe or a device has no length to check first.
             using var file = File.OpenRead(path);
             using var bytes = new MemoryStream();
             var chunk = new byte[MinBytesPerFile];

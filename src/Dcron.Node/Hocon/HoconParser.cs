@@ -75,7 +75,7 @@ internal sealed class HoconParser(
         var path = ParsePath(parent);
         scanner.SkipBlank();
         var appends = scanner.Skip("+=");
-        // Until here, the "key" may be a stray piece of a credential, so the error does not name it.
+        // The supposed key may be a stray piece of a credential, so the error omits it.
         if (!appends && !scanner.IsAt("{") && !scanner.Skip("=") && !scanner.Skip(":"))
             throw scanner.Error(
                 "expected key = value. Put a key or value that has special characters in double quotes",
@@ -142,7 +142,7 @@ internal sealed class HoconParser(
             if (assignments.Count == before)
                 Add(path, [], origin);
             hasSection = true;
-            // Only a substitution or another section can continue it. Anything else is the next statement.
+            // Only a substitution or another section continues the value; anything else ends it.
             scanner.ReadSpace();
             if (!scanner.IsAt("${") && !scanner.IsAt("{"))
                 return;

@@ -16,9 +16,7 @@ internal static class HoconPath
 
     public static string Join(string section, string path) => section.Length == 0 ? path : $"{section}.{path}";
 
-    /// <summary>
-    /// Truncates a path at its first unusual character, because an unknown key may be a misplaced credential.
-    /// </summary>
+    /// <summary>Cuts at the first unusual character: an unknown key may be a misplaced credential.</summary>
     public static string Shorten(string path)
     {
         var plain = string.Concat(path.TakeWhile(c => char.IsLetterOrDigit(c) || c is '-' or '_' or '.' or '"'));

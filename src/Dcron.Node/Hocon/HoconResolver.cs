@@ -1,10 +1,7 @@
 namespace Dcron.Node.Hocon;
 
-/// <summary>
-/// Turns the assignments of a file into settings. As HOCON specifies, a substitution sees the final value of another
-/// key, and the earlier value of its own key.
-/// </summary>
-/// <param name="below">The layers below the file, which substitutions see too.</param>
+/// <summary>Turns the assignments of a file into settings. As HOCON specifies, a substitution sees the final value of
+/// another key, the earlier value of its own key, and the lower layers.</summary>
 internal sealed class HoconResolver(IReadOnlyList<Assignment> assignments, Settings below)
 {
     private const int MaxDepth = 32;

@@ -24,7 +24,7 @@ internal sealed class HoconScanner(string text, string file)
 
     public bool IsAtEnd => at >= text.Length;
 
-    /// <summary>The key to name in error messages, or empty for none.</summary>
+    /// <summary>Empty if there is none.</summary>
     public string Key { get; set; } = "";
 
     public bool IsAtComment => IsAt("#") || IsAt("//");
@@ -50,7 +50,6 @@ internal sealed class HoconScanner(string text, string file)
         return true;
     }
 
-    /// <summary>Skips white space, line ends and comments.</summary>
     public void SkipBlank()
     {
         while (!IsAtEnd && (IsAtComment || char.IsWhiteSpace(text[at])))

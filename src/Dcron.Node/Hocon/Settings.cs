@@ -35,7 +35,8 @@ internal sealed record Setting(string Path, string? Text, ImmutableArray<string>
 /// </summary>
 internal sealed class Settings
 {
-    // Values are kept under their released names, because nodes of different releases exchange and compare them.
+    // Maps each alias to the original key, under which the value is kept, because nodes of different releases exchange
+    // and compare keys.
     public static readonly IReadOnlyDictionary<string, string> Aliases = new Dictionary<string, string>()
     {
         ["dcron.alerts.digests"] = "dcron.alerts.letters",
@@ -56,7 +57,6 @@ internal sealed class Settings
     public IEnumerable<Setting> Under(string section) =>
         PathsUnder(section).Select(path => byPath[path]).Where(setting => !setting.IsEmptySection);
 
-    /// <summary>The value at this path, or all values in the section with that name.</summary>
     public IEnumerable<Setting> At(string path) =>
         Find(path) is { } value ? [value] : PathsUnder(path).Select(inner => byPath[inner]);
 

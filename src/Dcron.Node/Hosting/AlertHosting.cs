@@ -17,7 +17,6 @@ using Dcron.Node.Configuration;
 
 namespace Dcron.Node.Hosting;
 
-/// <summary>Adds alerts to a node.</summary>
 internal static class AlertHosting
 {
     /// <summary>Call this after adding the actor system, which must start first.</summary>
@@ -73,7 +72,7 @@ internal static class AlertHosting
             .AddHostedService<OutageWatch>();
     }
 
-    /// <summary>Call this before adding the scheduler, which messages the subscriber as soon as it starts.</summary>
+    /// <summary>Call before adding the scheduler, which messages the subscriber as soon as it starts.</summary>
     public static AkkaConfigurationBuilder WithChannelSubscriber(
         this AkkaConfigurationBuilder akka,
         IServiceProvider services

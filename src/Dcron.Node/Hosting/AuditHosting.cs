@@ -10,7 +10,6 @@ using Dcron.Storage.Factories;
 
 namespace Dcron.Node.Hosting;
 
-/// <summary>Adds the audit log to a node.</summary>
 internal static class AuditHosting
 {
     private static readonly TimeSpan FinalFlushTimeout = TimeSpan.FromSeconds(2);

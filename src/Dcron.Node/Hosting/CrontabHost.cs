@@ -85,11 +85,9 @@ internal sealed class CrontabHost : IAsyncDisposable
         return started;
     }
 
-    /// <summary>
-    /// Drains after the cluster host has stopped. Both share one drain timeout, so crontabs do not prolong a shutdown.
-    /// </summary>
-    /// <param name="isRestart">Running commands are left to the next process, if the node adopts them.</param>
-    /// <param name="timeLeft">The remainder of the drain timeout.</param>
+    /// <summary>Drains after the cluster host has stopped. Both share one drain timeout, so crontabs do not prolong a
+    /// shutdown.</summary>
+    /// <param name="isRestart">If true, running commands are left to the next process when adoption is enabled.</param>
     public Task DrainAsync(bool isRestart, TimeSpan timeLeft) =>
         ExecutorShutdown.RunAsync(
             host.Services.GetRequiredService<ActorSystem>(),

@@ -39,10 +39,8 @@ internal static class DcronAccess
             .AddHostedService(s => s.GetRequiredService<AdminTokenImporter>());
     }
 
-    /// <summary>
-    /// Call this before <see cref="SubscribeToTokens"/>. A node that must not keep offline tokens deletes any that
-    /// remain from an earlier configuration.
-    /// </summary>
+    /// <summary>Call before <see cref="SubscribeToTokens"/>. A node that does not need offline tokens deletes any that
+    /// remain from an earlier configuration.</summary>
     public static void KeepOfflineTokens(NodeConfig config, IServiceProvider services)
     {
         var tokens = new OfflineTokens(config.DataDir, TimeProvider.System);

@@ -5,11 +5,9 @@ namespace Dcron.Node.Hosting;
 
 internal static class HttpsNames
 {
-    /// <summary>
-    /// Sets the host names that the node accepts. HTTPS alone does not prevent DNS rebinding, because users click
-    /// through browser warnings. Without authentication, it therefore adds only the names in the certificate at
-    /// startup.
-    /// </summary>
+    /// <summary>Sets the host names that the node accepts. HTTPS alone does not prevent DNS rebinding, because users
+    /// click through browser warnings. So without authentication, only the names in the certificate at startup are
+    /// added.</summary>
     public static ApiSettings WithNamesOf(this ApiSettings settings, NodeConfig config)
     {
         if (!config.ServesHttps)

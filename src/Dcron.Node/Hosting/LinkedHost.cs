@@ -21,9 +21,7 @@ namespace Dcron.Node.Hosting;
 /// </summary>
 internal static class LinkedHost
 {
-    /// <summary>
-    /// Whether this node runs as a linked executor. In <c>auto</c> mode it asks the cluster, without a timeout.
-    /// </summary>
+    /// <summary>In <c>auto</c> mode, this asks the cluster and waits without a timeout.</summary>
     public static async Task<bool> ShouldLinkAsync(NodeConfig config, ILogger log, CancellationToken stop)
     {
         var mode = config.Hocon.GetString(ConnectionRules.Key);

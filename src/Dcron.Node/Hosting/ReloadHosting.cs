@@ -30,8 +30,7 @@ internal static class ReloadHosting
                     .Subscribe(next =>
                     {
                         Apply(applied, next, actors);
-                        // Set after every successful reload, even if no key changed, because a referenced file may have
-                        // changed.
+                        // Applied even if no key changed, because a referenced file may have changed.
                         if (!ReferenceEquals(next.Alerts, applied.Alerts))
                             alerts?.Set(next.Alerts);
                         applied = next;

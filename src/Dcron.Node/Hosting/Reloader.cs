@@ -7,10 +7,7 @@ using ILogger = Serilog.ILogger;
 
 namespace Dcron.Node.Hosting;
 
-/// <summary>
-/// Reloads the configuration of a process. It outlives the hosts, because a handover builds a new one.
-/// </summary>
-/// <param name="started">The configuration with which the process started.</param>
+/// <summary>Reloads the configuration of a process. It outlives the hosts, because a rejoin builds a new one.</summary>
 /// <param name="load">Reads the same sources again.</param>
 internal sealed class Reloader(NodeConfig started, Func<NodeConfig> load, LogLevels levels, ILogger log)
 {
@@ -129,7 +126,7 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> load, LogLev
     {
         try
         {
-            // A node on fallback settings reads all of its configuration with its next attempt to join.
+            // A node on fallback settings rereads its whole configuration at its next join attempt.
             lock (gate)
                 if (!started.IsFallback)
                     Apply(load());
@@ -192,7 +189,7 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> load, LogLev
         if (read.Crontabs.WatchesAny && read.CrontabFolder == before.CrontabFolder)
             SaveLastValidSettings(read);
 
-        // The outcome is logged if either level allows it.
+        // Use the more verbose of the old and new log levels while logging the result.
         var level = LogLevels.LevelOf(next);
         levels.Set((LogEventLevel)Math.Min((int)level, (int)levels.Application.MinimumLevel));
         LogChanges(ConfigReload.ChangedKeys(before, next), pending);

@@ -49,7 +49,7 @@ internal static class NodeLog
             .MinimumLevel.Override("Microsoft", levels.Framework)
             // ASP.NET's handler logs under the name of our subclass.
             .MinimumLevel.Override(typeof(OidcHandler).FullName!, levels.Framework)
-            // Hides its warnings: the keys protect only open pages and are stored in a private directory.
+            // Hide Data Protection warnings: its keys protect only open pages, in a private directory.
             .MinimumLevel.Override("Microsoft.AspNetCore.DataProtection", LogEventLevel.Error)
             .MinimumLevel.Override("Akka", levels.Akka)
             .MinimumLevel.Override("Akka.Remote", levels.Remoting)

@@ -29,7 +29,6 @@ internal sealed class StoreOutageLog
             _ => FindOutage(fault.InnerException),
         };
 
-    /// <summary>Returns the message to log, or null if one was logged recently.</summary>
     public string? Summarize(Exception outage, DateTime at)
     {
         if (loggedAt is { } last && (at - last).Duration() < Interval)

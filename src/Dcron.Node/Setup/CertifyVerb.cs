@@ -76,7 +76,7 @@ internal static class CertifyVerb
         ValidateArguments(folder, nodes, more);
         var authorityFile = Path.Combine(folder, AuthorityFile);
         var rootFile = Path.Combine(folder, RootFile);
-        // Running nodes would refuse the certificates of a new authority.
+        // Never replace an existing CA: running nodes would reject a new CA's certificates.
         var isNew = !File.Exists(authorityFile) && !File.Exists(rootFile);
         var authority = isNew
             ? CertificateAuthority.Create(TrustFolder.AuthorityName, now)

@@ -99,7 +99,7 @@ internal static class JoinVerb
             draft.Set(ManagedEtcdKeys.RunKey, "on");
         var config = draft.BuildConfig();
         NodePorts.Check(config);
-        // The real grant is secret, and comes with the certificate.
+        // Check without the store grant, which is secret and arrives only with the certificate.
         if (runsEtcd)
             await StoreSetup.CheckAsync(config.Storage, joins: true, offer.EtcdVersion);
         return config;

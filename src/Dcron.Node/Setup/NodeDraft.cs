@@ -22,7 +22,7 @@ internal sealed record SetupCall(
     TimeProvider Clock
 )
 {
-    /// <summary>The caller starts the node, so the user needs no next steps.</summary>
+    /// <summary>If true, no next steps are printed.</summary>
     public bool StartsNode { get; init; }
 }
 
@@ -57,7 +57,7 @@ internal sealed class NodeDraft
 
     public string DataDir { get; }
 
-    /// <summary>The hosts to put in the node's certificate. The first is the advertised address.</summary>
+    /// <summary>The first is the advertised address.</summary>
     public ImmutableArray<string> Hosts { get; private set; } = [];
 
     /// <summary>Null if no roles are configured.</summary>
@@ -85,7 +85,6 @@ internal sealed class NodeDraft
         }
     }
 
-    /// <summary>Returns the credentials of the node in the data directory, or null if none is set up.</summary>
     public NodeCredentials? FindNode()
     {
         if (NodeFile.ExistsIn(DataDir))
@@ -221,7 +220,7 @@ internal sealed class NodeDraft
         NodeFile.Write(DataDir, settings);
     }
 
-    // The jobs of an existing node may depend on its environment. Every executor creates a .starts file.
+    // An existing node's jobs may rely on inherited variables. Every executor has a .starts file.
     private bool HasRunBefore() =>
         Directory.Exists(DataDir)
         && (Directory.EnumerateFiles(DataDir, "*.starts").Any() || File.Exists(Path.Combine(DataDir, "journal.db")));

@@ -29,7 +29,6 @@ internal sealed class NodeOptions
             HelpName = "FOLDER",
         };
 
-    /// <summary>Converts an option's value to <c>--set</c> syntax.</summary>
     public static string[] AsSetting(string key, string? value) =>
         value is null ? [] : [$"{key}={HoconPath.QuoteText(value)}"];
 

@@ -206,7 +206,7 @@ internal sealed class ServiceCommands(NodeOptions options, TimeProvider clock)
         string[] settings
     )
     {
-        // A service has the variables of the machine, not those of this terminal.
+        // A service gets the machine's environment variables, not this terminal's.
         var environment = Environment.GetEnvironmentVariables(EnvironmentVariableTarget.Machine);
         var config = NodeConfig.Load(files, settings, environment);
         if (files is [] && !NodeFile.ExistsIn(config.DataDir))

@@ -11,8 +11,6 @@ internal sealed record ServiceChange(string Description, Func<CancellationToken,
 }
 
 /// <summary>The changes that a command previews and then applies.</summary>
-/// <param name="Caveat">A notice to show before the confirmation prompt.</param>
-/// <param name="Result">The message to show after the changes are applied.</param>
 internal sealed record ServicePlan(IReadOnlyList<ServiceChange> Changes, string Caveat, string Result)
 {
     public async Task ShowAsync(TextWriter output)

@@ -1,10 +1,7 @@
 namespace Dcron.Node.Setup;
 
-/// <summary>
-/// What <c>service install</c> records in the unit file, so that <c>uninstall</c> can undo it. systemd ignores that
-/// section.
-/// </summary>
-/// <param name="Masked">The cron units that the installation masked.</param>
+/// <summary>What <c>service install</c> records in the unit file's [X-Dcron] section, which systemd ignores, so that
+/// <c>uninstall</c> can undo it.</summary>
 /// <param name="Stopped">The masked units that were running.</param>
 internal sealed record ServiceUnit(bool ReplacesCron, string[] Masked, string[] Stopped)
 {

@@ -25,7 +25,7 @@ internal class SystemdMachine(TimeProvider clock, string root = "/")
 
     public string ResolvePath(string absolute) => Path.Join(root, absolute.TrimStart('/'));
 
-    /// <summary>Returns a unit's properties, even if the unit does not exist.</summary>
+    /// <summary>Succeeds even if the unit does not exist.</summary>
     public async Task<ILookup<string, string>> ShowAsync(string unit)
     {
         var shown = await RunAsync(
@@ -35,9 +35,7 @@ internal class SystemdMachine(TimeProvider clock, string root = "/")
         return shown.Split('\n').Select(line => line.Split('=', 2)).ToLookup(pair => pair[0], pair => pair[^1]);
     }
 
-    /// <summary>
-    /// Waits until early in a minute, because neither daemon runs a minute that begins during the handover.
-    /// </summary>
+    /// <summary>Avoids a minute boundary, because neither daemon runs jobs due during the handover.</summary>
     public async Task WaitForHandoverAsync(CancellationToken cancel)
     {
         while (clock.GetUtcNow().Second is < 3 or > 50)
@@ -96,10 +94,7 @@ internal class SystemdMachine(TimeProvider clock, string root = "/")
         }
     }
 
-    /// <summary>
-    /// Waits for the crontab jobs, which appear seconds after cron stops. Times out silently, because there may be
-    /// none.
-    /// </summary>
+    /// <summary>The jobs appear seconds after cron stops. Times out silently, as there may be none.</summary>
     public async Task WaitForLinesAsync(string cli, CancellationToken cancel)
     {
         for (var triesLeft = 10; HasToken && triesLeft > 0 && await ListJobsAsync(cli, cancel) is ""; triesLeft--)

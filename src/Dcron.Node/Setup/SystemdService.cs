@@ -211,7 +211,7 @@ internal sealed class SystemdService(SystemdMachine machine)
         foreach (var name in CronUnits)
         {
             var shown = await machine.ShowAsync(name);
-            // The name may be an alias.
+            // The name may be an alias, so use the unit's ID.
             if (
                 shown["Id"].FirstOrDefault() is not { } id
                 || !shown["LoadState"].Contains("loaded")

@@ -38,7 +38,7 @@ internal static class CrontabContent
         return file.ToArray();
     }
 
-    /// <returns>Null if the file does not exist.</returns>
+    /// <summary>Returns null if the file does not exist.</summary>
     public static byte[]? Read(string path)
     {
         using var file = CommandCalls.OpenUnlocked(path);
@@ -55,7 +55,7 @@ internal static class CrontabContent
         return content.ToArray();
     }
 
-    /// <returns>The reason that it cannot be installed, worded as in cron, or null if it is valid.</returns>
+    /// <summary>Returns why the crontab cannot be installed, worded as in cron, or null if it is valid.</summary>
     public static string? WhyInvalid(byte[] content, string source, Account owner, Action<string>? warn = null)
     {
         if (content.Length > MaxBytes)

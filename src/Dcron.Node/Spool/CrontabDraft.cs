@@ -27,7 +27,7 @@ internal sealed class CrontabDraft
         CrontabContent.Read(Path)
         ?? throw new CrontabException($"crontab: the editor removed {Path}. The crontab is unchanged.");
 
-    /// <returns>An error message, or null if the editor succeeded.</returns>
+    /// <summary>Returns an error message, or null if the editor succeeded.</summary>
     public string? Edit()
     {
         var editor = Variable("VISUAL") ?? Variable("EDITOR") ?? DefaultEditors.FirstOrDefault(File.Exists) ?? "vi";

@@ -69,7 +69,7 @@ internal sealed class CrontabProgram(CrontabArguments arguments, Account caller,
         if (Environment.GetEnvironmentVariable("CRONTAB_NOHEADER") is not ['n' or 'N', ..])
             file = CrontabContent.WithoutHeader(file);
 
-        // On a terminal, these two characters could hide a job. Latin-1 preserves all other bytes.
+        // Backspace and CR could hide a job on a terminal. Latin-1 preserves all other bytes.
         var shown = new StringBuilder(Encoding.Latin1.GetString(file)).Replace("\b", @"\b").Replace("\r", @"\r");
         CommandCalls.Write(Terminal.Output, Encoding.Latin1.GetBytes(shown.ToString()));
     }

@@ -20,8 +20,8 @@ internal sealed class SpoolClient(string path, TimeProvider clock)
                 if (reply is { Code: not SpoolCode.Busy })
                     return reply;
 
-                // Only reads wait for the node. Many scripts treat a failed read as an empty crontab, so the following
-                // write must fail too.
+                // Only reads wait for a stopped node. Many scripts treat a failed read as an empty crontab, so a write
+                // must fail rather than wait and overwrite it.
                 if (reply is null && (request.Code != SpoolCode.Read || clock.GetElapsedTime(start) >= RestartWait))
                     return new(
                         SpoolCode.Unavailable,

@@ -6,16 +6,13 @@ using ILogger = Serilog.ILogger;
 
 namespace Dcron.Node.Spool;
 
-/// <summary>
-/// Serves the <c>crontab</c> command of ordinary users, who cannot reach the spool. The kernel identifies each caller.
-/// </summary>
+/// <summary>Serves <c>crontab</c> for non-root users, who cannot access the spool. The kernel identifies each
+/// caller.</summary>
 internal sealed class SpoolServer : IAsyncDisposable
 {
     public const string SocketPath = "/run/dcron-crontab.sock";
 
-    /// <summary>
-    /// Further connections of a user must retry, so that one user cannot exhaust the connection slots or the CPU.
-    /// </summary>
+    /// <summary>Prevents one user from exhausting the connections or the CPU. Extra clients must retry.</summary>
     public const int MaxPerUser = 2;
 
     private const int MaxConnections = 64;
@@ -197,7 +194,7 @@ internal sealed class SpoolServer : IAsyncDisposable
         return reply;
     }
 
-    // LDAP or a disk may hang. The caller keeps its slot meanwhile, which bounds these threads.
+    // LDAP or a disk may hang. The connection limit bounds the number of these threads.
     private static Task<T> RunOnDedicatedThreadAsync<T>(Func<T> call) =>
         Task.Factory.StartNew(call, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 }

@@ -3,10 +3,7 @@ using Dcron.Actors.Trust;
 
 namespace Dcron.Node.Telemetry;
 
-/// <summary>
-/// Reports the remaining lifetime of the node's certificate, because an operator-supplied certificate must be renewed
-/// manually.
-/// </summary>
+/// <summary>Reports the certificate's remaining lifetime, as operator-supplied ones need manual renewal.</summary>
 internal sealed class CertificateMeter : IDisposable
 {
     private readonly Meter meter = new("Dcron.Trust");

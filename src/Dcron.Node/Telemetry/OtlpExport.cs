@@ -32,7 +32,7 @@ internal sealed class OtlpExport(NodeConfig config, TelemetrySettings settings) 
     private readonly List<ServiceProvider> signals = [];
     private ExportFailures? failures;
 
-    /// <summary>The sink for the node's log.</summary>
+    /// <summary>The Serilog sink that exports the node's log.</summary>
     public OtlpLog LogSink { get; } = new();
 
     public void Start(ILogger log)

@@ -56,7 +56,7 @@ internal sealed class ProbePort : IAsyncDisposable
         return port;
     }
 
-    /// <summary>Reports the readiness of this host from now on.</summary>
+    /// <summary>Makes the readiness probe report on this host from now on.</summary>
     public void TrackHost(IHost host)
     {
         var readiness = host.Services.GetRequiredService<Readiness>();

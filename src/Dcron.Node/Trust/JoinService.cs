@@ -34,7 +34,7 @@ internal sealed class JoinService(
 
     private static readonly TimeSpan BodyTimeout = TimeSpan.FromSeconds(10);
 
-    // A new scheduler node must get the current limits, including any reloaded since startup.
+    // Includes reloaded settings, because a new scheduler node must get the current limits.
     private NodeConfig Config => current.Value;
 
     public Task AnswerAsync(HttpContext http, RequestDelegate next) =>

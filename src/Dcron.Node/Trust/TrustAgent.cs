@@ -27,7 +27,7 @@ internal sealed class TrustAgent(
 
     private long? lastWarningAt;
 
-    // A linked executor has no gossip.
+    // A linked executor has no Cluster extension, so its actor system is checked instead.
     private bool HasEnded =>
         system.TryGetExtension<Cluster>(out var cluster) ? cluster.IsTerminated : system.WhenTerminated.IsCompleted;
 
@@ -75,7 +75,7 @@ internal sealed class TrustAgent(
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        // Refresh in parallel with reporting, so that an unresponsive signer cannot delay a revocation.
+        // Runs in parallel with reporting, so an unresponsive signer cannot delay a revocation.
         var refreshing = Task.CompletedTask;
         while (GetRevocationMessage(config) is null)
         {

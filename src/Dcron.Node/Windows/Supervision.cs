@@ -4,6 +4,5 @@ namespace Dcron.Node.Windows;
 /// <param name="Started">Called once the ports and the store are open.</param>
 internal sealed record Supervision(Action Started, CancellationToken Stop)
 {
-    /// <summary>The default service name.</summary>
     public const string DefaultName = "dcrond";
 }

@@ -27,13 +27,10 @@ public sealed class AttemptStop
 
     public void Kill() => killed.Cancel();
 
-    /// <summary>
-    /// Attributes a failure to a preceding stop request. A success is unchanged, because the work had already finished.
-    /// </summary>
-    /// <remarks>
-    /// A result with a timestamp comes from a shim, which has already classified it. A later stop may have arrived
-    /// while the shim sent its mail.
-    /// </remarks>
+    /// <summary>Attributes a failure to a preceding stop request. A success is unchanged, because the work had already
+    /// finished.</summary>
+    /// <remarks>A result with a timestamp was already classified by a shim. It is kept, because the stop may have
+    /// arrived after the command ended, while the shim was mailing the output.</remarks>
     public RunEnd ApplyStopReason(RunEnd end) =>
         Reason is { } stopped && end is { Outcome: Outcome.Failed, At: null }
             ? end with

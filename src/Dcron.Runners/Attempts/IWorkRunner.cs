@@ -77,10 +77,8 @@ public readonly record struct RunEnd(Outcome Outcome, int? ExitCode, string Reas
     /// <summary>When the work ended, or null if it has just ended.</summary>
     public DateTimeOffset? At { get; init; }
 
-    /// <summary>
-    /// Results for the files that a shim streamed the output to, or null if no shim wrote any. A file without an entry
-    /// lost its shim.
-    /// </summary>
+    /// <summary>Results for the output files that a shim wrote, or null if no shim wrote any. A file has no entry if
+    /// its shim died.</summary>
     public IReadOnlyList<OutputFileResult>? Files { get; init; }
 
     public static RunEnd Succeeded(int? exitCode = null) => new(Outcome.Succeeded, exitCode, "");

@@ -14,7 +14,7 @@ public static class SetUpStep
         }
         catch (CannotStartException fault) when (stop.IsCancellationRequested)
         {
-            // The reason of a stopped attempt only names the timeout or the cancellation.
+            // Log the cause, because a stopped attempt's reason only names the timeout or cancellation.
             run.Output.Append($"[not started: {fault.Message}]\n");
             throw;
         }

@@ -18,7 +18,7 @@ public sealed class ConnectorFolder : AssemblyLoadContext
 
     private static readonly AssemblyName Core = typeof(IConnector).Assembly.GetName();
 
-    // Cached per process, because a rejoining node restarts its executor and librdkafka cannot be unloaded.
+    // Static: a rejoining node restarts its executor, and librdkafka cannot be unloaded.
     private static readonly ConcurrentDictionary<string, IReadOnlyList<IConnector>> Loaded = [];
 
     private readonly AssemblyDependencyResolver resolver;

@@ -82,7 +82,7 @@ internal sealed class ConnectorRunner(IConnector connector) : IWorkRunner
         }
         catch (Exception fault)
         {
-            // The libraries' exception types are unknown here, but the innermost exception always has the cause.
+            // The libraries' exception types are unknown here, but the innermost one has the cause.
             while (fault.InnerException is { } inner)
                 fault = inner;
             return Failed(run, $"{work.Text("url")}: {fault.Message}", null);

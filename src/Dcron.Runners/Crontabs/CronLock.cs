@@ -62,15 +62,13 @@ internal sealed partial class CronLock(CrontabMachine machine, CronFlavor flavor
         return true;
     }
 
-    /// <summary>
-    /// Returns true if this call created the marker, which means that the <c>@reboot</c> lines have not run since boot.
-    /// </summary>
+    /// <summary>Returns true if this call created the marker, so <c>@reboot</c> lines are still due.</summary>
     public bool ClaimReboot()
     {
         var marker = Path.Join(machine.Root, flavor.BootMarker);
         try
         {
-            // The setting may differ from the cron that ran at boot.
+            // Check every flavor: the configured one may differ from the cron that ran at boot.
             if (CronFlavor.All.Any(any => Path.Exists(Path.Join(machine.Root, any.BootMarker))))
                 return false;
             File.OpenHandle(marker, FileMode.CreateNew, FileAccess.Write).Dispose();
@@ -93,7 +91,7 @@ internal sealed partial class CronLock(CrontabMachine machine, CronFlavor flavor
     private void Acquire(bool isNew)
     {
         Dispose();
-        // The runtime opens it close-on-exec. It also locks it, unless its file locking is turned off.
+        // The runtime opens the file close-on-exec, and locks it unless its file locking is disabled.
         held = File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
         if (flock((int)held.DangerousGetHandle(), ExclusiveWithoutWaiting) != 0)
         {

@@ -2,9 +2,7 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Crontabs;
 
-/// <summary>
-/// The machine facts that the watcher needs. Tests replace them so that they never touch the real cron's files.
-/// </summary>
+/// <summary>The machine details that the watcher needs. Tests replace them to avoid cron's real files.</summary>
 internal sealed record CrontabMachine
 {
     /// <summary>The directory that holds <c>etc</c>, <c>run</c> and <c>var</c>.</summary>

@@ -9,7 +9,7 @@ namespace Dcron.Runners.Crontabs;
 /// <param name="Content">Empty unless it is a regular file within the size limit.</param>
 internal sealed record CrontabSnapshot(FileStatus? Entry, FileStatus? Target, byte[] Content)
 {
-    /// <summary>Whether the file is missing, empty or ends mid-line, as it does while being rewritten.</summary>
+    /// <summary>Whether the file is missing, empty or ends mid-line, as during a rewrite.</summary>
     public bool LooksUnfinished =>
         Target is null or { IsRegular: true, Size: <= WatchedFile.MaxBytes } && Content is not [.., (byte)'\n'];
 

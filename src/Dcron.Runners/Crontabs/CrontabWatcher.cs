@@ -200,13 +200,11 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
             Pam = OperatingSystem.IsLinux() && Machine.NodeUid == 0,
         };
 
-    // A container may keep its file at /etc/crontab without having a writable /run.
+    // A standalone file needs no lock: a container may use /etc/crontab with a read-only /run.
     private bool MayRun(TrackedCrontab file) =>
         !file.IsCronPath || cron!.IsHeld || (file.File.IsStandalone && !cron.IsCronRunning);
 
-    /// <summary>
-    /// Records, once per boot, the paths whose <c>@reboot</c> lines are due. Returns false if nothing was claimed.
-    /// </summary>
+    /// <summary>Queues, once per boot, the paths with due <c>@reboot</c> lines. Returns false if none are.</summary>
     private bool ClaimReboot(IEnumerable<string> unlisted)
     {
         var forCron = false;

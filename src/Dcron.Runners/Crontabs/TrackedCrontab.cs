@@ -14,7 +14,7 @@ internal sealed class TrackedCrontab(
 {
     private const int MaxProblems = 10;
 
-    // With one scan per second, these are the next scan and the third one.
+    // With one scan per second, these two delays end at the next scan and at the third one.
     private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(0.5);
     private static readonly TimeSpan UnfinishedSettleTime = TimeSpan.FromSeconds(2.5);
 
@@ -70,9 +70,9 @@ internal sealed class TrackedCrontab(
         Read(accepted!);
     }
 
+    /// <summary>Returns whether the lines or the persisted state may have changed.</summary>
     /// <param name="isFirstScan">On the first scan, a file that was not modified recently is accepted without
     /// waiting.</param>
-    /// <returns>Whether its lines or its memory may have changed.</returns>
     public bool Refresh(string? zone, bool isFirstScan)
     {
         try
@@ -102,7 +102,7 @@ internal sealed class TrackedCrontab(
         if (CrontabSnapshot.Capture(File.Path) is not { } now)
             return null;
 
-        // Compare by content, so that a file that is rewritten unchanged every second still settles.
+        // Compare by content, so that a file rewritten unchanged every second still counts as stable.
         if (pending is null || !pending.Content.AsSpan().SequenceEqual(now.Content))
             pendingSince = clock.GetTimestamp();
         pending = now;

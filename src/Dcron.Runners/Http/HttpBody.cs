@@ -13,7 +13,6 @@ internal sealed class HttpBody(HttpContent content, params OutputBuffer[] output
     /// <summary>Length of the longest byte-order mark.</summary>
     private const int MaxBomLength = 3;
 
-    /// <summary>Bytes read.</summary>
     public long Length { get; private set; }
 
     public async Task ReadAsync(CancellationToken stop)

@@ -31,7 +31,6 @@ internal static class HttpFailures
         };
     }
 
-    /// <summary>The innermost exception's message, which names the cause.</summary>
     public static string InnermostMessage(Exception fault)
     {
         while (fault.InnerException is { } inner)

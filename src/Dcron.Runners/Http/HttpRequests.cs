@@ -30,14 +30,13 @@ internal static class HttpRequests
             AddDefault(request, name, value);
         // .NET resends a request without a body if the server closes the connection, which could run the work twice.
         request.Content ??= new ByteArrayContent([]);
-        // It also resends while waiting for 100 Continue, and servers do not need this header.
+        // .NET also resends while waiting for 100 Continue, and servers do not need this header.
         request.Headers.Remove("Expect");
         if (url.UserInfo is not "")
             request.Headers.Authorization ??= CreateBasicAuthHeader(url.UserInfo);
         return request;
     }
 
-    /// <summary>The headers that identify the attempt.</summary>
     public static IEnumerable<(string Name, string Value)> GetAttemptHeaders(Run run)
     {
         var id = run.Attempt.Id;

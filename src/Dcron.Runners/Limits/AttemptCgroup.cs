@@ -1,6 +1,5 @@
 namespace Dcron.Runners.Limits;
 
-/// <summary>The cgroup of one attempt.</summary>
 public sealed class AttemptCgroup(string folder, AttemptLimits limits, Action<string> remove) : IDisposable
 {
     private const long PeriodMicroseconds = 100_000;
@@ -37,9 +36,7 @@ public sealed class AttemptCgroup(string folder, AttemptLimits limits, Action<st
         Cgroups.Write(folder, "cgroup.procs", $"{pid}");
     }
 
-    /// <summary>
-    /// Kills every process in it, including those that left the attempt's session. Does nothing before Linux 5.14.
-    /// </summary>
+    /// <summary>Kills all its processes, even those outside the attempt's session. No-op before Linux 5.14.</summary>
     public void Kill()
     {
         try

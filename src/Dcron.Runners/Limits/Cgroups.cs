@@ -13,7 +13,7 @@ public sealed class Cgroups
 
     private readonly string folder;
 
-    // Cgroups awaiting removal. One cannot be removed while a job's background processes still run in it.
+    // A cgroup cannot be removed while a job's background processes still run in it.
     private readonly ConcurrentQueue<string> ended;
 
     private Cgroups(string folder)

@@ -12,10 +12,10 @@ internal sealed class EncodedOutput(Encoding encoding, params OutputBuffer[] out
     // UTF-8 passes through unchanged. Invalid bytes are replaced when the output is read.
     private readonly Decoder? decoder = encoding is UTF8Encoding ? null : encoding.GetDecoder();
 
-    /// <summary>Receives the same bytes as the buffers.</summary>
+    /// <summary>Receives the same bytes as the buffers, and prefixes each line.</summary>
     public MarkedLines? Lines { get; init; }
 
-    /// <summary>If set, decodes the output instead of the encoding.</summary>
+    /// <summary>If set, it replaces the encoding for decoding the output.</summary>
     public ConsoleText? Console { get; init; }
 
     /// <summary>

@@ -26,7 +26,6 @@ public sealed class OutputBuffer
         Capacity = capacity;
     }
 
-    /// <summary>Maximum number of bytes kept.</summary>
     public int Capacity { get; }
 
     /// <summary>Bytes written so far, kept or not.</summary>

@@ -26,16 +26,14 @@ public sealed record OutputFile(JobId Job, string Folder, string FullPath, strin
     /// <inheritdoc cref="ExecutionPolicy.CompleteOutputFiles"/>
     public bool AppearsComplete { get; init; }
 
-    /// <summary>
-    /// The temporary path of an incomplete file. Programs that collect <c>*.log</c> or visible files ignore it.
-    /// </summary>
+    /// <summary>The path while incomplete. Programs that collect <c>*.log</c> or visible files ignore it.</summary>
     internal string PartPath =>
         Path.Combine(Path.GetDirectoryName(FullPath)!, $".{Path.GetFileNameWithoutExtension(FullPath)}.tmp");
 
     /// <summary>The file's owner, or null for the node's account.</summary>
     public (uint User, uint Group)? Owner { get; init; }
 
-    /// <summary>Tests replace it with a disk that is full, slow or hung.</summary>
+    /// <summary>Tests replace this to simulate a full, slow or hung disk.</summary>
     internal Action<FileStream, ReadOnlyMemory<byte>> Write { get; init; } =
         static (stream, bytes) => stream.Write(bytes.Span);
 

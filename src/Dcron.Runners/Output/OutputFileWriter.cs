@@ -16,7 +16,7 @@ internal sealed class OutputFileWriter
 
     private const int MaxPending = 128 * 1024;
 
-    // More than the pipes of a command can hold.
+    // Larger than the capacity of a command's pipes.
     private const int MaxPendingAfterExit = 4 * 1024 * 1024;
 
     private const int SliceBytes = 16 * 1024 - 4;
@@ -139,7 +139,7 @@ internal sealed class OutputFileWriter
             abandoned.Token
         );
 
-    /// <returns>The pending output. Empty once the writer is closed and drained.</returns>
+    /// <summary>Returns the pending output, which is empty once the writer is closed and drained.</summary>
     private async Task<ArrayBufferWriter<byte>> SwapAsync(ArrayBufferWriter<byte> used)
     {
         Task more;

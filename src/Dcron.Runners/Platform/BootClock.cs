@@ -7,7 +7,7 @@ namespace Dcron.Runners.Platform;
 /// </summary>
 public interface IBootClock
 {
-    /// <summary>Milliseconds since an instant that is fixed until the machine restarts.</summary>
+    /// <summary>Milliseconds since a fixed instant, which changes only on reboot.</summary>
     long Milliseconds { get; }
 }
 

@@ -24,7 +24,7 @@ public static unsafe partial class CommandCalls
             : throw new IOException($"{path}: {Marshal.GetLastPInvokeErrorMessage()}");
     }
 
-    /// <returns>0 at the end of the input.</returns>
+    /// <summary>Returns 0 at the end of the input.</summary>
     public static int Read(int handle, Span<byte> into)
     {
         while (true)
@@ -51,7 +51,7 @@ public static unsafe partial class CommandCalls
         }
     }
 
-    /// <returns>Null if the group does not exist.</returns>
+    /// <summary>Returns null if the group does not exist.</summary>
     public static uint? FindGroup(string name)
     {
         const int size = 64 * 1024,

@@ -1,9 +1,7 @@
 namespace Dcron.Runners.Platform;
 
-/// <summary>
-/// Timeouts that count timer ticks. A pause of the process or the machine costs one tick, so the awaited work still
-/// gets its time.
-/// </summary>
+/// <summary>Timeouts that count timer ticks. A pause of the process or machine counts as only one tick, so it does not
+/// use up the timeout.</summary>
 internal static class CountedTimeouts
 {
     private const int Ticks = 20;

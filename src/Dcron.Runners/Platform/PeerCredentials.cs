@@ -4,9 +4,7 @@ namespace Dcron.Runners.Platform;
 
 public static class PeerCredentials
 {
-    /// <summary>
-    /// On Linux: the user id of the process at the other end of a Unix socket, as the kernel recorded it.
-    /// </summary>
+    /// <summary>The user id of a Unix socket's peer, as recorded by the kernel. Linux only.</summary>
     public static uint GetUserId(Socket connected)
     {
         const int socketLevel = 1,

@@ -41,7 +41,7 @@ public sealed class ExecutionPolicy
     /// <inheritdoc cref="AllowLists.CheckJob"/>
     public void CheckJob(ArmedAttempt attempt)
     {
-        // Iterates directly instead of building a list, because no-op work passes through here and must not allocate.
+        // Iterates directly, without a list, because no-op work passes here and must not allocate.
         nodeLists.CheckJob(attempt);
         foreach (var (label, lists) in labelLists)
             if (AllowRule.MatchesLabel(label, attempt.Labels))

@@ -58,7 +58,6 @@ internal sealed class SecretMask
         return Encoding.UTF8.GetString([.. mask.Process(Encoding.UTF8.GetBytes(text)), .. mask.Flush()]);
     }
 
-    /// <summary>Creates a mask with the same secrets for another stream.</summary>
     public SecretMask CreateForNewStream() => new(this);
 
     /// <summary>Processes a chunk and returns the masked bytes that are safe to emit.</summary>

@@ -3,10 +3,8 @@ using System.Text.RegularExpressions;
 
 namespace Dcron.Runners.Secrets;
 
-/// <summary>
-/// Finds the passwords inside a secret that is a URL, a JSON or YAML document, a <c>.env</c> file or a connection
-/// string. The format is not known, so every plausible reading of a value is returned.
-/// </summary>
+/// <summary>Finds the passwords inside a secret that is a URL, a JSON or YAML document, a <c>.env</c> file or a
+/// connection string. The format is unknown, so every plausible interpretation is returned.</summary>
 internal static partial class SecretParts
 {
     // Shorter user information without a password is treated as a user name, not a token.
@@ -82,7 +80,7 @@ internal static partial class SecretParts
     )]
     private static partial Regex Credential();
 
-    // The value is a lookahead, since a bare one may contain further names. Braces are ODBC's quotes.
+    // The value is a lookahead, as an unquoted one may contain more names. ODBC quotes with braces.
     [GeneratedRegex(
         """(?<name>(?:pass|pwd|secret|token|key|credential|auth(?!ors?\b)|\bsig)[\w.-]{0,64})["']?\s{0,64}[=:]\s{0,64}"""
             + """(?=(?<quoted>"(?>(?:[^"\\]|\\.|"")*)"|'(?>(?:[^'\\]|\\.|'')*)'|\{(?!\s*")(?>(?:[^}\r\n]|\}\}){1,1024})\})|(?<bare>[^\s{\[][^\r\n]{0,4096}))""",

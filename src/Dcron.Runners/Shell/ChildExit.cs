@@ -12,7 +12,6 @@ internal readonly record struct ChildExit(int? Code, int? Signal)
     /// <summary>Why the process failed to execute the command, or null if it did execute it.</summary>
     public string? StartFailure { get; init; }
 
-    /// <summary>Parses a wait4 status.</summary>
     public static ChildExit FromWaitStatus(int status)
     {
         var signal = status & 0x7f;

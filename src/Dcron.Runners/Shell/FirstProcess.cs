@@ -60,7 +60,8 @@ public static class FirstProcess
         private const int SigHup = 1,
             SigQuit = 3;
 
-        // A terminal sends SIGINT to the node as well, and the node exits immediately on a second one.
+        // SIGINT is forwarded as SIGTERM: a terminal also sends SIGINT to the node, which exits immediately on a second
+        // one.
         private static readonly (PosixSignal Signal, int Number)[] Forwarded =
         [
             (PosixSignal.SIGTERM, LibC.SigTerm),
@@ -84,7 +85,7 @@ public static class FirstProcess
 
         public Task Stopped => stopped.Task;
 
-        /// <returns>Null if the container is stopping, so that no node was started.</returns>
+        /// <summary>Returns null, without starting a node, if the container is stopping.</summary>
         public async Task<(int ExitCode, bool WasRestartRequested)?> RunAsync(ProcessStartInfo start)
         {
             using var process = new Process { StartInfo = start };

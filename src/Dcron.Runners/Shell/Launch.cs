@@ -148,7 +148,7 @@ public sealed record Launch(
 
     private static string DefaultShell => OperatingSystem.IsWindows() ? WindowsCommand.Cmd : "/bin/sh";
 
-    // Returns two parts, because a PAM session's variables override the first but not the second.
+    // A PAM session's variables override <c>Inherited</c> but not <c>Own</c>.
     private static (Dictionary<string, string> Inherited, Dictionary<string, string> Own) BuildEnvironment(
         ShellWork work,
         Run run,

@@ -19,7 +19,7 @@ internal sealed class PipeBacklog(Stream stdout)
     private bool isReading;
     private bool isClosed;
 
-    // Any other stream holds the whole output of a command that has ended.
+    // A stream that is not a pipe holds a finished command's output, so it is always readable.
     private bool IsReadable =>
         stdout is not PipeStream pipe || LibC.IsReadable((int)pipe.SafePipeHandle.DangerousGetHandle());
 

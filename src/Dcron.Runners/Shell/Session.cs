@@ -77,8 +77,8 @@ public static class Session
     private static IEnumerable<ProcessStat> Processes(int session) =>
         EnumerateProcesses(its => its == session).Where(p => p.Session == session);
 
-    // Filter with getsid first. It is much cheaper than reading a /proc file per process, and a replacing run waits for
-    // this scan.
+    // Filters with getsid first, which is much cheaper than reading a /proc file per process. A run that replaces an
+    // overlapping one waits for this scan.
     private static IEnumerable<ProcessStat> EnumerateProcesses(Func<int, bool>? isWanted = null)
     {
         foreach (var folder in Directory.EnumerateDirectories("/proc"))

@@ -18,7 +18,7 @@ public sealed class ShellRunner(Shims? shims = null) : IWorkRunner
 
     internal Unix Unix { get; init; } = Unix.Current;
 
-    /// <summary>The shim's command line with the PAM verb, or empty if this node cannot open PAM sessions.</summary>
+    /// <summary>The command line of the PAM wrapper, or empty if this node cannot open PAM sessions.</summary>
     internal ImmutableArray<string> PamWrapper { get; init; } =
         OperatingSystem.IsLinux() && Account.NodeIsRoot && shims?.Program is [.. var program, ShimProgram.Verb]
             ? program.Add(PamProgram.Verb)

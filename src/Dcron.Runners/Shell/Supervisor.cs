@@ -21,13 +21,12 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
     /// </summary>
     public static readonly TimeSpan OutputGrace = TimeSpan.FromSeconds(1);
 
-    /// <summary>Interval between memory samples.</summary>
     public static readonly TimeSpan MemoryInterval = TimeSpan.FromSeconds(1);
 
     // A .NET timer supports at most about 49 days.
     private static readonly TimeSpan MaxKillGrace = TimeSpan.FromDays(40);
 
-    // Without a sendmail, it only matters whether there is any output.
+    // Without sendmail, one byte is enough: it only matters whether there was any output.
     private readonly OutputSpool? mailBody = command.Mail is { } mail
         ? new(mail.Sendmail is null ? 1 : mail.Limit)
         : null;

@@ -137,7 +137,6 @@ internal sealed class UnixChild : ChildProcess
         exited.TrySetResult(exit);
     }
 
-    /// <summary>Records a memory sample of the process tree.</summary>
     public void RecordMemory(long bytes)
     {
         lock (gate)

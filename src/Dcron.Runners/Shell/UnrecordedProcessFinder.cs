@@ -47,7 +47,7 @@ public sealed class UnrecordedProcessFinder
         }
         catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
         {
-            // The process has exited, or belongs to another user and so not to this node.
+            // The process has exited, or belongs to another user and so was not started by this node.
             return [];
         }
     }

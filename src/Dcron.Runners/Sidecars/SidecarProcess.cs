@@ -31,10 +31,7 @@ public sealed class SidecarProcess
 
     public bool IsAlive => identity.IsAlive;
 
-    /// <summary>
-    /// A caller-defined marker, by which a later node process checks whether the server is still configured as
-    /// required.
-    /// </summary>
+    /// <summary>A caller-defined value that lets a later node process detect an outdated configuration.</summary>
     public string Mark { get; }
 
     private static string Boot => BootId.Current(TimeProvider.System, new BootClock());

@@ -10,10 +10,8 @@ using LinqToDB;
 
 namespace Dcron.Storage.Copy;
 
-/// <summary>
-/// Copies attempts with their output, skips and each job's trim point. Without the trim point, old due times would look
-/// unaccounted for.
-/// </summary>
+/// <summary>Copies attempts with their output, skips, and each job's trim point (the due time up to which its history
+/// was deleted). Without the trim point, old due times would appear to have no result.</summary>
 internal sealed class HistoryCopy(StorageOptions to) : ICopyPart
 {
     private const int PageSize = 100;
@@ -33,8 +31,8 @@ internal sealed class HistoryCopy(StorageOptions to) : ICopyPart
     /// lost.</exception>
     public static async Task PrepareAsync(StorageOptions to, CancellationToken cancel)
     {
-        // The constants are upper bounds for each row's names, numbers and JSON. Packs count double because they get
-        // half of the space.
+        // The constants are upper bounds for each row's names, numbers and JSON. Packs (compressed batches) count
+        // double, because they may use only half of the size limit.
         const string size = """
             SELECT (SELECT total(500 + length(CAST(output || reason || coalesce(request, '') AS BLOB))) FROM dcron_attempts)
                  + (SELECT total(500 + length(reason)) FROM dcron_skips)

@@ -26,13 +26,12 @@ internal sealed class EtcdHistoryKeys(string prefix)
 
     public ByteString PackData(Pack pack) => Key($"d/{pack.Shelf:D3}/{EncodeDescending(pack.Last)}/{pack.Id:x}");
 
-    /// <summary>The first pack header key of a shelf whose packs are due at or before this time.</summary>
+    /// <summary>The first header key of a shelf's packs whose last due time is at or before this time.</summary>
     public ByteString PackHeadsFrom(int shelf, long due) =>
         Key($"p/{shelf:D3}/{EncodeDescending(Math.Max(due, Pack.Earliest))}");
 
     public string PathOfAttempt(ByteString key) => key.ToStringUtf8()[(prefix.Length + "a/".Length)..];
 
-    /// <summary>Parses the execution id from an attempt's path.</summary>
     public static ExecutionId ParseExecutionId(string path)
     {
         var (job, due) = ParseJobAndDueTime(isSkip: false, path);
@@ -105,7 +104,6 @@ internal sealed class EtcdHistoryKeys(string prefix)
     public static long ParseIndexDueTime(ReadOnlySpan<byte> rest) =>
         MaxEncodedDue - long.Parse(rest[..12], NumberStyles.None, CultureInfo.InvariantCulture) - SecondsToEpoch;
 
-    /// <summary>Returns the attempt's path from an <see cref="Output"/> key.</summary>
     public string PathOfOutput(ByteString key)
     {
         var text = key.ToStringUtf8()[(prefix.Length + "o/".Length)..];

@@ -211,6 +211,6 @@ internal sealed class EtcdHistoryReader(EtcdConnection connection, EtcdHistoryKe
         }
     }
 
-    // Key order differs from node order: "n" sorts after "n-1" because '/' follows the name.
+    // Sorts first, because key order differs from node name order: "n/" sorts after "n-1/".
     internal static List<RecordedExecution> Group(IEnumerable<AttemptRow> rows) => AttemptRow.GroupUnsorted([.. rows]);
 }

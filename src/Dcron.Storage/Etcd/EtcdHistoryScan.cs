@@ -188,7 +188,7 @@ internal sealed class EtcdHistoryScan(EtcdConnection connection, EtcdHistoryKeys
 
         public Outcome Outcome => (Outcome)Field(2)!.Value;
 
-        /// <summary>Start delay in milliseconds, as charts compute it for a single-attempt execution.</summary>
+        /// <summary>The start delay as charts compute it for an execution with a single attempt.</summary>
         public long? Lateness => Field(3) == (long)Trigger.Backfill ? null : Field(4) - (Field(5) ?? Due * 1000);
 
         /// <returns>False if the entry is a skip.</returns>

@@ -8,9 +8,8 @@ using Google.Protobuf;
 
 namespace Dcron.Storage.Etcd;
 
-/// <summary>
-/// Deletes old history from etcd in small batches, oldest first. Each job's trim point is recorded before deleting.
-/// </summary>
+/// <summary>Deletes old history from etcd in small batches, oldest first. It first records each job's trim point, the
+/// due time up to which its history is deleted.</summary>
 internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistoryKeys keys, EtcdHistoryReader reader)
 {
     private const string Operation = "Trimming the history";
@@ -329,7 +328,6 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
         );
     }
 
-    /// <param name="FirstAttempts">The first page of the job's attempt keys.</param>
     private sealed record Contents(string Job, RangeResponse FirstAttempts, bool HasSkips);
 
     private readonly record struct TrimCandidate(bool IsSkip, string Path, ByteString Entry);

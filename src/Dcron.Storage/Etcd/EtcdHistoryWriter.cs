@@ -6,10 +6,8 @@ using Google.Protobuf;
 
 namespace Dcron.Storage.Etcd;
 
-/// <summary>
-/// Upserts attempts and skips in parallel batched transactions, with optimistic concurrency. On a conflict it reads the
-/// stored record and keeps the one with the stronger evidence.
-/// </summary>
+/// <summary>Upserts attempts and skips in parallel batched transactions, with optimistic concurrency. On a conflict it
+/// reads the stored record and keeps the more reliable of the two.</summary>
 internal sealed class EtcdHistoryWriter(EtcdConnection connection, EtcdHistoryKeys keys)
 {
     // etcd allows 128 operations per transaction.
@@ -148,8 +146,8 @@ internal sealed class EtcdHistoryWriter(EtcdConnection connection, EtcdHistoryKe
             yield return pack;
     }
 
-    /// <param name="Before">The stored row, or null if there is none or it has not been read.</param>
-    /// <param name="Revision">The stored row's revision, or 0 if there is none.</param>
+    /// <param name="Before">Null if there is no stored row or it has not been read.</param>
+    /// <param name="Revision">0 if there is no stored row.</param>
     private sealed record Pending(
         AttemptRow Row,
         string Path,

@@ -31,7 +31,7 @@ internal sealed class EtcdMemberStore : IMemberStore
         tableKey = Key("cluster/list");
         heartbeatsStart = Key("cluster/beats/");
         heartbeatsEnd = Key("cluster/beats0");
-        // Written with the scheduler's first event, and never deleted.
+        // This key is written with the scheduler's first event, and is never deleted.
         schedulerStreamKey = Key("p/scheduler");
     }
 

@@ -9,9 +9,8 @@ using static Dcron.Storage.Etcd.EtcdExecutionStore;
 
 namespace Dcron.Storage.Etcd;
 
-/// <summary>
-/// Packs in etcd. Each has a small separate header, so that it can be found and sized without reading its data.
-/// </summary>
+/// <summary>Stores packs (compressed batches of results) in etcd. Each has a small separate header, so that it can be
+/// found and sized without reading its data.</summary>
 internal sealed class EtcdPackStore(
     EtcdConnection connection,
     EtcdHistoryKeys keys,
@@ -78,7 +77,7 @@ internal sealed class EtcdPackStore(
                 request.Read(new RangeRequest { Key = keys.PackData(pack) });
             var answer = await WrapErrorsAsync(() => connection.TxnAsync(ReadOperation, request, cancel));
 
-            // A missing pack was folded or trimmed concurrently.
+            // A missing pack was merged into another or trimmed concurrently.
             foreach (var (pack, found) in page.Zip(answer.Responses))
                 if (found.ResponseRange.Kvs is [var kv])
                     yield return pack with
@@ -89,7 +88,7 @@ internal sealed class EtcdPackStore(
         }
     }
 
-    // Each transaction commits only if all old packs that it or a later one touches are unchanged.
+    // Each transaction commits only if the old packs that are not yet replaced are unchanged.
     public Task<bool> ReplaceAsync(IReadOnlyList<Pack> old, IReadOnlyList<Pack> fresh, CancellationToken cancel) =>
         WrapErrorsAsync(async () =>
         {

@@ -13,7 +13,7 @@ public sealed class ClientCertificateCache
         var pem = File.ReadAllText(file);
         lock (gate)
         {
-            // A handshake may still be using the previous one, so its finalizer releases it.
+            // Do not dispose the previous certificate, which a handshake may still be using.
             var current = loaded is { } known && known.Pem == pem ? known.Certificate : Load(pem);
             loaded = (pem, current);
             return current;

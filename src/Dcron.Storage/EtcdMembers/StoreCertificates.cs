@@ -5,11 +5,9 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Dcron.Storage.EtcdMembers;
 
-/// <summary>
-/// The store's CA. It is separate from the cluster's, because etcd accepts any certificate from it and executors must
-/// not have access. Each scheduler node holds the key and signs its own certificate, so it can return unaided after any
-/// downtime.
-/// </summary>
+/// <summary>The store's CA. It is separate from the cluster's, because etcd accepts any certificate from it and
+/// executors must not have access. Each scheduler node holds the key and signs its own certificate, so it can rejoin by
+/// itself after any downtime.</summary>
 public static class StoreCertificates
 {
     private const int AuthorityYears = 50;

@@ -43,7 +43,7 @@ public sealed class StoreFolder(string dataDir)
         return new FileStream(path, options);
     }
 
-    /// <summary>Atomically writes a file that only this user can access.</summary>
+    /// <summary>Only this user can access the written file.</summary>
     public static void Write(string path, string text)
     {
         using var file = CreateFile(path + ".new");

@@ -5,7 +5,6 @@ namespace Dcron.Storage.EtcdMembers;
 /// <summary>The store's status and remedy, for the log, the health check and <c>dcrond store status</c>.</summary>
 public sealed record StoreReport(string Text, bool IsWarning)
 {
-    /// <summary>The store has no quorum.</summary>
     public bool IsDown { get; private init; }
 
     public static StoreReport FromMembers(IReadOnlyList<StoreMember> members)
@@ -67,10 +66,8 @@ public sealed record StoreReport(string Text, bool IsWarning)
     public StoreReport WithWarning(string? warning) =>
         warning is null ? this : this with { Text = $"{warning} {Text}", IsWarning = true };
 
-    /// <summary>
-    /// Adds the plugin's report of sizes and alarms. It is omitted without a quorum, when it only lists an error per
-    /// endpoint.
-    /// </summary>
+    /// <summary>Adds the etcd plugin's report of sizes and alarms. Without a quorum that report is omitted, because it
+    /// only lists an error per endpoint.</summary>
     public EtcdHealth CombineWith(EtcdHealth? plugin)
     {
         if (IsDown)

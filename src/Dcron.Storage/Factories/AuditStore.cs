@@ -5,10 +5,8 @@ using Dcron.Storage.Sql;
 
 namespace Dcron.Storage.Factories;
 
-/// <summary>
-/// Opens the audit log in the journal's database. A change waits for both writes, so auditing adds no dependency on
-/// another server.
-/// </summary>
+/// <summary>Opens the audit log in the journal's database. An audited change needs the journal anyway, so auditing adds
+/// no dependency on another server.</summary>
 public static class AuditStore
 {
     public static IAuditStore Create(StorageOptions config) =>

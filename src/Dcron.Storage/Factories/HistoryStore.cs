@@ -33,7 +33,8 @@ public static class HistoryStore
             ));
     }
 
-    // A node that has left drops the other members one by one, which must not count as their support for a new format.
+    // Empty unless this node is up. A leaving node sees the other members disappear, and must not conclude that all
+    // members support a new format.
     private static IEnumerable<IReadOnlySet<string>> GetMemberRoles(Cluster cluster) =>
         cluster.SelfMember.Status == MemberStatus.Up ? cluster.State.Members.Select(member => member.Roles) : [];
 
@@ -45,8 +46,8 @@ public static class HistoryStore
             { } sql => SqlExecutionStore.OnPostgreSql(sql.ConnectionString, sql.HistoryMaxBytes),
         };
 
-    // Treats a corrupt history as upgraded, so that watched crontabs do not wait for it. The mark only locks out
-    // earlier releases, which refuse a corrupt history anyway.
+    // Treats a corrupt history as upgraded, so that watched crontabs do not wait for the upgrade. The format marker
+    // only locks out earlier releases, which refuse a corrupt history anyway.
     private sealed class FormatMark(IFormatMark history) : IFormatMark
     {
         public async Task<StoreFormat> ReadFormatAsync(CancellationToken cancel)

@@ -22,7 +22,6 @@ internal sealed record StoredRequest(
             )
         );
 
-    /// <summary>Replaces the request's overrides with a placeholder.</summary>
     public static string Shorten(string text)
     {
         var request = Read(text);

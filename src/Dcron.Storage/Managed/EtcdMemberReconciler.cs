@@ -18,9 +18,7 @@ public sealed record Revocations(Func<string> OwnKey, Func<string, bool> IsRevok
             )
             : new(() => "", _ => false);
 
-    /// <summary>
-    /// Why the store cannot lose the node yet. Null if it can, or if the local node runs no etcd member.
-    /// </summary>
+    /// <summary>Why the node cannot be revoked yet. Null if it can, or if this node runs no etcd member.</summary>
     public static async Task<string?> WhyNotRevocableAsync(StorageOptions asked, string name, CancellationToken cancel)
     {
         if (asked.Etcd?.Managed is not { } settings)

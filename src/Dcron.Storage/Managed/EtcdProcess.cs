@@ -8,8 +8,8 @@ using Dcron.Storage.Options;
 
 namespace Dcron.Storage.Managed;
 
-/// <summary>Starts, adopts and stops this node's etcd process, and reads its log.</summary>
-/// <param name="authority">The CA's subject name. A process that was started with another CA cannot be adopted.</param>
+/// <summary>Starts, adopts and stops this node's etcd process, and reads its log. A process that was started with
+/// another CA cannot be adopted.</summary>
 public sealed class EtcdProcess(StorageOptions config, EtcdProgram program, string authority)
 {
     private const int MaxLogBytes = 8 * 1024 * 1024;
@@ -87,7 +87,6 @@ public sealed class EtcdProcess(StorageOptions config, EtcdProgram program, stri
 
     public Task StopAsync() => running?.StopAsync(StopGracePeriod, TimeProvider.System) ?? Task.CompletedTask;
 
-    /// <summary>Extracts the reason for the exit from etcd's log.</summary>
     public string ReadExitReason()
     {
         using var file = OpenLog();

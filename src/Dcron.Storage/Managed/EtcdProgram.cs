@@ -15,7 +15,7 @@ public sealed partial record EtcdProgram(string File, Version Version)
     // The first version that supports learners.
     private static readonly Version MinimumVersion = new(3, 4);
 
-    // Earlier releases of 3.5 can keep removed members in their database, which come back under 3.6.
+    // Earlier 3.5 releases can keep removed members in their database, which reappear in 3.6.
     private static readonly Version SafeBefore36 = new(3, 5, 26);
 
     /// <exception cref="StartException">No suitable etcd was found.</exception>

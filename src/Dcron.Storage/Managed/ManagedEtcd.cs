@@ -322,8 +322,8 @@ public sealed class ManagedEtcd : IAsyncDisposable
         return PollInterval;
     }
 
-    // A revoked node stops immediately. It must leave first, because the others may have no quorum to remove it
-    // afterwards.
+    // A revoked node stops immediately. It must leave the etcd cluster first, because the other members may have no
+    // quorum to remove it afterwards.
     private async Task LeaveIfRevokedAsync()
     {
         using var timeout = new CancellationTokenSource(2 * WarningDelay, clock);

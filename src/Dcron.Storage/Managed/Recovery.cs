@@ -72,7 +72,7 @@ public sealed class Recovery(StorageOptions config, TextWriter output, TimeProvi
             // clusters.
             if (restores)
                 StoreFolder.Write(Folder.Authority, StoreCertificates.NewAuthority(clock.GetUtcNow()));
-            // Record the restore first, so that a crash cannot leave the older data in place without the notice.
+            // Record the restore first, so that a crash cannot leave the older data active without a rollback notice.
             Options.Record(config, clock.GetUtcNow());
             ActivateRecoveredData(program);
         }
@@ -114,8 +114,8 @@ public sealed class Recovery(StorageOptions config, TextWriter output, TimeProvi
         );
     }
 
-    // A slow store, or one in an election, also fails the poll. A recovery would then remove its healthy members
-    // permanently.
+    // Checks the voters' ports, because a slow store or one in an election also fails the member poll. A recovery would
+    // then remove its healthy members permanently.
     private async Task<bool> IsMajorityListeningAsync(CancellationToken cancel)
     {
         var voters = settings.Known.Voters;

@@ -6,10 +6,9 @@ using Dcron.Storage.Sql;
 
 namespace Dcron.Storage.Managed;
 
-/// <summary>
-/// Sets up the store for <c>init</c> and <c>join</c>. Neither contacts etcd: they save a grant, with which the node
-/// adds itself as a member at startup. A node that joins but never starts therefore does not affect the store.
-/// </summary>
+/// <summary>Sets up the store for <c>init</c> and <c>join</c>. Neither contacts etcd: they save a grant (the store's CA
+/// and member list), with which the node adds itself as a member at startup. A node that joins but never starts
+/// therefore does not affect the store.</summary>
 public static class StoreSetup
 {
     /// <summary>Creates the grant for a cluster's first node.</summary>

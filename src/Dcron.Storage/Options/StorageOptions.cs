@@ -4,14 +4,12 @@ using Dcron.Actors.Trust;
 namespace Dcron.Storage.Options;
 
 /// <summary>Where a node keeps its journal, history and audit log.</summary>
-/// <param name="Name">The node's name.</param>
 /// <param name="Hocon">The configuration of the Akka.Persistence plugins.</param>
 public sealed record StorageOptions(string Name, string DataDir, string RemotingHost, Config Hocon)
 {
     /// <summary>Only scheduler nodes open a store.</summary>
     public required bool IsScheduler { get; init; }
 
-    /// <summary>The store holds the membership table.</summary>
     public required bool HasMembershipTable { get; init; }
 
     /// <summary>Null if the journal and snapshots are in etcd.</summary>

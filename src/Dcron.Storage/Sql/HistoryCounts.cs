@@ -9,7 +9,7 @@ namespace Dcron.Storage.Sql;
 /// </summary>
 internal sealed class HistoryCounts
 {
-    // Two lists in the same order: executions, and the values that Attempt.Parse reads.
+    // Returns two parallel lists per second: execution names, and values for Attempt.Parse.
     private const string AttemptsPerSecondSql = """
         SELECT due, string_agg(CASE WHEN suffix = '' THEN job ELSE job || ' ' || suffix END, ','), string_agg(CASE
           WHEN started IS NULL OR to_start IS NULL OR trigger = 5

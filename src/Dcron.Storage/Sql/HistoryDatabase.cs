@@ -80,7 +80,7 @@ internal abstract class HistoryDatabase : IAsyncDisposable
     /// <inheritdoc cref="Dcron.Actors.History.IExecutionStore.LowSpaceWarning"/>
     public string LowSpace { get; protected set; } = "";
 
-    /// <summary>Manages disk space for a database that has no server to do it.</summary>
+    /// <summary>Only needed for an embedded database, which has no server to manage its disk space.</summary>
     public virtual Task MaintainAsync(CancellationToken cancel) => Task.CompletedTask;
 
     public abstract ValueTask DisposeAsync();

@@ -10,22 +10,20 @@ internal static class HistorySchema
     /// <summary>The schema version of the first release, and of the first migration.</summary>
     private const int First = 4;
 
-    /// <summary>
-    /// The first release can use these tables, so a store that it created gets this version only when the journal
-    /// format is raised.
-    /// </summary>
+    /// <summary>The first release can still use the version 5 tables, so a store that it created gets this version only
+    /// when the journal format is raised.</summary>
     private const int Compressed = 5;
 
     /// <summary>Version 5 tables with packed results, which older releases would silently miss.</summary>
     private const int Packed = 6;
 
-    /// <summary>The same tables, once the store may hold data that release 0.2.0 cannot read.</summary>
+    /// <summary>The same tables. Set once the store may hold data that release 0.2.0 cannot read.</summary>
     private const int Format3 = 7;
 
-    // The primary key, read backwards, serves a job's pages newest first. List columns precede the output, so that
-    // listing never reads overflow pages. One covering index serves all cross-job queries and counts, because each
-    // extra index slows writes. Unsuccessful attempts are rare and have a partial index. "(text)" is a placeholder for
-    // the text type that sorts by code point.
+    // The primary key, read backwards, serves a job's pages newest first. The columns that listings read precede the
+    // output, so that listing never reads overflow pages. One covering index serves all cross-job queries and counts,
+    // because each extra index slows writes. Unsuccessful attempts are rare and have a partial index. "(text)" is a
+    // placeholder for the text type that sorts by code point.
     private static string[][] GetMigrations(HistoryDatabase database) =>
         [
             [

@@ -22,7 +22,8 @@ internal static class HistorySummary
     private const string SkipsSql =
         "SELECT job, through, after, suffix, reason, schedule, timezone, at FROM dcron_skips WHERE through > @after AND after < @through";
 
-    // A key is a due time of 13 characters and a job. CROSS JOIN keeps SQLite from scanning the table for each key.
+    // Each key is a 13-character due time followed by a job name. CROSS JOIN keeps SQLite from scanning the table for
+    // each key.
     private const string AttemptsByDueTimeSql = $"""
         SELECT {AttemptRow.Columns}, '' FROM (SELECT value AS wanted FROM (texts)) AS keys CROSS JOIN dcron_attempts
         WHERE due = CAST(substr(wanted, 1, 13) AS bigint) AND job = substr(wanted, 14)

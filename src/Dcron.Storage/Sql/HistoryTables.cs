@@ -166,7 +166,6 @@ internal sealed record AttemptRow
         )
         select new RecordedExecution(id, rowsOfOne.Select(r => r.ToRecord(id)).ToImmutableArray());
 
-    /// <summary>Sorts the rows by key and groups them into executions.</summary>
     public static List<RecordedExecution> GroupUnsorted(List<AttemptRow> rows)
     {
         rows.Sort(CompareKeys);

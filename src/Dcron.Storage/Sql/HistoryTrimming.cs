@@ -233,7 +233,6 @@ internal static class HistoryTrimming
         return deleted.Count;
     }
 
-    /// <param name="OldestDue">The oldest attempt's due time in Unix seconds, or null if the job has no
-    /// attempts.</param>
+    /// <param name="OldestDue">Null if the job has no attempts.</param>
     private sealed record Contents(JobId Job, long? OldestDue, bool HasSkips);
 }

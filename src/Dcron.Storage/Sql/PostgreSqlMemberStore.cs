@@ -128,8 +128,7 @@ internal sealed class PostgreSqlMemberStore : IMemberStore
         return texts;
     }
 
-    // The lock prevents nodes that start together from creating the tables concurrently, which would fail for one of
-    // them.
+    // Takes a lock, because one of two nodes that create the tables concurrently would fail.
     private Task CreateTablesAsync(CancellationToken cancel) =>
         RunAsync($"SELECT pg_advisory_xact_lock({TablesLock}); {CreateTables}", cancel);
 

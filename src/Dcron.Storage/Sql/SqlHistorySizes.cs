@@ -12,7 +12,7 @@ internal sealed class JobSize(string name)
 
     public HistoryEntryGroups Skips { get; } = new();
 
-    /// <summary>The most bytes at one due time, which bounds the cost of changing a row.</summary>
+    /// <summary>An upper bound on the cost of changing one row.</summary>
     public long Largest { get; private set; }
 
     /// <summary>The oldest due time with output that can be removed.</summary>

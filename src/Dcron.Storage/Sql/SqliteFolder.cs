@@ -21,7 +21,7 @@ public sealed class SqliteFolder(string dataDir)
     /// <summary>A marker file for a lost journal. The user deletes it after restoring the jobs.</summary>
     private string LostMarker { get; } = Path.Combine(dataDir, "journal.db.lost");
 
-    // When a running node opens a further connection to a deleted journal, SQLite creates an empty file.
+    // An empty file does not count: SQLite creates one when a running node reconnects to a deleted journal.
     private bool HasJournal => new FileInfo(Journal) is { Exists: true, Length: > 0 };
 
     public string? MovedTo =>
@@ -64,10 +64,8 @@ public sealed class SqliteFolder(string dataDir)
         PrivateFile.CreateIfMissing(folder.LostMarker);
     }
 
-    /// <summary>
-    /// Keeps a connection open while the node runs, so that a store copy can detect it. Null if the node does not use
-    /// SQLite.
-    /// </summary>
+    /// <summary>Keeps a connection open, so that a store copy can detect the running node. Null if the node does not
+    /// use SQLite.</summary>
     public static IDisposable? HoldJournalOpen(StorageOptions config) =>
         IsUsedBy(config) && new SqliteFolder(config.DataDir) is var folder && File.Exists(folder.Journal)
             ? folder.Open("PRAGMA schema_version")

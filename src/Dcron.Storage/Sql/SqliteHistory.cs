@@ -15,8 +15,8 @@ internal sealed class SqliteHistory : HistoryDatabase
 {
     public const string FileName = "history.db";
 
-    // Per-connection settings. journal_mode belongs to the file and is set once. Checkpoints run only every 16 MB of
-    // log, because each one waits for the disk.
+    // Per-connection settings; journal_mode is stored in the file and set once. Checkpoints run only every 16 MB of
+    // WAL, because each one waits for an fsync.
     private const string ConnectionPragmas =
         "PRAGMA synchronous = FULL; PRAGMA cache_size = -16384; PRAGMA wal_autocheckpoint = 4000; PRAGMA journal_size_limit = 67108864;";
 
@@ -89,8 +89,8 @@ internal sealed class SqliteHistory : HistoryDatabase
         }
     }
 
-    // Serializes writes and trimming in process. A connection that finds the file locked sleeps for 150 ms, and may
-    // find it locked again.
+    // Serializes writes and trimming with an in-process lock. Otherwise a connection that finds the file locked sleeps
+    // for 150 ms, and may then find it locked again.
     public override async Task<T> WriteAsync<T>(Func<DbTransaction, Task<T>> write, CancellationToken cancel)
     {
         await writer.WaitAsync(cancel);
@@ -126,7 +126,7 @@ internal sealed class SqliteHistory : HistoryDatabase
         }
     }
 
-    // A transaction of Microsoft.Data.Sqlite takes the write lock when it begins.
+    // Nothing to do: a Microsoft.Data.Sqlite transaction takes the write lock when it begins.
     public override Task LockSchemaAsync(DbTransaction transaction, CancellationToken cancel) => Task.CompletedTask;
 
     public override Task UpsertAsync(

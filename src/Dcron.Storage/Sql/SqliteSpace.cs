@@ -2,15 +2,13 @@ using System.Data.Common;
 
 namespace Dcron.Storage.Sql;
 
-/// <summary>
-/// Returns the pages of deleted history to the file system, which SQLite otherwise keeps for later rows.
-/// </summary>
+/// <summary>Returns free pages to the file system. SQLite would otherwise keep them for reuse.</summary>
 internal static class SqliteSpace
 {
-    // Less free space is not worth reclaiming, because it is soon reused.
+    // Smaller amounts are not worth reclaiming, because SQLite soon reuses them.
     private const long MinFreeBytes = 8L << 20;
 
-    // Each step blocks writes, and the pages that it moves pass through the write-ahead log.
+    // Limited because a vacuum blocks writes, and the pages that it moves go through the WAL.
     private const long MaxPerStep = 16L << 20,
         MaxRewritten = 256L << 20;
 
@@ -39,12 +37,11 @@ internal static class SqliteSpace
                 : "PRAGMA auto_vacuum = INCREMENTAL; VACUUM"
         );
 
-        // The log would otherwise keep its size, and with it the space that was just freed. It does not wait for
-        // readers.
+        // Truncate the WAL, or it would keep the space just freed. This does not wait for readers.
         await RunAsync("PRAGMA wal_checkpoint(TRUNCATE)");
         return isIncremental && free > MaxPerStep;
 
-        // An incremental vacuum frees one page for each row that is read.
+        // Read all rows, because an incremental vacuum frees one page per row read.
         async Task<long> RunAsync(string sql)
         {
             await using var command = connection.BuildCommand(sql, []);

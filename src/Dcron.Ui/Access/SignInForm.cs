@@ -1,8 +1,7 @@
 namespace Dcron.Ui.Access;
 
-/// <summary>What the sign-in page shows.</summary>
-/// <param name="To">The page to redirect to after sign-in.</param>
-/// <param name="Provider">The display name of the OpenID Connect provider, or null if none is configured.</param>
+/// <summary>The sign-in page's model.</summary>
+/// <param name="Provider">Null if OpenID Connect is not configured.</param>
 public sealed record SignInForm(string To, string? Provider)
 {
     public string? Note { get; init; }

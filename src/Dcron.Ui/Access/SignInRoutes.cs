@@ -137,7 +137,8 @@ internal sealed class SignInRoutes(
 
     private async Task<IResult> BeginSessionAsync(HttpContext http, Caller caller, string? to)
     {
-        // End the previous session, or its open pages would continue with no cookie left to sign them out.
+        // End the previous session. Otherwise its open pages would keep working, and could not be signed out once its
+        // cookie is replaced.
         await EndSessionAsync(http);
         var session = await sessions.BeginAsync(caller, TokenUse.Web, http.RequestAborted);
         audit.RecordEvent(

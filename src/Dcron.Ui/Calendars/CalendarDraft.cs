@@ -4,7 +4,7 @@ using Dcron.Core.Calendars;
 
 namespace Dcron.Ui.Calendars;
 
-/// <summary>The raw form values of a calendar being edited. They are validated with the server's rules.</summary>
+/// <summary>The raw form values of a calendar being edited, validated with the server's rules.</summary>
 public sealed class CalendarDraft
 {
     /// <summary>The calendar's JSON when editing began, used to detect concurrent changes.</summary>

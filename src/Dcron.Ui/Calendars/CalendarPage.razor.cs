@@ -15,9 +15,7 @@ using MudBlazor;
 
 namespace Dcron.Ui.Calendars;
 
-/// <summary>
-/// Shows and edits one year of a calendar. For users who may edit, an unknown name starts a new calendar.
-/// </summary>
+/// <summary>Shows and edits one year of a calendar. For editors, an unknown name starts a new one.</summary>
 public sealed partial class CalendarPage
 {
     private const string DraftStorageKey = "dcron-calendar";
@@ -55,7 +53,7 @@ public sealed partial class CalendarPage
 
     private bool IsDirty => shown is not null && (problems.Count > 0 || shown != Baseline);
 
-    // Polls, because calendar changes are not pushed and an undo can change the displayed calendar.
+    // Polls, because calendar changes are not pushed, and an undo can change this calendar.
     protected override IDisposable? Subscribe() =>
         Ticker.Watch(() => ++ticks % PollIntervalSeconds == 0 ? RerenderAsync() : Task.CompletedTask);
 

@@ -14,7 +14,6 @@ public sealed class ChannelDraft(ManagedChannel? stored)
 
     public string Name { get; set; } = stored?.Name ?? "";
 
-    /// <summary>The stored credentials to remove.</summary>
     public HashSet<string> Removed { get; } = [];
 
     public IReadOnlyList<Problem> Problems { get; set; } = [];

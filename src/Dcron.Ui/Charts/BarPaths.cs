@@ -12,7 +12,7 @@ internal static class BarPaths
     // Keeps one failure among a thousand executions visible.
     private const double MinHeight = 3;
 
-    // Stacking order from the bottom up.
+    // From the bottom up.
     private static readonly Outcome[] Order =
     [
         Outcome.Succeeded,
@@ -52,7 +52,7 @@ internal static class BarPaths
         }
     }
 
-    /// <summary>The highest bar's count, but at least 4, so that one job per hour does not fill the chart.</summary>
+    /// <summary>The tallest bar's count, but at least 4, so that one run per hour does not fill the chart.</summary>
     public static int Max(IReadOnlyList<TimelineStep> steps) =>
         steps.Select(s => s.Past.Total + s.Planned).Append(4).Max();
 }

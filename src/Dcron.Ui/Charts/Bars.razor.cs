@@ -21,7 +21,6 @@ public sealed partial class Bars
     [Parameter, EditorRequired]
     public TimeSpan Width { get; set; }
 
-    /// <summary>The interval between axis labels.</summary>
     [Parameter, EditorRequired]
     public TimeSpan Marks { get; set; }
 

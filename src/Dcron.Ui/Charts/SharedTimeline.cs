@@ -11,7 +11,7 @@ internal sealed class SharedTimeline(Timeline timeline, TimeProvider clock)
     private readonly ConcurrentDictionary<(TimeWindow, JobId?), (Task<TimelineView> View, DateTimeOffset At)> reads =
         new();
 
-    /// <summary>Sums the jobs' timelines. They are read sequentially to avoid overloading the history.</summary>
+    /// <summary>Sums the jobs' timelines, reading one at a time to avoid overloading the history.</summary>
     public async Task<TimelineView> SumAsync(TimeWindow window, IReadOnlyList<JobId?> jobs)
     {
         if (jobs is [var only])

@@ -19,7 +19,7 @@ internal static class StepWords
         return words.Count == 0 ? "no runs" : string.Join(", ", words);
     }
 
-    /// <summary>Merges each group of <paramref name="many"/> steps into one, keeping the worst lateness.</summary>
+    /// <summary>Merges every <paramref name="many"/> steps into one, keeping the worst start delay.</summary>
     public static IReadOnlyList<TimelineStep> MergeEvery(this IEnumerable<TimelineStep> steps, int many) =>
         [.. steps.Chunk(many).Select(Merge)];
 

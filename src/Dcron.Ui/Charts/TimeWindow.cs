@@ -70,9 +70,7 @@ internal sealed record TimeWindow(DateTimeOffset From, DateTimeOffset To, TimeSp
         return Step < TimeSpan.FromMinutes(1) ? start : $"{start} to {Times.Clock(To, viewer)}";
     }
 
-    /// <summary>
-    /// The running executions that were due in this window, newest first. A null job selects all jobs.
-    /// </summary>
+    /// <summary>The running executions due in this window, newest first. A null job selects all jobs.</summary>
     public IReadOnlyList<ExecutionView> GetRunningExecutions(JobReadModel readModel, JobId? job) =>
         [
             .. (

@@ -5,7 +5,7 @@ namespace Dcron.Ui.Charts;
 /// <summary>Selects the executions that the timeline shows. A null criterion matches everything.</summary>
 public sealed record TimelineFilter(JobId? Job = null, JobLabel? Label = null, Outcome? Outcome = null)
 {
-    /// <summary>Limits a label filter, because the history has no labels and must be queried once per job.</summary>
+    /// <summary>The history stores no labels, so a label filter needs one query per job.</summary>
     public const int MaxJobs = 200;
 
     public static readonly TimelineFilter None = new();

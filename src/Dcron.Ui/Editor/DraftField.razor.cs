@@ -21,8 +21,8 @@ public enum FieldKind
 /// <summary>A text input that is bound to a field of the job document.</summary>
 public sealed partial class DraftField
 {
-    // The text as typed. It is replaced only when the document changes elsewhere, or a comma or '=' would vanish during
-    // typing.
+    // The text as typed. It is replaced only when the document changes elsewhere, because reformatting would remove a
+    // comma or '=' that was just typed.
     private string text = "";
     private string? lastDocumentText;
 
@@ -87,7 +87,7 @@ public sealed partial class DraftField
         Draft.ClearPendingWrite(Path);
     }
 
-    // The input reaches the document after the debounce interval, or earlier if the draft is flushed.
+    // The input is written to the document after the debounce interval, or on a flush.
     internal void HandleInput(string typed)
     {
         pending = typed;

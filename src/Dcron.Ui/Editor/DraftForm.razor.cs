@@ -69,7 +69,7 @@ public sealed partial class DraftForm
 
     private bool IsLocked => Draft.YamlError is not null;
 
-    // Suggestions load after the first render, so that the form works without them if no scheduler responds.
+    // Loads suggestions after the first render, so the form works if no scheduler responds.
     protected override Task OnAfterRenderAsync(bool firstRender) =>
         !firstRender
             ? Task.CompletedTask

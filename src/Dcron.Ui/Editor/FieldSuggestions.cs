@@ -1,13 +1,12 @@
 namespace Dcron.Ui.Editor;
 
-/// <summary>Suggestions for a multi-value field, where the browser's datalist would replace all values.</summary>
+/// <summary>Suggestions for a multi-value field, where a browser datalist would replace all values.</summary>
 internal static class FieldSuggestions
 {
     private const int MaxSuggestions = 4;
 
-    /// <summary>
-    /// Completions of the last entry, or else additional entries. Each comes with the field's resulting text.
-    /// </summary>
+    /// <summary>Suggests completions of the last entry, or else additional entries. Each suggestion includes the
+    /// field's full text after it is applied.</summary>
     public static List<(string Entry, string Text)> For(string text, FieldKind kind, IEnumerable<string> known)
     {
         var separator = kind == FieldKind.Pairs ? "\n" : ", ";

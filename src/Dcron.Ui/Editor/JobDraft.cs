@@ -69,9 +69,7 @@ public sealed class JobDraft
     /// <summary>Null while there are problems.</summary>
     public JobDefinition? Definition { get; private set; }
 
-    /// <summary>
-    /// A definition that is complete enough to compute due times, or null if the schedule is invalid.
-    /// </summary>
+    /// <summary>A definition with enough data to compute due times, or null if the schedule is invalid.</summary>
     public JobDefinition? SchedulePreview
     {
         get
@@ -96,12 +94,11 @@ public sealed class JobDraft
         }
     }
 
-    /// <summary>The target nodes, as far as the draft specifies them.</summary>
+    /// <summary>The node selector, also available while the draft is incomplete.</summary>
     public Target Target =>
         Definition?.EffectiveTarget
         ?? new Target(Pairs("target.tags").ToImmutableSortedDictionary(), Text("target.nodes") == "all" ? null : 1);
 
-    /// <summary>The upstream jobs that do not exist.</summary>
     public IReadOnlyList<string> FindMissingUpstreamJobs(Func<JobId, bool> exists)
     {
         var parents = Items("after.jobs").Where(name => JobId.TryOf(name, out _)).Select(JobId.Of);
@@ -135,7 +132,8 @@ public sealed class JobDraft
 
     public void Set(string path, string text) => SetAtPath(path, text.Length == 0 ? null : JsonValue.Create(text));
 
-    /// <summary>Stores a canonical number as a number, and anything else as a string for validation to check.</summary>
+    /// <summary>Stores text in canonical number form as a JSON number, and other text as a string to
+    /// validate.</summary>
     public void SetNumber(string path, string text) => SetAtPath(path, text.Length == 0 ? null : NumberOrText(text));
 
     public void SetNumbers(string path, IReadOnlyList<string> items) =>
@@ -149,7 +147,7 @@ public sealed class JobDraft
     public void SetPairs(string path, string lines) =>
         SetAtPath(path, PairLines.Read(lines, Find(path)) is { Count: > 0 } map ? map : null);
 
-    /// <summary>Sets several top-level members at once. A null value removes the member.</summary>
+    /// <summary>A null value removes the field.</summary>
     public void SetMembers(JsonObject members)
     {
         if (YamlError is not null)
@@ -159,7 +157,7 @@ public sealed class JobDraft
         RegenerateYaml();
     }
 
-    /// <summary>Applies a crontab line's schedule and command, and its name unless the user has entered one.</summary>
+    /// <summary>Applies a crontab line's schedule and command, and its name unless the user typed one.</summary>
     public void ApplyCrontabLine(JobDefinition line)
     {
         var members = Parse(line);

@@ -2,10 +2,8 @@ using Microsoft.AspNetCore.Components;
 
 namespace Dcron.Ui.Editor;
 
-/// <summary>
-/// Reads keystrokes from the browser's input event. MudTextField is unreliable: a render just after its debounce
-/// interval resets its text, reports that as an edit, and then raises no ValueChanged.
-/// </summary>
+/// <summary>Reads keystrokes from the browser's input event, because MudTextField can lose input: a render just after
+/// its debounce interval resets its text, treats the reset as an edit, and then raises no ValueChanged.</summary>
 internal static class Keystrokes
 {
     // Neither the receiver nor the delegate's target is a component, so keystrokes cause no render.

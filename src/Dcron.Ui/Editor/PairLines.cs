@@ -3,7 +3,7 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Ui.Editor;
 
-/// <summary>Converts between a map and form text with one <c>name=value</c> or <c>name: value</c> per line.</summary>
+/// <summary>Converts a map to and from text with one <c>name=value</c> or <c>name: value</c> per line.</summary>
 internal static class PairLines
 {
     private static readonly string[] Paths = ["labels", "work.environment", "work.headers", "target.tags"];

@@ -3,10 +3,9 @@ using Dcron.Core.Work;
 
 namespace Dcron.Ui.Editor;
 
-/// <summary>The result of parsing a pasted crontab line.</summary>
-/// <param name="Job">The parsed job, or null if the text does not yield exactly one.</param>
-/// <param name="Lines">The number of job lines in the text.</param>
-/// <param name="Note">The parse error, or else remarks about the resulting job.</param>
+/// <summary>A parsed crontab line.</summary>
+/// <param name="Job">Null unless the text yields exactly one job.</param>
+/// <param name="Note">The parse error, or else remarks about the job.</param>
 /// <param name="AmbiguousWord">A word that could be a user name or part of the command, or null. The job has no command
 /// until the user decides.</param>
 public sealed record PastedLine(JobDefinition? Job, int Lines, string? Note, string? AmbiguousWord = null)

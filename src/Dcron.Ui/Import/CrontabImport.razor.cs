@@ -58,7 +58,7 @@ public sealed partial class CrontabImport
                 JobExists = name => Projection.Current.Find(name) is not null,
             };
             var given = zone.Trim() is "" ? null : zone.Trim();
-            // The viewer's zone is only a default for new jobs. It must not move existing ones.
+            // The viewer's time zone is only a default for new jobs. It must not change existing jobs.
             parsed = CrontabReader.Read(
                 text,
                 isZoneTyped ? options with { TimeZone = given } : options with { MachineZone = given }

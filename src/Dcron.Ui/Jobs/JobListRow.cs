@@ -13,7 +13,7 @@ public sealed record JobListRow(string Key, IReadOnlyList<JobView> Jobs)
 
     public static JobListRow ForJob(JobView job) => new(job.Definition.Name.Value, [job]);
 
-    /// <summary>A group takes the place of its first job.</summary>
+    /// <summary>Each group appears at the position of its first job.</summary>
     public static IEnumerable<JobListRow> Grouped(IEnumerable<JobView> jobs, IReadOnlySet<string> expanded)
     {
         foreach (var same in jobs.GroupBy(KeyOf))

@@ -9,10 +9,10 @@ namespace Dcron.Ui.Jobs;
 /// </summary>
 internal sealed class ShownJobs(IJobProjection jobs, JobSummaries summaries, TimeProvider clock)
 {
-    /// <summary>The number of rows rendered with the page, before the browser reports its viewport size.</summary>
+    /// <summary>The rows rendered with the page, before the browser reports its viewport size.</summary>
     public const int InitialRowCount = 40;
 
-    /// <summary>A state that the read model does not know, because it depends on the nodes.</summary>
+    /// <summary>A filter value that the read model cannot evaluate, because it depends on node status.</summary>
     public const string Failing = "failing";
 
     private static readonly TimeSpan ReorderIntervalWhenHeld = TimeSpan.FromMinutes(1);
@@ -22,14 +22,13 @@ internal sealed class ShownJobs(IJobProjection jobs, JobSummaries summaries, Tim
     private JobQuery selection = JobQuery.All;
     private long orderedAt;
 
-    // Null if there are no per-node crontab lines. Only the visible part of the list must then be sorted.
+    // Null if there are no per-node crontab lines. In that case only the visible rows need sorting.
     private List<JobListRow>? grouped;
 
     public JobQuery Query { get; private set; } = JobQuery.All;
 
     public IReadOnlyList<JobListRow> InitialRows { get; private set; } = [];
 
-    /// <summary>The number of jobs that match the query.</summary>
     public int Total { get; private set; }
 
     public int RowCount => grouped?.Count ?? Total;
@@ -52,9 +51,7 @@ internal sealed class ShownJobs(IJobProjection jobs, JobSummaries summaries, Tim
         RebuildRows();
     }
 
-    /// <summary>
-    /// Reorders the rows from the latest read model if that is due. Returns true if the order may have changed.
-    /// </summary>
+    /// <summary>Reorders the rows if the throttle interval has passed. Returns true if it did.</summary>
     public bool ReorderIfDue()
     {
         var latest = jobs.Current;
@@ -80,7 +77,6 @@ internal sealed class ShownJobs(IJobProjection jobs, JobSummaries summaries, Tim
             Jobs = [.. row.Jobs.Select(job => jobs.Current.Find(job.Definition.Name) ?? job)],
         };
 
-    /// <summary>All jobs that currently match the query.</summary>
     public IReadOnlyList<JobView> GetMatchingJobs() =>
         Total == 0 ? [] : jobs.Current.Select(selection, 0, int.MaxValue).Items;
 

@@ -7,9 +7,7 @@ using Dcron.Ui.Now;
 
 namespace Dcron.Ui.Layout;
 
-/// <summary>
-/// Shares page data among callers with the same visibility. The data is read through their <see cref="CallerView"/>.
-/// </summary>
+/// <summary>Shares page data among callers who see the same jobs, through their <see cref="CallerView"/>.</summary>
 internal sealed class SharedViews(
     CallerViews callerViews,
     HealthReader health,

@@ -6,7 +6,7 @@ using Dcron.Core.Updates;
 
 namespace Dcron.Ui.Live;
 
-/// <summary>The cluster state that this node's pages share. It is reloaded when an update reports a change.</summary>
+/// <summary>The cluster state shared by this node's pages. It is reloaded on cluster change events.</summary>
 internal sealed class ClusterWatch(
     IDcronClient client,
     Func<CancellationToken, Task<HealthReport>> readHealth,
@@ -17,10 +17,10 @@ internal sealed class ClusterWatch(
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(2);
 
-    // Polling is also needed, because no update reports pauses or findings.
+    // Polling is also needed, because pauses and findings publish no update events.
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5);
 
-    /// <summary>False if the viewers are restricted by labels, so that an invisible job may still exist.</summary>
+    /// <summary>False for label-restricted viewers, for whom a job that is not found may still exist.</summary>
     public required bool SeesAllJobs { get; init; }
 
     /// <summary>The last known state, or null before the first response.</summary>
@@ -37,7 +37,7 @@ internal sealed class ClusterWatch(
             ? new JobBlockers(Current?.Members ?? [], job => !SeesAllJobs || readModel.Find(job) is not null, now)
             : JobBlockers.None;
 
-    /// <summary>Reloads immediately. Call it after a change that publishes no update.</summary>
+    /// <summary>Reloads immediately. Call it after a change that publishes no update event.</summary>
     public Task RefreshAsync() => LoadAsync(CancellationToken.None);
 
     protected override async Task RunUpdateLoopAsync(CancellationToken ended)

@@ -11,7 +11,6 @@ internal static class ReadModelWatch
         return new Subscription(ended);
     }
 
-    /// <summary>Combines two subscriptions into one.</summary>
     public static IDisposable And(this IDisposable one, IDisposable other) => new CombinedSubscription(one, other);
 
     private static async Task NotifyChangesAsync(IJobProjection jobs, Func<Task> changed, CancellationToken ended)

@@ -8,9 +8,7 @@ using MudBlazor;
 
 namespace Dcron.Ui.Nodes;
 
-/// <summary>
-/// Shows the active scheduler, past terms, each scheduler node's view of the members, and journal statistics.
-/// </summary>
+/// <summary>Shows the active scheduler, past terms, membership views and journal statistics.</summary>
 public sealed partial class ClusterPanels
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5);
@@ -21,7 +19,7 @@ public sealed partial class ClusterPanels
 
     private ClusterView? Shown => cluster ?? Cluster.Current;
 
-    // Polls, because member views and journal statistics publish no updates.
+    // Polls, because membership views and journal statistics publish no update events.
     protected override IDisposable? Subscribe()
     {
         _ = RerenderAsync();

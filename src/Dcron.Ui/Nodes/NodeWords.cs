@@ -5,7 +5,7 @@ namespace Dcron.Ui.Nodes;
 /// <summary>The label and colour of a node's state, shared by all pages.</summary>
 internal static class NodeWords
 {
-    /// <summary>The colour's CSS class in <c>ui.css</c>.</summary>
+    /// <summary>The class is defined in <c>ui.css</c>.</summary>
     public static string Kind(NodeView node)
     {
         if (node.Status != NodeStatus.Up)

@@ -40,9 +40,7 @@ internal sealed class JobSummaries(IJobProjection projection, ClusterWatch clust
             .Summary;
     }
 
-    /// <summary>
-    /// The overall status line and its colour. It is never green if the status is unknown or no job is active.
-    /// </summary>
+    /// <summary>The overall status text and colour. Never green if it is unknown or no job is active.</summary>
     public (string Kind, string Words) GetVerdict(JobLabel? label) =>
         (GetSummary(label).Health, cluster.Health?.GetNonJobProblems(label is not null)) switch
         {

@@ -2,8 +2,7 @@ using Dcron.Core.Findings;
 
 namespace Dcron.Ui.Now;
 
-/// <summary>Jobs that fail for the same cause.</summary>
-/// <param name="Blocked">Dependent jobs that did not run because of them.</param>
+/// <summary>Jobs that fail for the same cause, and the dependent jobs that did not run as a result.</summary>
 public sealed record ProblemGroup(IReadOnlyList<FailingJob> Jobs, IReadOnlyList<JobView> Blocked)
 {
     /// <summary>The most severe first, then those that affect the most jobs.</summary>

@@ -50,7 +50,8 @@ public sealed partial class EditorPage
     // The error is shown only until the next edit, which may fix it.
     private string? Refusal => refusal is { } told && told.Yaml == draft?.Yaml ? told.Why : null;
 
-    // Compares with '>' because the read model may lag. During a save, it may already contain this page's own change.
+    // Compares versions with '>' because the read model may lag. Ignored during a save, when the read model may already
+    // contain this page's own change.
     private bool HasConflict
     {
         get
@@ -98,7 +99,7 @@ public sealed partial class EditorPage
             SetDraft(JobDraft.CopyOf(view.Definition, FindUnusedName(job), IsTaken));
     }
 
-    // Includes the selected label, or the new job would be missing from the view that it was created in.
+    // Includes the current label filter, so that the new job appears in the filtered view.
     private IEnumerable<JobLabel> LabelsOfNewJob =>
         CallerContext.Caller!.Labels.UnionBy(Navigation.Label() is { } chosen ? [chosen] : [], label => label.Name);
 
@@ -151,7 +152,7 @@ public sealed partial class EditorPage
         if (baseVersion is null)
             return Task.CompletedTask;
         var latest = Jobs.Current.Find(baseVersion.Definition.Name);
-        // A job that the read model has never contained is new, not deleted.
+        // A job that the read model has never contained is newly created, not deleted.
         deleted = latest is null && latestVersion is not null && Jobs.Current.Complete;
         latestVersion = latest ?? latestVersion;
         return Task.CompletedTask;

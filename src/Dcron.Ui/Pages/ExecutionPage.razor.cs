@@ -10,7 +10,7 @@ namespace Dcron.Ui.Pages;
 /// <summary>Shows an execution's attempts and their output.</summary>
 public sealed partial class ExecutionPage
 {
-    // How long the history record may lag behind the read model's report that the execution finished.
+    // How long the history may lag after the read model reports the execution as finished.
     private static readonly TimeSpan MaxHistoryDelay = TimeSpan.FromSeconds(30);
 
     private ExecutionView? run;
@@ -21,7 +21,8 @@ public sealed partial class ExecutionPage
     private bool hasLoaded;
     private bool isSkipped;
 
-    // Stays true once set. A repaired step runs under the same ID, and its cause card must not vanish.
+    // Stays true once set, so that the failure cause remains visible while a repaired workflow step reruns under the
+    // same ID.
     private bool hasFailed;
     private int expectedAttemptCount;
     private DateTimeOffset lastSeenUnfinishedAt;

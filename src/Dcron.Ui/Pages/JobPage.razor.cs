@@ -117,7 +117,7 @@ public sealed partial class JobPage
         return Task.CompletedTask;
     }
 
-    // Triggers another reload of the audit list, because a change's outcome is recorded shortly after it becomes
+    // Turning true reloads the audit list, because a change's outcome is recorded shortly after the change becomes
     // visible.
     private bool HasSettled => Clock.GetUtcNow() - job?.UpdatedAt > MaxAuditDelay;
 

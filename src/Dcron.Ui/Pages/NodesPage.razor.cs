@@ -66,7 +66,7 @@ public sealed partial class NodesPage
 
     private IReadOnlyList<NodeView> Nodes => polledNodes ?? Cluster.Current?.Members ?? [];
 
-    // Polls, because node load publishes no updates. The node directory answers without a scheduler.
+    // Polls, because node load publishes no update events. Listing nodes needs no scheduler.
     protected override IDisposable? Subscribe() =>
         Cluster
             .Watch(RerenderAsync)

@@ -91,7 +91,7 @@ public sealed partial class TimelinePage
         var asked = Window;
         var only = filter;
         var of = jobs;
-        // Reading many jobs is slow, so it is repeated less often.
+        // Querying many jobs is slow, so each job postpones the next refresh.
         readAt = Clock.GetUtcNow().AddSeconds(of.Count / 2);
         try
         {

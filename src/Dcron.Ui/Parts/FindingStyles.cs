@@ -4,7 +4,7 @@ namespace Dcron.Ui.Parts;
 
 internal static class FindingStyles
 {
-    /// <summary>The colour's CSS class in <c>ui.css</c>.</summary>
+    /// <summary>The class is defined in <c>ui.css</c>.</summary>
     public static string Kind(Severity severity) =>
         severity switch
         {

@@ -4,9 +4,7 @@ using Microsoft.AspNetCore.Components;
 
 namespace Dcron.Ui.Parts;
 
-/// <summary>
-/// Base class for components that show data from some jobs' history, and reload it when one of those jobs changes.
-/// </summary>
+/// <summary>Base class for components that load job history and reload it when those jobs change.</summary>
 public abstract class JobHistoryComponent<T> : LiveComponent
     where T : class
 {
@@ -33,17 +31,17 @@ public abstract class JobHistoryComponent<T> : LiveComponent
     [Inject]
     private Ticker Ticker { get; set; } = null!;
 
-    /// <summary>Null before the first read, or if there is nothing to show.</summary>
+    /// <summary>Null before the first load, or if there is nothing to show.</summary>
     protected T? Found { get; private set; }
 
     protected string? Problem { get; private set; }
 
     protected bool HasRead { get; private set; }
 
-    /// <summary>The parameters that decide what is read. When they change, the old result is discarded.</summary>
+    /// <summary>The parameters of the query. When they change, the old result is discarded.</summary>
     protected abstract object QueryKey { get; }
 
-    /// <summary>The result, and the jobs whose changes may alter it.</summary>
+    /// <summary>Returns the data, and the jobs whose changes trigger a reload.</summary>
     protected abstract Task<(T? Found, IEnumerable<JobId> Watched)> ReadAsync(JobReadModel jobs);
 
     protected virtual Task OnReadAsync() => Task.CompletedTask;
@@ -105,7 +103,7 @@ public abstract class JobHistoryComponent<T> : LiveComponent
             Problem = e.Message;
         }
 
-        // The slower a read is, the less often it is repeated.
+        // The slower a query is, the less often it is repeated.
         var now = Clock.GetUtcNow();
         earliestReloadAt = now + (3 * (now - began));
         latestReloadAt = now + (Problem is not null || fingerprint != before ? RecordLag : IdleRefreshInterval);

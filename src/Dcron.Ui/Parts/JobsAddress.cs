@@ -3,9 +3,7 @@ using Microsoft.AspNetCore.WebUtilities;
 
 namespace Dcron.Ui.Parts;
 
-/// <summary>
-/// Converts between a job list query and its URL, so that a view can be shared and survives a restart.
-/// </summary>
+/// <summary>Converts between a job list query and its URL, so that a view can be shared or restored.</summary>
 internal static class JobsAddress
 {
     private static readonly (string Word, JobSort Sort)[] Sorts =

@@ -3,7 +3,7 @@ namespace Dcron.Ui.Parts;
 /// <summary>The display names and colours of outcomes.</summary>
 internal static class OutcomeWords
 {
-    /// <summary>The colour's CSS class in <c>ui.css</c>.</summary>
+    /// <summary>The class is defined in <c>ui.css</c>.</summary>
     public static string Kind(Outcome? outcome) =>
         outcome switch
         {

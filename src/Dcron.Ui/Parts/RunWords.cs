@@ -72,7 +72,7 @@ internal static class RunWords
         return rows;
     }
 
-    /// <summary>The state of an unfinished execution, which is that of its most advanced attempt.</summary>
+    /// <summary>An unfinished execution has the state of its most advanced attempt.</summary>
     public static AttemptState State(ExecutionView run) =>
         StatesByProgress.FirstOrDefault(state => run.Attempts.Any(a => a.State == state), AttemptState.Ended);
 }

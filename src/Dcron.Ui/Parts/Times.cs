@@ -37,11 +37,9 @@ internal static partial class Times
             : there.ToString("d MMM yyyy HH:mm", CultureInfo.InvariantCulture);
     }
 
-    /// <summary>The day, without the time.</summary>
     public static string Date(DateTimeOffset at, Viewer viewer) =>
         ToViewerZone(at, viewer).ToString("ddd d MMM yyyy", CultureInfo.InvariantCulture);
 
-    /// <summary>The time of day.</summary>
     public static string Clock(DateTimeOffset at, Viewer viewer, bool seconds = false) =>
         ToViewerZone(at, viewer).ToString(seconds ? "HH:mm:ss" : "HH:mm", CultureInfo.InvariantCulture);
 
@@ -59,7 +57,6 @@ internal static partial class Times
             ? zone
             : null;
 
-    /// <summary>Converts a local time in the zone to UTC.</summary>
     public static DateTimeOffset FromLocal(DateTime local, TimeZoneInfo zone) =>
         new DateTimeOffset(local, zone.GetUtcOffset(local)).ToUniversalTime();
 
@@ -80,7 +77,7 @@ internal static partial class Times
         return at > now ? $"in {away}" : $"{away} ago";
     }
 
-    /// <summary>Formats an instant for a URL. It uses UTC, so that a link means the same in every time zone.</summary>
+    /// <summary>Uses UTC, so that a link means the same in every time zone.</summary>
     public static string ForUrl(DateTimeOffset at) =>
         at.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm'Z'", CultureInfo.InvariantCulture);
 

@@ -6,7 +6,7 @@ internal static class Wording
     public static string Capitalize(this string text) =>
         text.Length == 0 ? text : char.ToUpperInvariant(text[0]) + text[1..];
 
-    /// <summary><c>1 day</c>, <c>1,200 days</c>.</summary>
+    /// <summary>For example, <c>1 day</c> or <c>1,200 days</c>.</summary>
     public static string Count(int count, string thing) =>
         FormattableString.Invariant($"{count:N0} {thing}{(count == 1 ? "" : "s")}");
 

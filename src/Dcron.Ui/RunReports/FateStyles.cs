@@ -3,7 +3,7 @@ using MudBlazor;
 
 namespace Dcron.Ui.RunReports;
 
-/// <summary>The colour and icon of a due time's outcome. Null means that there is no outcome yet.</summary>
+/// <summary>The colour and icon of a due time's outcome. Null means no outcome yet.</summary>
 internal static class FateStyles
 {
     public static string Kind(Fate? fate) =>
@@ -17,7 +17,7 @@ internal static class FateStyles
             _ => "stopped",
         };
 
-    /// <summary>The page that explains a job's due time.</summary>
+    /// <summary>The URL of the page that explains a job's due time.</summary>
     public static string Address(JobId job, DueFate? due)
     {
         if (due?.Entry.Execution is { } id)

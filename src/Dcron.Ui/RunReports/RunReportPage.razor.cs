@@ -19,7 +19,7 @@ public sealed partial class RunReportPage
     private static readonly string[] PresetRanges = ["Last night", "Today", "Since Friday"];
     private static readonly TimeSpan IdleRefreshInterval = TimeSpan.FromMinutes(1);
 
-    // Keeps the cards in a stable order, so that a card does not move while it is being repaired.
+    // Keeps the order stable, so that a card does not move during a repair.
     private readonly Dictionary<ExecutionId, int> cardOrder = [];
 
     private RunReportQuestion? question;

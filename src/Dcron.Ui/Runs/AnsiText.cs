@@ -40,7 +40,6 @@ internal sealed class AnsiText
     private int length;
     private int characters;
 
-    /// <summary>The number of lines dropped from the beginning.</summary>
     public int Dropped { get; private set; }
 
     /// <summary>The complete lines, followed by the incomplete last one.</summary>

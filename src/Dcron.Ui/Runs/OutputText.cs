@@ -39,7 +39,7 @@ internal sealed class OutputText
         return [.. string.IsNullOrEmpty(wanted) ? lines : lines.Where(l => l.Text.Contains(wanted))];
     }
 
-    /// <summary>Describes the number of retained lines and the total.</summary>
+    /// <summary>For example, "the last 20,000 of 25,000 lines".</summary>
     public string LineCountText =>
         FormattableString.Invariant(
             (text.Dropped, cutBytes) switch

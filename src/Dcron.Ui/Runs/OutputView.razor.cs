@@ -26,7 +26,7 @@ public sealed partial class OutputView
     [Parameter, EditorRequired]
     public AttemptId Attempt { get; set; }
 
-    /// <summary>Only the last lines, without controls.</summary>
+    /// <summary>Shows only the last lines, without controls.</summary>
     [Parameter]
     public bool IsExcerpt { get; set; }
 

@@ -32,11 +32,10 @@ public sealed partial class RunDialog
     [Parameter, EditorRequired]
     public JobView Job { get; set; } = null!;
 
-    /// <summary>The overrides of an earlier run, used as initial values.</summary>
     [Parameter]
     public RunOverrides Given { get; set; } = RunOverrides.None;
 
-    /// <summary>The execution to rerun, whose due time can be reused. Null for a new run.</summary>
+    /// <summary>Its due time can be reused. Null for a new run.</summary>
     [Parameter]
     public ExecutionId? Again { get; set; }
 
@@ -67,7 +66,7 @@ public sealed partial class RunDialog
     {
         var variables = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
         variables.AddRange(inputs);
-        // An empty field keeps a default that is masked for this user.
+        // If the user cannot see an input's secret default, an empty field selects that default.
         variables.RemoveRange(
             Job.Definition.Inputs.Where(i => i.Default == SecretNames.Mask && inputs[i.Variable].Length == 0)
                 .Select(i => i.Variable)

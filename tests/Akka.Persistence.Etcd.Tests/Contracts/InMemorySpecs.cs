@@ -2,7 +2,7 @@ using Akka.Configuration;
 
 namespace Akka.Persistence.Etcd.Tests.Contracts;
 
-/// <summary>Runs the contracts against Akka's in-memory plugins, to verify that they match Akka's semantics.</summary>
+/// <summary>Runs the contracts against Akka's in-memory plugins, to validate the contracts.</summary>
 public static class InMemory
 {
     public static Config Config { get; } =

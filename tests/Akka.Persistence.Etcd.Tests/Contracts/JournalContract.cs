@@ -4,9 +4,7 @@ using Dcron.Testing.Servers;
 
 namespace Akka.Persistence.Etcd.Tests.Contracts;
 
-/// <summary>
-/// The behaviour that Akka.Persistence requires of every journal. Derive from it with the journal's configuration.
-/// </summary>
+/// <summary>Akka.Persistence's contract for journals. Subclasses supply the configuration.</summary>
 public abstract class JournalContract(Config config, ITestOutputHelper output) : JournalTest(config, output)
 {
     /// <summary>False for an in-memory journal that does not serialize events.</summary>

@@ -3,7 +3,7 @@ using Akka.Configuration;
 
 namespace Akka.Persistence.Etcd.Tests.Contracts;
 
-/// <summary>Verifies that persistent actors recover their events, for each of the four persist methods.</summary>
+/// <summary>Verifies that persistent actors recover their events, for all four persist methods.</summary>
 public abstract class PersistentActorContract(Config config, ITestOutputHelper output) : JournalTest(config, output)
 {
     private const int Count = 1_000;
@@ -32,7 +32,7 @@ public abstract class PersistentActorContract(Config config, ITestOutputHelper o
     {
         while (await ExpectMsgAsync<int>(TimeSpan.FromSeconds(60)) != last)
         {
-            // Skip the earlier numbers.
+            // Discard replies until the expected number arrives.
         }
     }
 

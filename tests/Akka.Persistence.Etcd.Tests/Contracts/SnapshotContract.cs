@@ -6,9 +6,7 @@ using Dcron.Testing.Servers;
 
 namespace Akka.Persistence.Etcd.Tests.Contracts;
 
-/// <summary>
-/// The behaviour that Akka.Persistence requires of every snapshot store. Derive from it with the store's configuration.
-/// </summary>
+/// <summary>Akka.Persistence's contract for snapshot stores. Subclasses supply the configuration.</summary>
 public abstract class SnapshotContract : Akka.TestKit.Xunit.TestKit
 {
     private readonly string id = $"id-{Guid.NewGuid():N}";

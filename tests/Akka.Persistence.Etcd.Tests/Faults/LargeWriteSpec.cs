@@ -5,7 +5,7 @@ using Dcron.Testing.Servers;
 
 namespace Akka.Persistence.Etcd.Tests.Faults;
 
-/// <summary>etcd is killed partway through an atomic write that is too large for one transaction.</summary>
+/// <summary>Kills etcd partway through an atomic write that is too large for one transaction.</summary>
 public sealed class LargeWriteSpec : IAsyncLifetime
 {
     private EtcdServer? server;

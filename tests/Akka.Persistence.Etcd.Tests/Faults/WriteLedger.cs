@@ -14,7 +14,6 @@ internal sealed class WriteLedger
     /// <summary>Maps every event that was sent to a journal to its writer.</summary>
     public ConcurrentDictionary<string, string> Attempted { get; } = new();
 
-    /// <summary>The causes of failed persists.</summary>
     public ConcurrentQueue<Exception> Failures { get; } = new();
 
     /// <summary>Persists without an outcome yet.</summary>
@@ -68,7 +67,6 @@ internal sealed class WriteLedger
         await failed.Task.WaitAsync(TimeSpan.FromSeconds(120), TimeProvider.System);
     }
 
-    /// <summary>Waits for the given number of additional acknowledgements.</summary>
     public async Task WaitForMoreAcksAsync(int more)
     {
         var reached = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -14,9 +14,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace Akka.Persistence.Etcd.Tests.Hosting;
 
-/// <summary>
-/// Several journals, snapshot stores and read journals with different plugin ids in one actor system.
-/// </summary>
+/// <summary>Several journals, snapshot stores and read journals in one actor system.</summary>
 public sealed class SeveralPluginsSpec(SharedEtcd etcd)
 {
     [Fact]

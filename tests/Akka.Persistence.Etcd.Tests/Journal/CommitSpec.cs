@@ -59,7 +59,7 @@ public sealed class CommitSpec : IDisposable
         var seen = new ConcurrentBag<(string Name, double Value)>();
         using var listener = Listen(seen);
 
-        // No spec that runs in parallel commits exactly 97 events.
+        // The count 97 identifies this test's metrics: no parallel spec commits that many events.
         await commit.RunAsync(CreateTransaction(NewWrite("a", 1, 97, "x")));
         await commit.RunAsync(CreateTransaction(NewWrite("a", 1, 97, "y")));
 

@@ -9,9 +9,7 @@ using Reactive.Streams;
 
 namespace Akka.Persistence.Etcd.Tests.Query;
 
-/// <summary>
-/// Queries over all persistence ids, with buffers so small that they need several passes over the keys.
-/// </summary>
+/// <summary>Queries over all persistence ids. Tiny buffers force several passes over the keys.</summary>
 public sealed class AllEventsSpec(SharedEtcd etcd) : ReadJournalContract
 {
     protected override string JournalId => JournalSettings.Section;

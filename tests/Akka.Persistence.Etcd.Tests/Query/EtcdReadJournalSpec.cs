@@ -51,9 +51,7 @@ public sealed class EtcdEventsByTagSpec(SharedEtcd etcd) : EventsByTagContract
         PersistenceQuery.Get(system).ReadJournalFor<EtcdReadJournal>(EtcdReadJournal.Identifier);
 }
 
-/// <summary>
-/// Runs the contract with tiny buffers, which forces several pages and several passes over the index.
-/// </summary>
+/// <summary>Runs the contract with tiny buffers, to force several pages and index passes.</summary>
 public sealed class EtcdEventsByTagInSmallPiecesSpec(SharedEtcd etcd) : EventsByTagContract
 {
     protected override string JournalId => JournalSettings.Section;

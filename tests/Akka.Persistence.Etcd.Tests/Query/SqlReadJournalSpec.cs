@@ -6,9 +6,7 @@ using Akka.Persistence.Sql.Query;
 
 namespace Akka.Persistence.Etcd.Tests.Query;
 
-/// <summary>
-/// Akka.Persistence.Sql's read journal on SQLite, which validates the contracts against another implementation.
-/// </summary>
+/// <summary>Validates the contracts against Akka.Persistence.Sql's read journal on SQLite.</summary>
 internal sealed class SqlJournal : IDisposable
 {
     public const string Id = "akka.persistence.journal.sql";

@@ -34,7 +34,6 @@ internal sealed class EtcdCluster : IAsyncDisposable
             await member.UntilReadyAsync();
     }
 
-    /// <summary>Restarts a killed member.</summary>
     public Task RestartAsync(EtcdServer member)
     {
         member.Launch(peers);

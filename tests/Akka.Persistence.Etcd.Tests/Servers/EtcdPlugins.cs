@@ -6,7 +6,7 @@ namespace Akka.Persistence.Etcd.Tests.Servers;
 /// <summary>The configuration of an actor system that keeps its journal and snapshots in etcd.</summary>
 internal static class EtcdPlugins
 {
-    /// <summary>Long test kit timeouts, because an actor system can start slowly when tests run in parallel.</summary>
+    /// <summary>Long test kit timeouts, because parallel tests can slow an actor system's startup.</summary>
     public static Config LongTimeouts { get; } =
         ConfigurationFactory.ParseString(
             "akka.test { startup-timeout = 60s, single-expect-default = 60s, default-timeout = 60s }"

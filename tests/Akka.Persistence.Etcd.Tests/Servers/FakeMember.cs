@@ -17,9 +17,7 @@ namespace Akka.Persistence.Etcd.Tests.Servers;
 /// <param name="Token">The authentication token. Empty for an anonymous call.</param>
 internal sealed record FakeCall(string Method, string Token, byte[] Request);
 
-/// <summary>
-/// A scripted etcd member on loopback. It simulates etcd releases and states that are not available in tests.
-/// </summary>
+/// <summary>A scripted etcd member on loopback, for releases and states that tests cannot run.</summary>
 internal sealed class FakeMember : IAsyncDisposable
 {
     private const int FrameHeaderLength = 5;

@@ -8,9 +8,7 @@ using Dcron.Actors.Tests.Wire;
 
 namespace Dcron.Actors.Tests.AkkaInternals;
 
-/// <summary>
-/// Covers the minor uses of Akka's internal types, so that an Akka upgrade that changes them fails here.
-/// </summary>
+/// <summary>Detects Akka upgrades that change the internal types of which Dcron makes minor use.</summary>
 public sealed class InternalApiSpec(ITestOutputHelper output)
     : TestKit(StrictNode.Settings("remote"), "internals", output)
 {

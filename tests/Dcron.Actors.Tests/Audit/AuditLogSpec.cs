@@ -7,7 +7,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Actors.Tests.Audit;
 
-/// <summary>An API node's audit log, written through two scheduler nodes. The first one's store is down.</summary>
+/// <summary>An API node's audit log, written through two scheduler nodes. The first node's store is down.</summary>
 public sealed class AuditLogSpec : Akka.TestKit.Xunit.TestKit
 {
     private static readonly AuditEntry PauseRequest = new(

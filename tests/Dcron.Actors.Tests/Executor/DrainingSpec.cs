@@ -22,7 +22,7 @@ public sealed class DrainingSpec : TestKit
         NodeName = "n1",
     };
 
-    // Prevents another drain when the test terminates the actor system.
+    // Prevents a second drain when the test terminates the actor system.
     private const string ExtraConfig =
         "akka.loggers = []\nakka.coordinated-shutdown.run-by-actor-system-terminate = off";
 

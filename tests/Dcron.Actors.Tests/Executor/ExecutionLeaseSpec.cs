@@ -68,8 +68,8 @@ public sealed class ExecutionLeaseSpec
         Assert.False(lease.IsValid);
     }
 
-    // The node was frozen for 25 s and downed meanwhile. Its own scheduler does not know that yet, and the others do
-    // not respond.
+    // The node was frozen for 25 s and downed meanwhile. Its local scheduler does not know of the downing yet, and the
+    // other schedulers do not respond.
     [Fact]
     public void Is_not_granted_by_the_local_scheduler_alone()
     {

@@ -5,9 +5,8 @@ using Dcron.Core.Executor;
 
 namespace Dcron.Actors.Tests.Executor;
 
-/// <summary>
-/// The scheduler runs every attempt after the stop time elsewhere, so none of them may have started here.
-/// </summary>
+/// <summary>The scheduler reassigns every attempt due after the executor's stop time, so none of them may have started
+/// on this executor.</summary>
 public sealed class ExecutorStopTimeSpec(ITestOutputHelper output) : ExecutorTest(output)
 {
     [Theory]

@@ -4,7 +4,6 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.History;
 
-/// <summary>Sample records for the history specs.</summary>
 internal static class HistoryRecords
 {
     public static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);

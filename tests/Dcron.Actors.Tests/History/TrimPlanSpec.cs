@@ -52,7 +52,7 @@ public sealed class TrimPlanSpec
         Assert.False(PlansTrimAt(Noon.AddHours(9)));
     }
 
-    // An upstream job writes such skips for a dependent job that it could not notify.
+    // An upstream job writes skips without a policy for a dependent job that it could not notify.
     [Fact]
     public void Skips_without_a_retention_policy_do_not_trigger_trimming()
     {
@@ -61,7 +61,7 @@ public sealed class TrimPlanSpec
         Assert.False(PlansTrimAt(Noon.AddDays(1)));
     }
 
-    // A job with no eligible node writes nothing but skips.
+    // A job with no eligible node writes only skips.
     [Fact]
     public void Skips_with_a_retention_policy_trigger_trimming()
     {

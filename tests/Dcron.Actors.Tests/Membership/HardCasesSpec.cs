@@ -53,7 +53,7 @@ public abstract class HardCasesSpec : IDisposable
         world.Freeze(a.Host, LongFault);
         Advance(20);
         var activeTerm = b.Term;
-        // Its journal has failed meanwhile, so the scheduler restarts.
+        // The node's journal has failed meanwhile, so its scheduler restarts.
         a.Term = null;
 
         world.AdvanceUntil(() => !a.IsAlive);

@@ -85,7 +85,7 @@ public sealed class MembershipActorSpec(ITestOutputHelper output) : TestKit(Sett
         Assert.True(rollback.Read() is { CatchUp: false, Paused: false });
     }
 
-    // For example, an API-only node.
+    // An API-only node, for example, has no store access.
     [Fact]
     public async Task Applies_a_manual_down_requested_on_a_node_without_store_access()
     {

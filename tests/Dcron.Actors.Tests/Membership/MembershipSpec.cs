@@ -10,7 +10,7 @@ namespace Dcron.Actors.Tests.Membership;
 /// side of a partition survives, no revoked node founds or joins a cluster, and one scheduler node that reaches the
 /// store is enough.
 /// </summary>
-// Like SchedulingSpec, this spec uses all processors.
+// Runs alone like SchedulingSpec, because it uses all processors.
 [Collection(nameof(SchedulingSpec))]
 public sealed class MembershipSpec
 {

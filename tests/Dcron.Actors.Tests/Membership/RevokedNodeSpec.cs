@@ -1,9 +1,6 @@
 namespace Dcron.Actors.Tests.Membership;
 
-/// <summary>
-/// Two scheduler nodes, one of which is revoked while offline. The simulation fails if that node founds or joins a
-/// cluster.
-/// </summary>
+/// <summary>One of two scheduler nodes is revoked offline. It must not found or join a cluster.</summary>
 public sealed class RevokedNodeSpec
 {
     private readonly SimulatedWorld world = new(schedulers: 2, executors: 1, seed: 1, hasCertificates: true);

@@ -253,7 +253,7 @@ internal enum SimulatedStatus
     Removed = 4,
 }
 
-/// <summary>A scheduler's term, with the time from which each lost executor's work may be reassigned.</summary>
+/// <summary>A scheduler's term, and when each lost executor's work may be reassigned.</summary>
 internal sealed record Term(long Number, TimeSpan Since)
 {
     public Dictionary<Incarnation, TimeSpan> ReassignAt { get; } = [];

@@ -75,7 +75,7 @@ internal sealed class SimulatedSingleton(SimulatedWorld world)
         );
     }
 
-    // The node recovers the journal, checks that it is in the membership table, and only then writes its new term.
+    // The node recovers the journal, checks its own membership, and only then writes its new term.
     private void BeginTerm(SimulatedNode node)
     {
         if (node.IsBeginningTerm)

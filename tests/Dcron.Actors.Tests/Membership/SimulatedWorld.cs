@@ -338,7 +338,7 @@ internal sealed class SimulatedWorld : IBootClock
     {
         node.IsAlive = false;
         node.Term = null;
-        // Exit code 78: the service manager does not restart it.
+        // A node that knows of its revocation exits with code 78, and is not restarted.
         if (!Revocations.IsAwareOfRevocation(node.Host))
             ScheduleAfter(backAfter, () => StartNode(node.Host));
     }

@@ -30,7 +30,7 @@ public sealed class CrashDetectorSpec(ITestOutputHelper output)
         var watch = await StartAsync(new FakePortProbe(refused: true));
         Sys.EventStream.Subscribe(TestActor, typeof(NodeDied));
 
-        // The last pulse showed its clock a minute ahead, with a 3 ms round trip.
+        // The last heartbeat showed the node's clock a minute ahead, with a 3 ms round trip.
         Sys.EventStream.Publish(new NodeClock(OtherIncarnation, TimeSpan.FromMinutes(1), TimeSpan.FromMilliseconds(3)));
         PublishDisassociation();
 

@@ -106,7 +106,7 @@ public sealed class CrashVotesSpec
         Assert.Contains(votes.Dead, d => d.Node == new Incarnation(149));
     }
 
-    // Certifies a confirmed crash immediately, as happens when nothing else has to approve it.
+    // Adds a vote. A confirmed crash is reported at once, as when no further approval is needed.
     private static NodeDied? Add(
         CrashVotes votes,
         PortRefused vote,

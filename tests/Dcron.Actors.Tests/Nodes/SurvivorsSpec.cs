@@ -33,7 +33,7 @@ public sealed class SurvivorsSpec
     [InlineData("s1 s2 s3 e2 e3 e4 e5", "e1 = s2,e3,e4")]
     // The executor's own view, which includes reports from before it was cut off.
     [InlineData("s1 s2 s3 e2 e3 e4 e5", "e1 = s1,s2,s3,e2,e3,e4,e5")]
-    // One broken link downs the executor, or of two nodes with the same role the one with the higher address.
+    // One broken link downs the executor. If both nodes have the same role, it downs the higher address.
     [InlineData("s1 s2 s3 e2 e3 e4 e5", "e1 = s1")]
     [InlineData("s1 s3 e1 e2 e3 e4 e5", "s1 = s2")]
     [InlineData("s1 s2 s3 e1 e2 e3 e5", "e3 = e4")]

@@ -8,7 +8,6 @@ using Dcron.Core.Work;
 
 namespace Dcron.Actors.Tests.Projection;
 
-/// <summary>Builders for the job views in job lists.</summary>
 internal static class SampleJobViews
 {
     public static readonly DateTimeOffset Noon = new(2026, 12, 17, 12, 0, 0, TimeSpan.Zero);

@@ -12,7 +12,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>Tests the calendar actor with two test probes as its partitions.</summary>
+/// <summary>The calendar actor, with two test probes as its partitions.</summary>
 public sealed class CalendarActorSpec(ITestOutputHelper output) : TestKit(Store.Settings, "keeper", output)
 {
     private static readonly CalendarId Name = CalendarId.Of("c");

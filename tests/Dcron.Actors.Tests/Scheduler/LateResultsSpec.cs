@@ -17,10 +17,7 @@ using Dcron.Core.Work;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>
-/// A result for a finished attempt, or from a process that does not own the attempt, is logged but does not affect
-/// scheduling.
-/// </summary>
+/// <summary>Late results, and those from a non-owning process, are logged but not acted on.</summary>
 public sealed class LateResultsSpec
 {
     private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);

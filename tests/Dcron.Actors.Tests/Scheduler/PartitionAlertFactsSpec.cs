@@ -11,7 +11,7 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>The data that the alerts feature reads from a partition, and the alerts that it publishes back.</summary>
+/// <summary>The alert data that a partition provides, and the alerts that it gets back.</summary>
 public sealed class PartitionAlertFactsSpec(ITestOutputHelper output) : PartitionTest(output)
 {
     private static readonly JobId Name = JobId.Of("a");

@@ -9,9 +9,7 @@ using Dcron.Core.Work;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>
-/// Kills, and the other orders that a partition sends to the executor that enforces the overlap policy.
-/// </summary>
+/// <summary>Kill orders, and the other orders that an executor needs to enforce the overlap policy.</summary>
 public sealed class PartitionKillSpec(ITestOutputHelper output) : PartitionTest(output)
 {
     [Fact]

@@ -8,7 +8,7 @@ namespace Dcron.Actors.Tests.Scheduler;
 /// <summary>How a partition uses the slots that the scheduler grants.</summary>
 public sealed class PartitionSlotsSpec(ITestOutputHelper output) : PartitionTest(output)
 {
-    // The scheduler has reclaimed such a slot, and may have granted it to another partition.
+    // The scheduler has reclaimed a slot granted earlier, and may have given it to another partition.
     [Fact]
     public async Task Ignores_a_slot_granted_before_the_partition_started()
     {

@@ -152,7 +152,7 @@ public sealed class PausesSpec(ITestOutputHelper output) : SingleNodeTest(output
         Journal.FailNext();
         scheduler.Tell(new SetPause(null, "", "", null));
 
-        // That request is lost. A retry succeeds once the pause actor has restarted.
+        // The request whose write failed is lost. A retry succeeds once the pause actor has restarted.
         await AwaitAssertAsync(
             async () =>
                 Assert.NotNull(

@@ -10,9 +10,8 @@ using static Dcron.Actors.Tests.Scheduler.ReturnGraceScenario;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>
-/// The attempts of a node that supports adoption stay open for its return grace. The doubt grace is 15 s.
-/// </summary>
+/// <summary>The attempts of a node that supports adoption stay open for its return grace. Other attempts in doubt are
+/// lost after 15 s.</summary>
 public sealed class ReturnGraceSpec
 {
     [Theory]
@@ -90,7 +89,7 @@ public sealed class ReturnGraceSpec
         Assert.DoesNotContain(story.Orders, sent => sent.Order is Order.CutOff);
     }
 
-    // A grace never shrinks, even to zero, because the first process's shim may still use the original one.
+    // The return grace never shrinks, even to zero, because the first process's shim may still use the original value.
     [Theory]
     [InlineData(60, "", 160)]
     [InlineData(90, "", 190)]

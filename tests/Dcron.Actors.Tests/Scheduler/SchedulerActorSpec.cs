@@ -250,7 +250,7 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : SingleNodeTes
         );
     }
 
-    // Without the report the node behaves like one of release 0.2.0.
+    // A node that does not report its stop time behaves like release 0.2.0.
     [Theory]
     [InlineData(true, false)]
     [InlineData(true, true)]

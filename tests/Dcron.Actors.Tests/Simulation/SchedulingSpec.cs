@@ -37,7 +37,7 @@ public sealed class SchedulingSpec
         (wait, what, deliveries, which) => new Step(wait, what, deliveries, which)
     ).Array[10, 50];
 
-    // One grace above the doubt grace and one below. The third node starts without adoption.
+    // One return grace is longer than DoubtGrace and one is shorter. The third node starts without adoption.
     private static readonly TimeSpan[] ReturnGraces =
     [
         TimeSpan.FromSeconds(12),
@@ -95,7 +95,7 @@ public sealed class SchedulingSpec
         );
     }
 
-    /// <summary>The nodes of a job start at different times.</summary>
+    /// <summary>With per-node jitter, a job starts at a different time on each node.</summary>
     [Fact]
     public void Keeps_the_guarantees_with_jitter_per_node() =>
         RunMany(Scenarios, 60, scenario =>

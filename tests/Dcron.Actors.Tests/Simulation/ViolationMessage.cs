@@ -2,10 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace Dcron.Actors.Tests.Simulation;
 
-/// <summary>
-/// Failure message of a guarantee check. It is formatted only on a violation, because formatting costs more than the
-/// check.
-/// </summary>
+/// <summary>A guarantee's failure message. Formatting is costly, so it happens only on a violation.</summary>
 [InterpolatedStringHandler]
 internal ref struct ViolationMessage
 {

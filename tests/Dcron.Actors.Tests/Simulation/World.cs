@@ -73,7 +73,7 @@ internal sealed class World
 
     public Partition Partition => scheduler.Partition;
 
-    /// <summary>Some commands outlast a restart, and some the return grace.</summary>
+    /// <summary>Whether some commands outlast a restart, and some even the return grace.</summary>
     public bool HasLongCommands { get; private set; }
 
     /// <summary>Injected fault: an executor silently ignores the arm orders that match.</summary>

@@ -92,7 +92,7 @@ public sealed class DecoderFuzzSpec
             from sample in Samples.All
             let row = WireTable.ByType[sample.Value.GetType()]
             select DeliveryFrame(DcronSerializer.Number, row.Manifest, row.Write(sample.Value));
-        // Repeated, so that they are chosen about as often as all of Dcron's messages.
+        // Repeat the Akka frames, so that they are chosen about as often as all of Dcron's messages.
         return Enumerable.Repeat(akkaFrames, 50).SelectMany(frames => frames).Concat(dcronFrames);
     }
 
@@ -120,8 +120,8 @@ public sealed class DecoderFuzzSpec
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            // The serializer, the gate and links refuse a message on any exception, so only the caps on time and memory
-            // apply here.
+            // The serializer, the message gate and executor links reject a message on any exception, so only the time
+            // and memory limits are checked here.
             throw new InvalidDataException(e.Message, e);
         }
     }

@@ -9,7 +9,6 @@ using Dcron.Core.Work;
 
 namespace Dcron.Actors.Tests.Wire;
 
-/// <summary>Generators for job definitions of every kind.</summary>
 internal static class GenJob
 {
     // A lone surrogate is not valid text, and does not survive serialization.

@@ -10,7 +10,7 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Tests.Wire;
 
-/// <summary>Lists with a bounded item count must fit in a message even if every item has its maximum size.</summary>
+/// <summary>A bounded list must fit in a message even if every item has its maximum size.</summary>
 public sealed class LargeListsSpec
 {
     private static readonly DateTimeOffset At = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);

@@ -15,7 +15,6 @@ internal static class OutputSamples
     private static ImmutableArray<OutputCopy> OutputCopies =>
         [new(OutputPlace.File, "/var/log/jobs", InHistory: false), new(OutputPlace.Log), new(OutputPlace.Syslog)];
 
-    /// <summary>Samples of output destinations and output deletion.</summary>
     public static (string, object)[] CreateAll() =>
         [
             (

@@ -5,7 +5,7 @@ using Google.Protobuf;
 
 namespace Dcron.Actors.Tests.Wire;
 
-/// <summary>Finds the two mistakes that Mapperly makes without a build error.</summary>
+/// <summary>Detects two kinds of wrong mapping that Mapperly generates without a build error.</summary>
 public sealed class WireMapperSpec
 {
     private static readonly ILookup<bool, (string Name, Type From, Type To)> MethodsByIsGenerated = (

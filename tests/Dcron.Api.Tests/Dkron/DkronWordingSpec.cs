@@ -12,10 +12,8 @@ using Dcron.Core.Trust;
 
 namespace Dcron.Api.Tests.Dkron;
 
-/// <summary>
-/// The complete <c>/v1</c> text of errors that are shared with the native API. If one fails after a rewording, change
-/// <see cref="DkronWording"/> and leave the expected text as it is.
-/// </summary>
+/// <summary>The complete <c>/v1</c> text of errors that are shared with the native API. If a test fails after a
+/// rewording, change <see cref="DkronWording"/> and keep the expected text.</summary>
 public sealed class DkronWordingSpec : DkronSpec
 {
     private const string HttpJobPrefix = """{"executor": "http", "executor_config": {"method": "GET", """;
@@ -203,7 +201,7 @@ public sealed class DkronWordingSpec : DkronSpec
         Assert.Equal(released, await CallAsync(host, "GET /v1/jobs", bearer: text));
     }
 
-    // These occur only between two steps of one request.
+    // These errors occur only if credentials expire between two steps of one request.
     [Theory]
     [InlineData(null, "What 'ci' has signed in with has expired. Sign in again.")]
     [InlineData("id", "This node has heard no scheduler for too long to tell which tokens count. Ask another node.")]

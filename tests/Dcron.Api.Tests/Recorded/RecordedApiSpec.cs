@@ -68,7 +68,7 @@ public sealed class RecordedApiSpec : ApiSpec
         );
     }
 
-    // DocumentSchemaSpec compares these with their reader, so a new job field needs no edit here.
+    // DocumentSchemaSpec checks these schemas against the parser, so a new job field needs no edit here.
     private static bool IsJobDocument(string name) =>
         name is "JobDocument" or "PreviewRequest" or "ConnectorTls" || name.EndsWith("Work", StringComparison.Ordinal);
 

@@ -39,7 +39,7 @@ public sealed class HeartbeatSpec
         {
             pendingCheck.SetResult(seen);
             clock.Advance(settings.HeartbeatInterval);
-            // The next check starts only after the previous round has ended.
+            // The next check starts only after the previous heartbeat round has ended.
             pendingCheck = await probe.WaitForNextCheckAsync();
             Assert.Equal(beats, server.Received.Count);
         }

@@ -77,8 +77,8 @@ public sealed class FollowRulesSpec
         );
     }
 
-    // The upstream job's node was downed during the run, so the run was Lost, which is a failure. The node's late
-    // result then replaced that in the history.
+    // The upstream job's node was downed during the run, so the run was Lost, which counts as a failure. The node's
+    // late result then replaced Lost in the history.
     [Fact]
     public void Allows_a_failure_trigger_when_the_upstream_run_was_temporarily_Lost()
     {

@@ -2,7 +2,7 @@ using Dcron.Chaos.Operation;
 
 namespace Dcron.Chaos.Tests.Checker;
 
-/// <summary>Creates client calls for a <see cref="EvidenceBuilder"/> that its own methods cannot express.</summary>
+/// <summary>Creates client calls that the methods of <see cref="EvidenceBuilder"/> cannot express.</summary>
 internal static class Requests
 {
     public static ClientCall Run(string suffix, double at, string? key = null, bool answered = true) =>

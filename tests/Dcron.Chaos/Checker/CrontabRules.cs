@@ -8,8 +8,8 @@ namespace Dcron.Chaos.Checker;
 /// </summary>
 internal static class CrontabRules
 {
-    // A line cannot set its retention, so a long run exceeds the default of 1,000 executions, which includes those that
-    // never started.
+    // A line cannot set its retention. A long chaos run exceeds the default of 1,000 executions, which also counts
+    // executions that never started.
     private const int RunsInHistory = 500;
 
     public static IEnumerable<Violation> Check(EvidenceIndex file) =>

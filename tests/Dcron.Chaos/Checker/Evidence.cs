@@ -85,7 +85,6 @@ internal sealed record RecordedExecution(
     IReadOnlyList<RecordedAttempt> Attempts
 );
 
-/// <summary>An attempt as recorded in Dcron's history.</summary>
 internal sealed record RecordedAttempt(
     string Node,
     int Number,

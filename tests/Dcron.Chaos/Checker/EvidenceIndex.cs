@@ -84,7 +84,6 @@ internal sealed class EvidenceIndex
             .DefaultIfEmpty(TimeSpan.Zero)
             .Max();
 
-    /// <summary>Whether the job was deleted in the time range.</summary>
     public bool WasDeleted(string job, DateTimeOffset from, DateTimeOffset to) =>
         Evidence.Calls.Any(c => c.Kind == CallKind.Delete && c.Job == job && c.Sent <= to && c.Done >= from);
 }

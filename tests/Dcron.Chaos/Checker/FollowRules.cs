@@ -89,7 +89,7 @@ internal static class FollowRules
         DateTimeOffset followed
     ) => parent?.Attempts.Any(a => MayHaveBeenLost(file, parent.Id, a, followed)) == true ? "Lost" : parent?.Outcome;
 
-    // An awaited command is never marked Lost, even temporarily.
+    // An attempt that waits for its node to restart is never marked Lost, even temporarily.
     private static bool MayHaveBeenLost(
         EvidenceIndex file,
         string execution,

@@ -2,7 +2,7 @@ using Dcron.Chaos.Workload;
 
 namespace Dcron.Chaos.Checker;
 
-/// <summary>Compares Dcron's history and accounting with the ledger and the schedules.</summary>
+/// <summary>Compares Dcron's history and due time outcomes with the ledger and the schedules.</summary>
 internal static class HistoryRules
 {
     private static readonly string[] FinalOutcomes =
@@ -35,7 +35,7 @@ internal static class HistoryRules
                 continue;
             }
 
-            // Due times of a deleted job with the same name were removed with that job.
+            // Skips the due times of a deleted job with the same name, because they were deleted with it.
             foreach (var due in spans.Where(s => s.Generation == spans[^1].Generation).SelectMany(GetDueTimes))
             {
                 if (file.FindAccountingEntry(job, due) is not { } entry)

@@ -23,7 +23,7 @@ internal static class IsolationRules
             $"a healthy job did not start on {probe.Node} for a minute beside {probe.Fault} jobs"
         );
 
-    /// <summary>The health check must report a node that starts nothing within a minute.</summary>
+    /// <summary>When a node stops starting attempts, the health check must report it within a minute.</summary>
     public static IEnumerable<Violation> StallNotReported(EvidenceIndex file) =>
         from probe in FindOverdueProbes(file.Evidence, Expectation.StallIsReported)
         select new Violation(
@@ -34,7 +34,8 @@ internal static class IsolationRules
         );
 
     private static IEnumerable<IsolationProbe> FindOverdueProbes(Evidence evidence, Expectation expectation) =>
-        // A restarted node has free slots again, and may be down for a reason unrelated to the jobs.
+        // Ignores probes during which the node died: a restart frees its slots, and the outage may be unrelated to the
+        // jobs.
         evidence.Probes.Where(p =>
             p.Expectation == expectation
             && !evidence.HasDied(p.Node, p.FaultBegan, p.To)

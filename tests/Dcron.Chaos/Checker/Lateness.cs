@@ -108,12 +108,12 @@ internal sealed record Launch(LedgerLine Start, double MillisecondsLate, FaultIm
 
 internal enum FaultImpact
 {
-    /// <summary>No fault affected the nodes on which it was armed.</summary>
+    /// <summary>No fault affected the nodes on which the attempt was armed.</summary>
     OnLiving,
 
-    /// <summary>It was armed on a faulted node, and ran on a healthy one.</summary>
+    /// <summary>The attempt was armed on a faulted node, and ran on a healthy one.</summary>
     Moved,
 
-    /// <summary>It ran on a faulted node.</summary>
+    /// <summary>The attempt ran on a faulted node.</summary>
     OnStruck,
 }

@@ -45,13 +45,13 @@ internal sealed record Loss(string Execution, RecordedAttempt Attempt, LossCause
 
 internal enum LossCause
 {
-    /// <summary>It started, and a fault killed or restarted only its node's process.</summary>
+    /// <summary>The attempt started, and a fault killed or restarted only its node's process.</summary>
     Killed,
 
-    /// <summary>It was running when a fault crashed its machine, so the ledger has no end line.</summary>
+    /// <summary>The attempt's machine crashed while it ran, so the ledger has no end line.</summary>
     MachineLost,
 
-    /// <summary>It had ended, but its result was lost with the machine.</summary>
+    /// <summary>The attempt had ended, but its result was lost with the machine.</summary>
     ResultLost,
 
     /// <inheritdoc cref="Exposure.Terminated"/>
@@ -60,15 +60,13 @@ internal enum LossCause
     /// <inheritdoc cref="Exposure.AwayTooLong"/>
     AwayTooLong,
 
-    /// <summary>It ran on a node that was downed.</summary>
+    /// <summary>The attempt ran on a node that was downed.</summary>
     TakenOut,
 
-    /// <summary>
-    /// It never started. Its node could not know that after a crash, even with an immediate restart, or did not report
-    /// it in time.
-    /// </summary>
+    /// <summary>The attempt never started, but its node did not confirm that in time. After a crash a node cannot know,
+    /// even if it restarts immediately.</summary>
     InDoubt,
 
-    /// <summary>No fault affected its node.</summary>
+    /// <summary>No fault affected the attempt's node.</summary>
     NoFault,
 }

@@ -32,8 +32,8 @@ internal sealed class Survival(EvidenceIndex file)
     /// <summary>The default of dcron.executor.return-grace.</summary>
     public static readonly TimeSpan ReturnGrace = TimeSpan.FromSeconds(60);
 
-    // The shim's fence ends commands 10 s before the grace is over. It counts from the node's last ping, which is up to
-    // 1 s old.
+    // The shim kills commands 10 s before the return grace ends. It counts from the node's last ping, which is up to 1
+    // s old.
     private static readonly TimeSpan FenceMargin = TimeSpan.FromSeconds(11);
 
     // Covers shifted clocks, and a start that the shim had queued when its node died.

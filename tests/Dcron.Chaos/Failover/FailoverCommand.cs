@@ -3,7 +3,6 @@ namespace Dcron.Chaos.Failover;
 /// <summary>The <c>takeover</c> subcommand, which measures failovers.</summary>
 internal static class FailoverCommand
 {
-    /// <returns>The exit code.</returns>
     public static async Task<int> RunAsync(IReadOnlyList<string> arguments, Action<string> log, CancellationToken stop)
     {
         if (arguments is ["--help" or "-h"])

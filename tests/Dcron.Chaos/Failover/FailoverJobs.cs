@@ -13,9 +13,7 @@ internal static class FailoverJobs
 
     private static readonly int[] Periods = [2, 5, 10, 15, 20, 30, 60];
 
-    /// <summary>
-    /// The jobs that exist for the whole run. Every second one of the less frequent jobs forbids overlap.
-    /// </summary>
+    /// <summary>The jobs that exist for the whole run. Half of the less frequent jobs forbid overlap.</summary>
     public static IReadOnlyList<ChaosJob> CreatePermanentJobs(int everySecond) =>
         [
             .. Enumerable.Range(0, everySecond).Select(i => CreateJob($"second-{i}", new PeriodicSchedule(1, 0))),

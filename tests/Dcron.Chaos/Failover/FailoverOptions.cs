@@ -1,6 +1,5 @@
 namespace Dcron.Chaos.Failover;
 
-/// <summary>Command-line options of a failover measurement.</summary>
 internal sealed record FailoverOptions
 {
     public const string Usage = """

@@ -1,6 +1,5 @@
 namespace Dcron.Chaos.Failover;
 
-/// <summary>Formats the results of failover rounds.</summary>
 internal static class FailoverReport
 {
     private const int WorstShown = 12;

@@ -31,7 +31,6 @@ internal sealed class FailoverRun(FailoverOptions options, Action<string> say) :
 
     private string LogDirectory => Path.Combine(OutputDirectory, "logs");
 
-    /// <summary>The rounds measured so far.</summary>
     public IReadOnlyList<RoundResult> Rounds => rounds;
 
     /// <summary>Average cores in use since the rounds began: in total, and by other programs.</summary>

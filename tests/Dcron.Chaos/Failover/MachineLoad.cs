@@ -2,7 +2,8 @@ using System.Globalization;
 
 namespace Dcron.Chaos.Failover;
 
-/// <summary>Measures the machine's CPU usage since construction, and the share of processes outside this run.</summary>
+/// <summary>Measures the machine's CPU usage since construction, and how much of it is from processes outside this
+/// run.</summary>
 internal sealed class MachineLoad
 {
     // USER_HZ: the unit of times in /proc, the same on every architecture that .NET runs on.
@@ -34,7 +35,7 @@ internal sealed class MachineLoad
             .Skip(1)
             .Select(f => double.Parse(f, CultureInfo.InvariantCulture))
             .ToArray();
-        // user, nice, system, idle, iowait, irq, softirq, steal
+        // The fields of /proc/stat: user, nice, system, idle, iowait, irq, softirq, steal.
         return (fields[0] + fields[1] + fields[2] + fields[5] + fields[6] + fields[7]) / TicksPerSecond;
     }
 

@@ -4,7 +4,6 @@ using Dcron.Chaos.Checker;
 
 namespace Dcron.Chaos.Failover;
 
-/// <summary>A line of a node's log.</summary>
 internal sealed record LogLine(DateTimeOffset At, string Node, string Text)
 {
     public override string ToString() => $"{At.ToLocalTime():HH:mm:ss.fff} {Node} {Text}";

@@ -16,7 +16,6 @@ internal sealed record Round
 {
     public required FailoverFault Strike { get; init; }
 
-    /// <summary>The nodes into which the fault was injected.</summary>
     public required IReadOnlyList<string> TargetNodes { get; init; }
 
     public required DateTimeOffset FaultTime { get; init; }

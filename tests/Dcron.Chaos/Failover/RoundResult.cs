@@ -26,7 +26,7 @@ internal sealed record RoundResult
 
     public required IReadOnlyList<DueTime> StartedTwice { get; init; }
 
-    /// <summary>Recorded as Lost, with whether the ledger has a start.</summary>
+    /// <summary>Due times recorded as Lost, and whether the ledger has a start for each.</summary>
     public required IReadOnlyList<(DueTime Due, bool Started, string Reason)> Lost { get; init; }
 
     public required IReadOnlyList<(DueTime Due, string Reason)> Skipped { get; init; }

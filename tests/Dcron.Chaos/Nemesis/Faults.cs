@@ -12,7 +12,6 @@ internal sealed record Fault(
     Func<FaultContext, Random, CancellationToken, Task> InjectAsync
 );
 
-/// <summary>The catalog of fault types.</summary>
 internal static class Faults
 {
     public static readonly IReadOnlyList<Fault> All =

@@ -117,7 +117,7 @@ internal sealed class JobFaultRun(FaultContext arena, string kind, string node, 
         return false;
     }
 
-    // Polls until the checker can reach a verdict either way, or the run ends.
+    // Polls until the expectation is met, the checker's time limit has passed or the run ends.
     private async Task ProbeAsync(Expectation expectation, Func<Task<bool>> isMet)
     {
         var from = Now;

@@ -55,7 +55,8 @@ internal static class JobFaults
             async strike =>
             {
                 await strike.PutAsync(8, () => HostileJobs.Huge(strike.Node));
-                // Wait out the armed attempts, which start even when new orders are blocked.
+                // Waits until the armed attempts have started, because they start even if the node cannot receive new
+                // ones.
                 await Wait.ForAsync(Lateness.ArmedAhead + TimeSpan.FromSeconds(10), stop);
                 await strike.ProbeHealthyAsync();
             },

@@ -2,7 +2,6 @@ using Dcron.Chaos.Topology;
 
 namespace Dcron.Chaos.Nemesis;
 
-/// <summary>Faults that affect a node's process.</summary>
 internal static class NodeFaults
 {
     private static readonly TimeSpan ExitTimeout = TimeSpan.FromMinutes(3);

@@ -1,6 +1,5 @@
 namespace Dcron.Chaos.Nemesis;
 
-/// <summary>Faults that affect the members of the store.</summary>
 internal static class StoreFaults
 {
     public static async Task KillAsync(FaultContext arena, Random random, CancellationToken stop)

@@ -3,7 +3,6 @@ using Dcron.Chaos.Workload;
 
 namespace Dcron.Chaos.Operation;
 
-/// <summary>The types of client request.</summary>
 internal enum CallKind
 {
     Put,

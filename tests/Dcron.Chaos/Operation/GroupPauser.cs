@@ -29,8 +29,8 @@ internal sealed class GroupPauser(Requests requests, int seed, SemaphoreSlim job
         }
     }
 
-    // Nothing else lifts the pause, so both requests are retried until they get a response, even when the run is
-    // ending.
+    // Nothing else lifts the pause, so the pause and resume requests are retried until they get a response, even when
+    // the run is ending.
     private async Task<bool> PauseForAWhileAsync(string? team, CancellationToken stop)
     {
         var (pause, paused) = await requests.SendWithRetryAsync(ClientRequest.PauseMany(team), CancellationToken.None);

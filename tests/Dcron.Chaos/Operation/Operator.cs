@@ -157,8 +157,8 @@ internal sealed class Operator(ApiClient api, Requests requests, Ledger ledger, 
         return await PutAsync(job with { Edition = job.Edition + 1 }, stop);
     }
 
-    // A request without a key is sent only once, because each retry would start another run. Runs never need a
-    // cooldown.
+    // A request without an idempotency key is sent only once, because each retry would start another run. A run request
+    // never needs a cooldown.
     private async Task<bool> RunAsync(ChaosJob job, Random own, CancellationToken stop)
     {
         var way = own.Next(3);

@@ -1,6 +1,6 @@
 namespace Dcron.Chaos.Topology;
 
-/// <summary>One real dcrond on its machine.</summary>
+/// <summary>A real dcrond process on a simulated machine.</summary>
 internal sealed class DcronNode(Machine machine, bool schedules, ManagedProcess process, string? clockFile, bool tls)
 {
     private int reserved;

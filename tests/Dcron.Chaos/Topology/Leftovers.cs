@@ -19,7 +19,7 @@ internal static class Leftovers
             var marked = ListProcessIds()
                 .Where(id => ReadProcFile(id, "environ").Split('\0').Contains($"{MarkerVariable}={folder}"))
                 .ToHashSet();
-            // Stopped first, so that a shim starts nothing while its children are listed.
+            // Sends SIGSTOP first, so that a shim starts nothing while its children are listed.
             foreach (var id in marked)
                 Tool.Signal(id, Signal.Stop);
             foreach (var id in ListProcessIds().Where(id => marked.Contains(GetParentId(id))).Concat(marked).ToList())

@@ -6,7 +6,7 @@ internal sealed record Machine(string Name, string Address);
 /// <summary>The machines of a run and the network between them.</summary>
 internal interface INetwork : IAsyncDisposable
 {
-    /// <summary>The network faults that it supports: cut, lose or slow.</summary>
+    /// <summary>The supported network fault types: cut (partition), lose (packet loss) or slow (delay).</summary>
     IReadOnlySet<string> Faults { get; }
 
     /// <summary>Whether the machines have non-loopback addresses.</summary>

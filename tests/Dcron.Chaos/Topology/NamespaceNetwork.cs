@@ -106,7 +106,8 @@ internal sealed class NamespaceNetwork : INetwork
     public IEnumerable<string> WrapCommand(Machine machine, IEnumerable<string> command) =>
         ["ip", "netns", "exec", GetNamespace(machine), .. command];
 
-    // Waits for rule changes, because nft runs on the machine during them and would be killed with its other processes.
+    // Waits for firewall rule changes to finish, so that the nft process is not listed and killed with the machine's
+    // other processes.
     public async Task<IReadOnlyList<int>> GetProcessIdsAsync(Machine machine)
     {
         await rulesLock.WaitAsync();

@@ -31,10 +31,8 @@ internal sealed record ChaosJob
 
     public After? After { get; init; }
 
-    /// <summary>
-    /// An upstream job is never deleted and keeps its schedule, so that the upstream jobs of a join share their due
-    /// times.
-    /// </summary>
+    /// <summary>An upstream job is never deleted or rescheduled, so that all upstream jobs of a dependent job have the
+    /// same due times.</summary>
     public bool HasDependents { get; init; }
 
     public string Team { get; init; } = "";
@@ -44,7 +42,7 @@ internal sealed record ChaosJob
 
     public string? Zone { get; init; }
 
-    /// <summary>The only node that it may run on.</summary>
+    /// <summary>The only node that the job may run on.</summary>
     public string? Host { get; init; }
 
     public string Placement { get; init; } = "random";
@@ -80,7 +78,7 @@ internal sealed record ChaosJob
 
     public ExitBehavior ExitBehavior { get; init; }
 
-    /// <summary>Incremented by each edit that changes launches. The command writes it to the ledger.</summary>
+    /// <summary>Incremented by each edit that changes what is launched. The command writes it to the ledger.</summary>
     public int Edition { get; init; } = 1;
 
     public string Description { get; init; } = "";
@@ -207,7 +205,7 @@ internal sealed record Pool(string Name, int Max)
 {
     public const string Label = "pool";
 
-    /// <summary>A limit below the demand of its jobs.</summary>
+    /// <summary>A limit that is too low for its jobs, so that they queue.</summary>
     public static readonly Pool Narrow = new("narrow", 3);
 
     /// <summary>The Dcron setting that defines this limit.</summary>

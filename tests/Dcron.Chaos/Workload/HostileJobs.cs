@@ -31,9 +31,8 @@ internal static class HostileJobs
     public static object Noisy(string node) =>
         CreateShellJob(node, EverySecond, "allow", "head -c 300000 /dev/urandom | base64");
 
-    /// <summary>
-    /// 640 KB of labels, which each order carries. The orders of eight such jobs are larger than a frame.
-    /// </summary>
+    /// <summary>A job with 640 KB of labels, which are sent with each attempt. The attempts of eight such jobs exceed
+    /// the maximum network frame size.</summary>
     public static object Huge(string node) =>
         new
         {

@@ -20,7 +20,7 @@ public sealed class BulkPauseSpec
         story.Send(new JobCommand.Pause(story.Job.Name, "destroys data") { Until = At(present) });
 
         var proposal = Proposal.Pause([View(story.Job)], "maintenance", "", At(bulk));
-        // The scheduler decides again, because the job may have been paused after the forecast.
+        // The scheduler checks again, because the job may have been paused after the forecast.
         var reply = story.Send(
             new JobCommand.Pause(story.Job.Name, "maintenance") { Until = At(bulk), OnlyExtends = true }
         );

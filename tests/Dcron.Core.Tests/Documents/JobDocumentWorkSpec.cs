@@ -13,7 +13,7 @@ public sealed class JobDocumentWorkSpec
     [InlineData("""{"kind":"shel"}""", "work.kind")]
     [InlineData("""{"kind":["shell"]}""", "work.kind")]
     [InlineData("""{"kind":"noop","command":"x"}""", "work.command")]
-    // Shell.
+    // Shell work.
     [InlineData("""{"kind":"shell"}""", "work.command")]
     [InlineData("""{"kind":"shell","command":""}""", "work.command")]
     [InlineData("""{"kind":"shell","command":"a\u0000b"}""", "work.command")]
@@ -33,7 +33,7 @@ public sealed class JobDocumentWorkSpec
     [InlineData("""{"kind":"shell","command":"a","user":"a b"}""", "work.user")]
     [InlineData("""{"kind":"shell","command":"a","user":"-x"}""", "work.user")]
     [InlineData("""{"kind":"shell","command":"a","workingDirectory":""}""", "work.workingDirectory")]
-    // Http.
+    // HTTP work.
     [InlineData("""{"kind":"http"}""", "work.url")]
     [InlineData("""{"kind":"http","url":"/refresh"}""", "work.url")]
     [InlineData("""{"kind":"http","url":"ftp://a/b"}""", "work.url")]

@@ -106,7 +106,8 @@ public sealed class StoredReasonSpec
     [InlineData("not started: k does not allow the program 'a', to which 'b', to which 'c' leads")]
     public void Leaves_unknown_text_and_user_text_alone(string? text) => Assert.Equal(text, StoredReason.Display(text));
 
-    // Catches a template that an earlier one shadows, that drops a value, or whose result is reworded again.
+    // Detects a template that is shadowed by an earlier one, drops a value, or produces text that another template
+    // rewrites.
     [Fact]
     public void Applies_every_template_and_keeps_its_values() => Assert.All(StoredReason.Templates, template =>
         {

@@ -140,7 +140,8 @@ public sealed class CalendarPlanningSpec
         );
     }
 
-    // A machine that sleeps from Friday evening still runs it, because excluded due times do not supersede it.
+    // A machine that sleeps from Friday evening still runs Friday's attempt, because excluded due times do not
+    // supersede it.
     [Fact]
     public void An_unstarted_attempt_stays_valid_until_the_next_non_excluded_due_time()
     {

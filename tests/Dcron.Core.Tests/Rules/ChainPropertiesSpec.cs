@@ -134,8 +134,8 @@ public sealed class ChainPropertiesSpec
     {
         foreach (var decisions in chain.Events.GroupBy(GetResolvedExecution).Where(g => g.Key is not null))
         {
-            // Manual reruns are unlimited, but a dependency triggers at most one run. A due time is skipped again only
-            // after a rerun has revived it.
+            // Manual reruns are unlimited, but a dependency triggers at most one run. A due time can be skipped twice
+            // only if an upstream job was rerun in between.
             var fates = decisions.Select(e => e is JobEvent.JoinSkipped ? "skipped" : "runs").ToList();
             var revived = chain
                 .Events.OfType<JobEvent.ParentEnded>()

@@ -85,7 +85,7 @@ public sealed class DecisionsSpec
         story.At(3.5).RefuseRevocation(story.FirstAttempt(3));
         story.DisarmAll();
 
-        // 1 and 2 were disarmed on other nodes, so they are planned with the new definition.
+        // Due times 1 and 2 were disarmed on other nodes, so they get the new definition.
         Assert.Equal(Enumerable.Range(1, 18).Select(i => (double)i), story.OpenDueTimes);
         Assert.Single(story.Planned, p => p.Execution.Due == Story.Noon.AddSeconds(3));
     }
@@ -139,7 +139,7 @@ public sealed class DecisionsSpec
 
         Assert.Empty(story.OpenDueTimes);
         Assert.Equal([20.0], story.At(5).Plan().OpenDueTimes);
-        // The first edit revoked 1 to 3, and their due times passed before the executor confirmed it.
+        // The first edit revoked due times 1 to 3, which passed before the executor confirmed the revocation.
         Assert.Equal([1.0, 2, 3], story.EndedExecutions.Select(e => Story.Seconds(e.Execution.Due)));
         Assert.All(story.EndedExecutions, e => Assert.Equal(Outcome.Cancelled, e.Outcome));
     }

@@ -6,9 +6,8 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Tests.Rules;
 
-/// <summary>
-/// The store holds the state of noon. The rollback is noticed at second 100, so the missing window ends at second 117.
-/// </summary>
+/// <summary>The store is restored to its state at noon. The rollback is detected at second 100, so the missing window
+/// ends at second 117.</summary>
 public sealed class RollbacksSpec
 {
     private static readonly StoreRollback Rollback = StoreRollback.Create(

@@ -109,8 +109,8 @@ public sealed class RunawaySpec
             .Sample(
                 steps =>
                 {
-                    // The floor is far below the default. It covers the hundred manual runs, and the factor allows ten
-                    // times the scheduled rate.
+                    // The minimum threshold (150) is far below the default. It covers the hundred manual runs, and the
+                    // factor allows ten times the scheduled rate.
                     var story = new Story { Runaway = new RunawayLimits(10, 150) };
                     var job = Story.Definition("@every 1s") with
                     {

@@ -99,7 +99,7 @@ public sealed class OutputLinesSpec
     public void Lines_with_different_causes_normalize_to_different_text(string one, string other) =>
         Assert.NotEqual(OutputLines.ToGroupingKey(one), OutputLines.ToGroupingKey(other));
 
-    // At this size, a pattern that is quadratic in the input ends in a regex timeout.
+    // At this input size, a pattern with quadratic running time would be too slow to finish.
     [Theory]
     [InlineData("a")]
     [InlineData("a.")]

@@ -79,9 +79,8 @@ public sealed class CrontabFlagsSpec
         Assert.Contains(message, note.Message, StringComparison.Ordinal);
     }
 
-    /// <summary>
-    /// These names predate flag support, when the reader treated the last two files as user crontabs.
-    /// </summary>
+    /// <summary>These names date from before flags were supported, when the last two files were read as user
+    /// crontabs.</summary>
     [Theory]
     [InlineData("0 3 * * * -n /bin/echo hello", "n-5a2a658d")]
     [InlineData("0 3 * * * root -n /bin/echo hello", "root-5b989f32")]

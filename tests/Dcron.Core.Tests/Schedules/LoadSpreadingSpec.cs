@@ -7,7 +7,7 @@ public sealed class LoadSpreadingSpec
 {
     private static readonly DateTimeOffset NewYear = DateTimeOffset.Parse("2026-01-01T00:00:00Z");
 
-    // Golden values: if a slot changed between releases or processes, hashed jobs would run twice or not at all that
+    // Golden values: if a hashed time changed between releases or processes, jobs would run twice or not at all that
     // day.
     [Theory]
     [InlineData("backup", "H H * * *", "01-01 06:34:00")]

@@ -120,7 +120,7 @@ internal sealed class ApiContract
             _ => [],
         };
 
-    // Applies only where a schema describes a whole value, and not where it is part of an allOf, anyOf or oneOf.
+    // Applies only to a schema that describes a whole value, not to a branch of allOf, anyOf or oneOf.
     private static JsonNode ForbidUnknownProperties(JsonNode schema, bool isWholeValue)
     {
         if (schema is not JsonObject from)

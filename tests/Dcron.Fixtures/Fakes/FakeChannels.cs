@@ -59,7 +59,7 @@ internal sealed class FakeChannels : IChannelClient, IDisposable
         }
     }
 
-    // The container disposes it once for each service that it provides.
+    // Called repeatedly: the DI container disposes this once per registered service.
     public void Dispose()
     {
         if (System.IO.Directory.Exists(folder))

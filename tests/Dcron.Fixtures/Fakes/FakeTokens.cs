@@ -22,7 +22,7 @@ internal sealed class FakeTokens : ITokenClient
 
     public int Refreshes { get; private set; }
 
-    /// <summary>Replaces all tokens with one of the given name.</summary>
+    /// <summary>Replaces all tokens with a single token that has the given name.</summary>
     public void KeepOnly(string name)
     {
         Publish(TokenState.Empty);

@@ -4,9 +4,8 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Fixtures;
 
-/// <summary>
-/// Makes summaries comparable. A success may be reported in full, so both sides are reduced by the same simple rule.
-/// </summary>
+/// <summary>Normalizes summaries for comparison, because a store may return a success either summarized or in
+/// full.</summary>
 internal static class Summaries
 {
     public static List<object?> Normalize(RecordedRange range, DateTimeOffset after) =>

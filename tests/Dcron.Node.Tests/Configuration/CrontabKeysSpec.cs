@@ -12,7 +12,7 @@ public sealed class CrontabKeysSpec : IDisposable
     [Fact]
     public void Watches_nothing_by_default() => Assert.False(loading.Load().Crontabs.WatchesAny);
 
-    // On a cronie system, detection would start files that an existing node has always ignored.
+    // On a cronie system, detecting the flavor would run crontab files that an existing node has always ignored.
     [Fact]
     public void Defaults_to_the_Debian_cron_flavor()
     {

@@ -7,7 +7,7 @@ namespace Dcron.Node.Tests.Configuration;
 
 public sealed class ShippedFilesSpec
 {
-    // Akka passes this section to a dispatcher as a whole. Its reference configuration lists the keys under another
+    // Akka passes this whole section to a dispatcher. Akka's reference configuration lists the valid keys under another
     // dispatcher.
     private const string Dispatcher = "akka.remote.default-remote-dispatcher";
     private const string DispatcherReference = "akka.actor.default-fork-join-dispatcher";

@@ -15,7 +15,7 @@ namespace Dcron.Node.Tests.Logging;
 
 public sealed class AkkaLogLevelSpec
 {
-    // This log accepts every level, so it shows every event that reaches the logger's mailbox.
+    // The test log accepts every level, so it shows every event that reaches the logger actor.
     [Fact]
     public async Task Debug_events_reach_the_logger_only_while_the_level_is_debug()
     {

@@ -19,7 +19,7 @@ public sealed partial class CommandsInPagesSpec
     );
     private static readonly RootCommand Dcron = global::Dcron.Cli.CommandLine.Build(NullTerminal);
 
-    // As in the program, where "@daily" is a schedule and not a response file.
+    // Response files are disabled as in the CLI, so that "@daily" is read as a schedule.
     private static readonly ParserConfiguration Parsing = new() { ResponseFileTokenReplacer = null };
 
     [Fact]

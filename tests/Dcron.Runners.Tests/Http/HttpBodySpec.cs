@@ -7,7 +7,6 @@ using Dcron.Runners.Output;
 
 namespace Dcron.Runners.Tests.Http;
 
-/// <summary>Tests how response bodies of any length and encoding are read.</summary>
 public sealed class HttpBodySpec
 {
     private readonly HttpRunner runner = new();

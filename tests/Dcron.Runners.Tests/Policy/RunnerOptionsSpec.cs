@@ -12,8 +12,8 @@ public sealed class RunnerOptionsSpec
         var configured = RunnerSettings.Read(DcronSettings.Reference);
 
         Assert.All(configured.Allow.Values, list => Assert.Equal(["*"], list));
-        // A missing list also allows everything. The other three depend on the node's data directory, store and
-        // telemetry.
+        // A missing allow list also allows everything. The other three overridden options depend on the node's data
+        // directory, store and telemetry.
         var own = configured with
         {
             Allow = new Dictionary<string, string[]>(),

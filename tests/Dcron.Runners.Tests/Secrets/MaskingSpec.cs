@@ -8,7 +8,7 @@ namespace Dcron.Runners.Tests.Secrets;
 
 public sealed class MaskingSpec : IDisposable
 {
-    // Every run of letters is too short to be masked on its own, so any "zq" in the output is a leak.
+    // Each letter sequence is too short to be masked alone, so any "zq" in the output is a leak.
     private static readonly string[] Secrets =
     [
         "zq1'zq2''zq3",

@@ -191,7 +191,7 @@ public sealed class ShellStopSpec : IDisposable
         Assert.Equal(0, LibC.kill(-session, LibC.SigKill));
     }
 
-    // As under cron. Closing the read end of the pipe would kill the process with SIGPIPE.
+    // Matches cron. Closing the read end of the pipe would kill the process with SIGPIPE.
     [Fact]
     public async Task A_background_process_can_keep_writing_after_the_attempt_ends()
     {

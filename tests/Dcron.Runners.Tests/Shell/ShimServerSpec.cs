@@ -10,7 +10,7 @@ using Launch = Dcron.Runners.Shell.Launch;
 
 namespace Dcron.Runners.Tests.Shell;
 
-/// <summary>Faults that cannot be provoked in a real shim.</summary>
+/// <summary>Tests faults that cannot be triggered in a real shim.</summary>
 [UnsupportedOSPlatform("windows")]
 public sealed class ShimServerSpec
 {

@@ -12,9 +12,7 @@ internal sealed record RouteRow(AllowedCallers Who, string Request, string? Body
     public string Route => Request.EndsWith('}') ? Request : Request.Split('?')[0];
 }
 
-/// <summary>
-/// Every route of a node, and who may use it. <see cref="RightsMatrixSpec"/> sends them in this order.
-/// </summary>
+/// <summary>Every route and its allowed callers. <see cref="RightsMatrixSpec"/> keeps this order.</summary>
 internal static class RouteRows
 {
     private const string Job =
@@ -76,7 +74,7 @@ internal static class RouteRows
         new(Viewers, "GET /_blazor/disconnect/"),
         new(Viewers, "GET /_blazor/initializers/"),
         new(Viewers, "GET /_framework/opaque-redirect"),
-        // Reading.
+        // Read-only routes.
         new(Viewers, "GET /api/whoami"),
         new(Viewers, "GET /api/tokens"),
         new(Viewers, "GET /api/jobs"),
@@ -207,7 +205,7 @@ internal static class RouteRows
         new(EditorsOfAll, "POST /api/cluster/resume"),
         new(EditorsOfAll, "POST /v1/pause"),
         new(EditorsOfAll, "POST /v1/unpause"),
-        // Nodes. These requests stop no node: they name none that exists, and the cluster has no CA.
+        // Node operations. No node stops: the named nodes do not exist, and the cluster has no CA.
         new(Administrators, "POST /api/nodes/{name}/drain"),
         new(Administrators, "POST /api/nodes/{name}/undrain"),
         new(Administrators, "POST /api/cluster/leave", """{"node": "none"}"""),

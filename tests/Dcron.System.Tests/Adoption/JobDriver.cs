@@ -56,7 +56,6 @@ internal sealed class JobDriver(Func<string, string, Task<CliRun>> dcron, Func<s
         return DcronAsync("job apply -f -", document.ToJsonString());
     }
 
-    /// <inheritdoc cref="ApplyAsync"/>
     public async Task RunAsync(string job, string command, object? fields = null)
     {
         await ApplyAsync(job, command, fields);

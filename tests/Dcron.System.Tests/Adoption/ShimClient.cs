@@ -40,7 +40,7 @@ internal sealed class ShimClient : IBootClock
     /// </summary>
     public FakeTimeProvider Clock { get; } = new();
 
-    /// <summary>How far its messages are backdated. The shim counts the fence deadline from the last message.</summary>
+    /// <summary>How far messages are backdated. The shim counts the fence deadline from the last message.</summary>
     public TimeSpan Lag { get; set; }
 
     public ConcurrentQueue<string> Warnings { get; } = [];

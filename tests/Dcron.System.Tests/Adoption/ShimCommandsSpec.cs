@@ -112,7 +112,7 @@ public sealed class ShimCommandsSpec : IAsyncDisposable
         };
         var node = await machine.StartAsync();
 
-        // The probe's directory remains, because an ordinary directory cannot be removed while it has files.
+        // The probe's cgroup remains, because a plain directory with files cannot be removed.
         var enter = $"own=$(grep -lx $$ {cgroup}/attempt-*/cgroup.procs) && cd $(dirname $own)";
         var command = node.Start("limited", $"{enter} && grep -h . memory.max cpu.max pids.max");
 

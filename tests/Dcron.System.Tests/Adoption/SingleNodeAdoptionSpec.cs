@@ -6,10 +6,8 @@ using Dcron.Testing.Processes;
 
 namespace Dcron.SystemTests.Adoption;
 
-/// <summary>
-/// Takes one real node with <c>orphans = adopt</c> through three restarts. Startup is slow, so each restart tests many
-/// jobs.
-/// </summary>
+/// <summary>Restarts one real node with <c>orphans = adopt</c> three times. Startup is slow, so each restart tests many
+/// jobs.</summary>
 public sealed class SingleNodeAdoptionSpec : IAsyncDisposable
 {
     private const string Secret = "correct-horse-battery";

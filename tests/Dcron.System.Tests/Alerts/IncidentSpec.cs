@@ -7,10 +7,8 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Dcron.SystemTests.Alerts;
 
-/// <summary>
-/// Several simultaneous incidents on three nodes, with the default grouping and rate limit, as the on-call engineer
-/// sees them.
-/// </summary>
+/// <summary>Tests what the on-call engineer sees of concurrent incidents on three nodes, with the default grouping and
+/// rate limit.</summary>
 [Trait("tier", "release")]
 public sealed class IncidentSpec(SharedPostgres postgres) : IAsyncDisposable
 {

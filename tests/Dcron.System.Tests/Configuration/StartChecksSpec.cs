@@ -15,7 +15,7 @@ public sealed class StartChecksSpec(SharedPostgres postgres) : IDisposable
 
     public void Dispose()
     {
-        // A pooled connection holds its file.
+        // A pooled connection keeps its database file open.
         SqliteConnection.ClearAllPools();
         loading.Dispose();
     }

@@ -32,8 +32,8 @@ public sealed class ClockSpec
         var forward = await ShiftClockAsync(node, clock, Hour);
         await node.UntilAsync("runs of the hour ahead", () => runs.Read().Count(r => r.Due > forward) >= 4);
         var back = await ShiftClockAsync(node, clock, TimeSpan.Zero);
-        // Due times of the hour ahead do not run again, so the job is idle until the clock catches up. Other jobs keep
-        // running.
+        // Due times that already ran under the advanced clock do not run again, so the job is idle until the clock
+        // catches up. Other jobs keep running.
         await node.Process.PutJobAsync("new", runs.CreateJobDocument("* * * * * *"));
         await node.UntilAsync("a run of a job that is new", () => GetRuns("new").Count >= 1);
         var served = GetRuns(RunFile.Job).Count;
@@ -101,7 +101,7 @@ public sealed class ClockSpec
         return clock;
     }
 
-    // The process reads the clock file once a second. The Date header of its responses shows when it has.
+    // The node rereads the clock file every second. Its Date response header shows the change.
     private static async Task<DateTimeOffset> ShiftClockAsync(OneNode node, ShiftedClock clock, TimeSpan offset)
     {
         var now = clock.SetOffset(offset);

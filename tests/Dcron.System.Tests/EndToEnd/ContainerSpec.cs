@@ -6,7 +6,7 @@ using Dcron.Testing.Processes;
 
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>Runs a node as process 1 of a PID namespace, as in a container.</summary>
+/// <summary>Runs a node as PID 1 of a PID namespace, as in a container.</summary>
 public sealed class ContainerSpec : IAsyncDisposable
 {
     private readonly string folder = Directory.CreateTempSubdirectory("dcron-first-").FullName;
@@ -105,7 +105,7 @@ public sealed class ContainerSpec : IAsyncDisposable
         initPid = await FindChildPidAsync(unshareProcess.Id, "dotnet");
     }
 
-    // Matches by name, because process 1 also inherits the shims of earlier nodes.
+    // Matches by name, because PID 1 also inherits the shims of earlier nodes.
     private Task<int> FindNodePidAsync() => FindChildPidAsync(initPid, "dotnet");
 
     private Task UntilReadyAsync() =>

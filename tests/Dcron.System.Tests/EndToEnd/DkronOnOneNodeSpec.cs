@@ -5,7 +5,6 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>Tests a Dkron client's basic operations against a real <c>dcrond</c>.</summary>
 public sealed class DkronOnOneNodeSpec(OneNode node) : IClassFixture<OneNode>
 {
     [Fact]

@@ -44,7 +44,6 @@ public sealed class EtcdServers : IAsyncDisposable
     /// <summary>Starts a member with its existing data.</summary>
     public void Start(int member) => members[member].Launch(string.Join(',', members.Select(m => m.Peer)));
 
-    /// <summary>Kills a member with SIGKILL.</summary>
     public Task KillAsync(int member) => members[member].KillAsync();
 
     /// <summary>

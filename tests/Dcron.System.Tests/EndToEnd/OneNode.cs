@@ -31,10 +31,7 @@ public sealed class OneNode : IAsyncLifetime
     /// <summary>Environment variables for the node, in addition to those that it inherits.</summary>
     internal Dictionary<string, string> Environment { get; } = [];
 
-    /// <summary>
-    /// Runs <c>dcron</c> as a separate process, for specs of the executable. Running it in the test process is much
-    /// cheaper.
-    /// </summary>
+    /// <summary>Runs <c>dcron</c> as a separate process, to test the executable. In-process is much faster.</summary>
     internal bool StartsCliProcess { get; set; }
 
     public string Directory { get; } = System.IO.Directory.CreateTempSubdirectory("dcron-one-").FullName;

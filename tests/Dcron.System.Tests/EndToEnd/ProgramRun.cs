@@ -25,7 +25,6 @@ public sealed record ProgramRun(int ExitCode, string Out, string Error)
     public static Task<ProgramRun> RunDcrondAsync(params string[] arguments) =>
         RunDotnetAsync(TestNode.Program, "", [], arguments);
 
-    /// <summary>Runs any program, given with its arguments.</summary>
     public static Task<ProgramRun> RunAsync(string[] command) => RunAsync(command, "", []);
 
     private static Task<ProgramRun> RunDotnetAsync(

@@ -49,8 +49,7 @@ public sealed class RunFile(string path)
         var first = lines.Min(l => l.Due);
         var last = lines.Max(l => l.Due);
         var ran = lines.Select(l => l.Due).ToHashSet();
-        // An attempt with an unknown result is settled when its node returns, or shortly after, and is recorded later
-        // still.
+        // An attempt with an unknown result is resolved once its node returns, and recorded later.
         Dictionary<DateTimeOffset, JsonElement> accounting = [];
         await Until.TrueAsync(
             "every due time is settled",

@@ -11,7 +11,6 @@ public sealed class SharedPostgres : IAsyncDisposable
     private PostgresServer? server;
     private int databases;
 
-    /// <summary>Creates an empty database and returns its connection string.</summary>
     public async Task<string> CreateDatabaseAsync() =>
         await (await GetServerAsync()).CreateDatabaseAsync($"dcron_{Interlocked.Increment(ref databases)}");
 

@@ -22,7 +22,7 @@ internal sealed class ShiftedClock
             ["LD_PRELOAD"] = Library,
             ["FAKETIME_TIMESTAMP_FILE"] = file,
             ["FAKETIME_DONT_FAKE_MONOTONIC"] = "1",
-            // Otherwise every wait in the runtime returns immediately, and the process spins.
+            // Without this setting, every wait in the runtime returns at once and the process spins.
             ["FAKETIME_FORCE_MONOTONIC_FIX"] = "0",
             ["FAKETIME_CACHE_DURATION"] = "1",
         };

@@ -4,10 +4,8 @@ using Dcron.Testing.Processes;
 
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>
-/// <c>dcrond --crontab</c> as a restricted container runs it: as process 1, with a uid that has no account, in a
-/// read-only directory.
-/// </summary>
+/// <summary>Runs <c>dcrond --crontab</c> as a restricted container does: as PID 1, with a uid that has no account, in a
+/// read-only directory.</summary>
 public sealed class StandaloneCrontabSpec : IAsyncDisposable
 {
     // The bind mount lets the container's uid read the program, wherever the checkout is. An unpublished build would

@@ -116,7 +116,7 @@ public sealed class LargeJobsSpec : IAsyncDisposable
         await Folders.DeleteAsync(folder);
     }
 
-    // Bulk edits add labels until the job exceeds the request size limit.
+    // Uses bulk edits to add labels until the job exceeds the request size limit.
     private static async Task<string> PutOversizedAsync(TestNode scheduler, LargeJobs large)
     {
         const string name = "oversized";

@@ -38,7 +38,7 @@ internal sealed class Sandbox : IAsyncDisposable
         ).Start();
     }
 
-    /// <summary>The sandbox's process 1, with its output and exit code.</summary>
+    /// <summary>The sandbox's PID 1, with its output and exit code.</summary>
     public RunningCommand InitProcess { get; }
 
     public static void SkipUnlessPossible() =>

@@ -34,7 +34,7 @@ internal sealed class Scratch(bool inMemory = false) : IDisposable
         }
         catch (IOException)
         {
-            // A process that was just killed may still write there. That is not a product failure.
+            // A process that was just killed may still write to the directory, which is harmless.
         }
     }
 }

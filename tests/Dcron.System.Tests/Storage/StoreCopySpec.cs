@@ -18,7 +18,7 @@ using Microsoft.Data.Sqlite;
 
 namespace Dcron.SystemTests.Storage;
 
-/// <summary>Copies the data that a released version had stored when it was killed.</summary>
+/// <summary>Tests copying the data that a released version had stored when it was killed.</summary>
 public sealed class StoreCopySpec(SharedPostgres postgres) : IAsyncLifetime
 {
     private static readonly JobId MovedJob = JobId.Of("moved");

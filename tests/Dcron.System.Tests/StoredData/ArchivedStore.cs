@@ -87,7 +87,7 @@ internal class ArchivedStore : IAsyncDisposable
 
     private string[] FindSockets() => Directory.GetFiles(DataDir, "*.sock", SearchOption.AllDirectories);
 
-    // Closing a socket deletes the path that it was bound to, so it is moved first.
+    // Closing a socket deletes the path that it was bound to, so the file is moved first.
     private void ReplaceWithDeadSocket(string path)
     {
         var bound = Path.Combine(Folder, "socket");

@@ -89,7 +89,7 @@ public sealed class StoredContentsSpec(SharedPostgres postgres)
         }
     }
 
-    // StoredDataSpec compares these answers with those of the current node.
+    // StoredDataSpec compares these responses with those of the current node.
     private static void AssertFormat3Answers(JsonElement answers)
     {
         foreach (var (name, document) in StoredFormat3.Definitions)

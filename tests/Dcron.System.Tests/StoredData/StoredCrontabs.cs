@@ -122,8 +122,8 @@ internal static class StoredCrontabs
             == "offline result\n"
         );
 
-        // The state file has the running execution, the time of the last round, and the pause that applies before the
-        // scheduler is up.
+        // The state file has the running execution, the time of the last scheduling pass, and the pause that applies
+        // before the scheduler is up.
         await UntilEndedAsync(node, FindJobName(names, "hangs"), "Lost");
         await UntilEndedAsync(node, FindJobName(names, "running"), "Succeeded");
         await StoredFormat3.UntilSkippedAsync(node, FindJobName(names, "running"), "its node was not running");

@@ -48,7 +48,7 @@ public sealed class StoredDataSpec(SharedPostgres postgres)
             environment = clock.Environment;
         }
 
-        // Format 3 needs a process, for its shifted clock and its shims.
+        // Format 3 needs a separate node process, for its shifted clock and its shims.
         await using var node = TestNode.Start(
             hasFormat3 ? TestNode.AsProcess : InProcessNode.FromCommand,
             StoredJobs.Node,

@@ -14,7 +14,7 @@ internal static class StoredFeatures
     /// </summary>
     public const int SnapshotAfterEvents = 1700;
 
-    /// <summary>The job whose runs are stored in packs.</summary>
+    /// <summary>The job whose runs are stored as compressed history.</summary>
     public const string PackedJob = "packed";
 
     // Pausing this many jobs writes a journal entry in each partition that is large enough to be compressed.

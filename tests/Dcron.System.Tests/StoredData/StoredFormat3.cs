@@ -61,7 +61,7 @@ internal static class StoredFormat3
         ["undoable"] = """{"schedule":"@manually","timeout":"5m","work":{"kind":"noop"}}""",
     };
 
-    // Their filters match no job, so they never send.
+    // The filters of these channels match no job, so they never send.
     private static readonly Dictionary<string, string> Channels = new()
     {
         ["hook"] = $$"""

@@ -70,8 +70,8 @@ public sealed class DialogFocusSpec(UiCluster ui)
         await Expect(page.FindByRole(AriaRole.Button, "Cancel")).ToBeFocusedAsync();
     }
 
-    // Waits for the dialog's setup with theme changes. Each is a round trip that leaves the focus alone, and the setup
-    // takes fewer than six.
+    // Waits for the dialog's setup by changing the theme. Each change is a server round trip that does not move the
+    // focus, and the setup takes fewer than six round trips.
     private static async Task ReleaseHeldMessagesAsync(UiPage page)
     {
         await page.Page.EvaluateAsync("release()");

@@ -83,8 +83,7 @@ public sealed class NowAndTimelineSpec(UiCluster ui)
         foreach (var silence in (await node.GetAsync("/api/silences")).GetProperty("items").EnumerateArray())
             (await node.Http.DeleteAsync($"/api/silences/{silence.GetProperty("id")}")).Dispose();
 
-        // A navigation focuses the heading a moment after the page appears, which would take the key press from a
-        // button.
+        // Navigation focuses the heading with a delay, which would steal a button's key press.
         Task UntilOverviewHasFocusAsync() =>
             Assertions.Expect(page.Page.Locator("h1:focus")).ToHaveTextAsync("Overview");
 

@@ -16,7 +16,6 @@ public sealed class UiCluster(SharedPostgres postgres) : IAsyncLifetime
 
     internal MailServer Mail { get; } = new();
 
-    /// <summary>The screenshot directory, <c>artifacts/screenshots</c>.</summary>
     public static string Screenshots { get; } = Repository.PathOf("artifacts/screenshots");
 
     public async ValueTask InitializeAsync()

@@ -97,7 +97,7 @@ public sealed class UiPage : IAsyncDisposable
         }
         catch (TimeoutException)
         {
-            // A page that fails to open never reaches the test, which would dispose it.
+            // If the page fails to open, the test never disposes it, so write the diagnostics here.
             await WriteDiagnosticsAsync();
             throw;
         }

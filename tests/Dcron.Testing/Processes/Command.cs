@@ -2,7 +2,6 @@ using System.Diagnostics;
 
 namespace Dcron.Testing.Processes;
 
-/// <summary>A program and how to start it.</summary>
 public sealed record Command(string Program, params string[] Arguments)
 {
     public string Folder { get; init; } = Repository.Root;

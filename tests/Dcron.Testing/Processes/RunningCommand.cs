@@ -47,7 +47,7 @@ public sealed class RunningCommand : INodeRun
         bool Has(string said) => said.Contains(text, StringComparison.Ordinal);
     }
 
-    /// <param name="signal">Such as <c>STOP</c>.</param>
+    /// <param name="signal">A signal name, such as <c>STOP</c>.</param>
     public Task SignalAsync(string signal) => new Command("sh", "-c", $"kill -{signal} {Id}").RunAsync();
 
     /// <summary>Sends a signal and waits for the process to exit.</summary>

@@ -4,7 +4,7 @@ namespace Dcron.Ui.Tests.Editor;
 
 public sealed class ScheduleAheadSpec
 {
-    // In Berlin clocks are set forward at 01:00 UTC on the 29th.
+    // In Berlin, clocks go forward at 01:00 UTC on 29 March.
     [Theory]
     [InlineData("2026-03-28T23:30:00Z", "DST: clocks go forward that day")]
     [InlineData("2026-03-29T03:00:00Z", "DST: clocks go forward that day")]

@@ -19,7 +19,7 @@ internal abstract record Frame
     public sealed record Delivery(string? Sender, Content Content) : Frame;
 }
 
-/// <summary>One process at an address.</summary>
+/// <summary>Identifies one incarnation of a node's process.</summary>
 internal sealed record NodeProcessId(Address Address, Incarnation Incarnation);
 
 /// <summary>The payload of a frame. An actor selection is unwrapped to its inner message.</summary>

@@ -4,16 +4,13 @@ using Google.Protobuf;
 
 namespace Dcron.Actors.AkkaInternals.Frames;
 
-/// <summary>
-/// Reads Akka's frames without its serializers, so that nothing is created or looked up before its sender has been
-/// checked.
-/// </summary>
+/// <summary>Parses Akka's frames without its serializers, so that no object is created or looked up before the sender
+/// is checked.</summary>
 internal static class FrameReader
 {
     private const int Associate = 1;
     private const int Quarantined = 5;
 
-    // The ids of Akka's serializers.
     private const int Cluster = 5;
     private const int Selection = 6;
     private const int PubSub = 9;

@@ -39,10 +39,7 @@ internal sealed partial class LineLog(ILogger log)
         };
     }
 
-    /// <summary>
-    /// Logs the running jobs when shutdown begins, because a container runtime may kill the process long before the
-    /// drain ends.
-    /// </summary>
+    /// <summary>A container runtime may kill the process long before the drain ends, so log up front.</summary>
     public void ReportStop()
     {
         foreach (var source in running.Values)

@@ -174,7 +174,5 @@ internal sealed class OutputCopier(ILoggingAdapter log, TimeProvider clock, Syst
             _ => copy.To.ToString(),
         };
 
-    /// <param name="Place">The output's location, for display.</param>
-    /// <param name="Failure">Null if the copy succeeded.</param>
     private readonly record struct CopyResult(OutputCopy Copy, string Place, string? Failure);
 }

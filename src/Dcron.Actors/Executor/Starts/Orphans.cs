@@ -21,10 +21,8 @@ internal sealed class Orphans(OrphanPolicy policy, TimeProvider clock, Action<Or
 
     public Unix Unix { get; init; } = Unix.Current;
 
-    /// <summary>
-    /// Terminates or awaits an orphan, by policy. Returns the result if it has already ended. Otherwise <c>ended</c> is
-    /// called later, on any thread.
-    /// </summary>
+    /// <summary>Terminates or awaits an orphan, by policy. Returns the result if it has already ended. Otherwise the
+    /// result callback is invoked later, on any thread.</summary>
     public OrphanEnded? Watch(StartedAttempt attempt)
     {
         if (
@@ -43,7 +41,7 @@ internal sealed class Orphans(OrphanPolicy policy, TimeProvider clock, Action<Or
         return null;
     }
 
-    /// <summary>Terminates the attempt if it is a watched orphan.</summary>
+    /// <summary>Does nothing unless the attempt is a watched orphan.</summary>
     public void End(AttemptId id)
     {
         if (watched.TryGetValue(id, out var stop))
@@ -78,7 +76,7 @@ internal sealed class Orphans(OrphanPolicy policy, TimeProvider clock, Action<Or
                 Signal(alive, LibC.SigKill);
         }
 
-        // Its children may ignore SIGTERM. Neither its process id nor its session id has been reused yet.
+        // Child processes may ignore SIGTERM. The process and session ids have not been reused yet.
         if (stop.IsCancellationRequested)
             Signal(alive, LibC.SigKill);
         return stop.IsCancellationRequested

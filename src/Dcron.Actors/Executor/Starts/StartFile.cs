@@ -41,9 +41,7 @@ internal sealed class StartFile(string boot)
         return file;
     }
 
-    /// <summary>
-    /// Handles a process header. Entries from an earlier boot may be truncated, so they are discarded.
-    /// </summary>
+    /// <summary>Entries from an earlier boot may be truncated, so they are discarded.</summary>
     public bool TryBeginProcess(string process, string processBoot)
     {
         if (!long.TryParse(process, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var value))

@@ -80,10 +80,8 @@ internal sealed class StartLedger : IDisposable
     /// <summary>The attempts that earlier processes started and that are not acknowledged.</summary>
     public ImmutableArray<StartedAttempt> Unsettled { get; private set; } = [];
 
-    /// <summary>
-    /// False if the file can be neither written nor removed. Nothing may start then, because the next process would
-    /// conclude that it never did.
-    /// </summary>
+    /// <summary>False if the file can be neither written nor removed. No attempt may start then, because the next
+    /// process would conclude that it never started.</summary>
     public bool MayStart { get; private set; } = true;
 
     private Dictionary<AttemptId, StartedAttempt> UnsettledAttempts

@@ -15,7 +15,7 @@ internal sealed class StartWriter
 
     private readonly ArrayBufferWriter<byte> bytes = new();
 
-    // Caches the encoded attempt id after the job name, which attempts that are due together share.
+    // The encoded part of the attempt id after the job name. Attempts due together share it.
     private (AttemptId Of, byte[] Text) idTail = (default, []);
 
     public ReadOnlySpan<byte> Written => bytes.WrittenSpan;

@@ -9,13 +9,13 @@ namespace Dcron.Actors.History.Packs;
 /// </summary>
 public interface IPackStore
 {
-    /// <summary>The maximum number of packs per replacement. etcd allows 128 conditions per transaction.</summary>
+    /// <summary>etcd allows 128 conditions per transaction.</summary>
     const int MaxReplaced = 120;
 
     /// <summary>The size limit of the whole history, or null.</summary>
     HistoryLimit? Limit { get; }
 
-    /// <summary>Reads the upper bound on packed due times. Null if nothing was ever packed.</summary>
+    /// <summary>Reads the horizon, an upper bound on packed due times. Null if nothing was ever packed.</summary>
     Task<long?> HorizonAsync(CancellationToken cancel);
 
     /// <summary>Advances the horizon, never backwards. Releases without pack support then refuse the store.</summary>
@@ -70,9 +70,8 @@ public interface IRowStore : IExecutionStore, IFormatMark, IAsyncDisposable
     /// <summary>Gives the builder every attempt in its range, the skips, and how far each job is trimmed.</summary>
     Task AddToSummaryAsync(SummaryBuilder summary, CancellationToken cancel);
 
-    /// <summary>
-    /// All executions of the same job and due time as one of these, whatever their suffix. Output may be left out.
-    /// </summary>
+    /// <summary>Reads all executions with the same job and due time as a given id, whatever their suffix. Output may be
+    /// omitted.</summary>
     Task<List<RecordedExecution>> ReadDueTimesAsync(
         IReadOnlyCollection<ExecutionId> dueTimes,
         CancellationToken cancel

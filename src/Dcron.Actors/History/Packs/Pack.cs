@@ -7,10 +7,8 @@ namespace Dcron.Actors.History.Packs;
 /// <param name="Last">An upper bound on the pack's due times.</param>
 public sealed record Pack(int Shelf, long First, long Last, long Id, ReadOnlyMemory<byte> Data)
 {
-    /// <summary>The earliest representable due time.</summary>
     public const long Earliest = -62_135_596_800;
 
-    /// <summary>The latest representable due time.</summary>
     public const long Latest = 253_402_300_799;
 
     /// <summary>Assigned by the store, and changed by every write.</summary>

@@ -10,18 +10,13 @@ namespace Dcron.Actors.History.Packs;
 /// </summary>
 internal static class PackData
 {
-    /// <summary>
-    /// The maximum uncompressed length. It fits in an etcd request even if incompressible, and mostly avoids the large
-    /// object heap.
-    /// </summary>
+    /// <summary>Fits in an etcd request even if incompressible, and mostly avoids the large object heap.</summary>
     public const int MaxLength = 256 * 1024;
 
     private const byte Format = 1;
     private const int HeaderLength = 13;
 
-    /// <summary>
-    /// The pack's write order. Of two entries for one attempt, the higher order wins, or the later entry within a pack.
-    /// </summary>
+    /// <summary>Of two entries for one attempt, the higher order wins, or the later entry within a pack.</summary>
     public static long OrderOf(Pack pack) => BinaryPrimitives.ReadInt64LittleEndian(GetValidatedData(pack)[1..]);
 
     public static int LengthOf(Pack pack) => BinaryPrimitives.ReadInt32LittleEndian(GetValidatedData(pack)[9..]);
@@ -49,7 +44,7 @@ internal static class PackData
             || length != LengthOf(pack)
         )
             throw DamagedError(pack);
-        // Brotli has no checksum. Readers trust the lengths in an entry, and one of zero would never end their loop.
+        // Brotli has no checksum. Readers trust an entry's lengths, and a zero length would make them loop forever.
         for (var rest = to[..length]; !rest.IsEmpty; rest = rest[new PackEntry(rest, 0).Bytes.Length..])
             if (!PackEntry.IsWellFormed(rest))
                 throw DamagedError(pack);

@@ -1,11 +1,8 @@
 namespace Dcron.Actors.History.Packs;
 
-/// <summary>
-/// One attempt to delete expired results from a bucket's packs. Afterwards, no execution of the swept jobs is in both
-/// packs and rows.
-/// </summary>
+/// <summary>One attempt to delete expired results from a bucket's packs. Afterwards, no execution of the swept jobs is
+/// in both packs and rows.</summary>
 /// <param name="jobs">Null for all jobs of the bucket.</param>
-/// <param name="through">The last due time to examine.</param>
 internal sealed class PackSweep(
     IRowStore rows,
     int bucket,

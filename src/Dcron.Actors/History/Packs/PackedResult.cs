@@ -1,9 +1,6 @@
 namespace Dcron.Actors.History.Packs;
 
-/// <summary>
-/// A decoded pack entry, linked by <see cref="Previous"/> to the other entries of its execution. Due is in Unix
-/// seconds, and the other times in milliseconds.
-/// </summary>
+/// <summary>A decoded pack entry, linked by <see cref="Previous"/> to the other entries of its execution.</summary>
 internal sealed class PackedResult
 {
     public required JobId Job { get; init; }

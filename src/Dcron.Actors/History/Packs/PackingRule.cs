@@ -6,12 +6,11 @@ using Dcron.Actors.Upgrades;
 
 namespace Dcron.Actors.History.Packs;
 
-/// <summary>
-/// Enables packing only under high load. Otherwise rows are better, because one job's can be read without the others'.
-/// </summary>
-/// <param name="above">The threshold, in packable results per second.</param>
-/// <param name="allReadPacks">Whether all nodes can read packs. Checked only until the first pack is written, after
-/// which older nodes refuse to start.</param>
+/// <summary>Enables packing only under high load. Otherwise rows are better, because one job's rows can be read without
+/// reading other jobs' results.</summary>
+/// <param name="above">Counts only packable results.</param>
+/// <param name="allReadPacks">Checked only until the first pack is written, after which older nodes refuse to
+/// start.</param>
 public sealed class PackingRule(int above, Func<Task<bool>> allReadPacks, TimeProvider clock)
 {
     private const int WindowSeconds = 10;
@@ -20,7 +19,6 @@ public sealed class PackingRule(int above, Func<Task<bool>> allReadPacks, TimePr
     private long count;
     private Task<bool>? allRead;
 
-    /// <summary>Creates the rule for a cluster member's history.</summary>
     public static PackingRule ForCluster(ActorSystem system, int above, FormatGate? formats, TimeProvider clock) =>
         new(
             above,

@@ -3,10 +3,7 @@ using System.Runtime.InteropServices;
 
 namespace Dcron.Actors.History.Packs;
 
-/// <summary>
-/// Keeps the newest <c>Keep</c> executions, except attempts that were both due before <c>DueBefore</c> (Unix seconds)
-/// and finished before <c>EndedBefore</c> (Unix milliseconds).
-/// </summary>
+/// <summary>Keeps the newest executions, except attempts that are older than both cutoffs.</summary>
 internal readonly record struct Retention(int Keep, long DueBefore, long EndedBefore)
 {
     public static Retention FromPolicy(HistoryPolicy policy, DateTimeOffset now) =>
@@ -32,19 +29,14 @@ internal sealed class SweptJob(JobId job, Retention retention)
 
     public Retention Retention => retention;
 
-    /// <summary>The newest row execution beyond the retention count, or null.</summary>
     public ExecutionId? ExcessRow { get; private set; }
 
-    /// <summary>Whether a row may be too old.</summary>
     public bool HasOldRow { get; private set; }
 
-    /// <summary>The last due time whose entries must be decoded.</summary>
     public long ReadThrough { get; private set; } = long.MinValue;
 
-    /// <summary>The last due time whose entries may be removed.</summary>
     public long RemoveThrough => Math.Max(ReadThrough, excessThrough);
 
-    /// <summary>The latest due time that is deleted from packs.</summary>
     public long? DeletedThrough { get; private set; }
 
     public void Count(PackEntry entry)
@@ -80,7 +72,7 @@ internal sealed class SweptJob(JobId job, Retention retention)
 
         CountRowsFrom(long.MinValue);
 
-        // Returns true if that due time's scheduled execution has a row.
+        // Counts rows due at or after this time. True if its scheduled execution has a row.
         bool CountRowsFrom(long due)
         {
             while (rows.TryPeek(out var row) && row.Due.ToUnixTimeSeconds() >= due)

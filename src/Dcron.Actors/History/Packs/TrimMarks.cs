@@ -5,7 +5,7 @@ namespace Dcron.Actors.History.Packs;
 /// <summary>Records the latest due time deleted from packs for each job, as JSON in one pack per bucket.</summary>
 internal static class TrimMarks
 {
-    /// <summary>Jobs per pack, which keeps it far below etcd's size limit. Further jobs go into another pack.</summary>
+    /// <summary>Keeps a pack far below etcd's size limit. Further jobs go into another pack.</summary>
     private const int MaxJobs = 1_000;
 
     public static async Task<DateTimeOffset?> ReadForJobAsync(IPackStore store, JobId job, CancellationToken cancel) =>

@@ -36,7 +36,7 @@ internal sealed class ExecutorConnections(
 
     public IEnumerable<LinkConnection> Open => connections.Keys;
 
-    /// <summary>The link calls of connected executors that have not been admitted yet.</summary>
+    /// <summary>The link requests of connected executors that have not been admitted yet.</summary>
     public IEnumerable<LinkCall> PendingCalls =>
         sessions
             .Values.Where(caller => caller is { Connection: not null, IsAdmitted: false })
@@ -93,8 +93,8 @@ internal sealed class ExecutorConnections(
             Close(line);
     }
 
-    /// <summary>Handles a link call, and checks any other message.</summary>
-    /// <returns>The session of the sender if the message is to be dispatched, otherwise null.</returns>
+    /// <summary>Handles a link request, and validates any other message.</summary>
+    /// <returns>The sender's session if the message should be dispatched, otherwise null.</returns>
     public ExecutorSession? Receive(LinkConnection line, object message)
     {
         if (!connections.TryGetValue(line, out var caller))
@@ -321,7 +321,7 @@ internal sealed class ExecutorConnections(
 
     internal sealed record MessageReceived(LinkConnection Line, object Message, Lane Lane);
 
-    /// <param name="Fault">The peer's protocol violation, or null if the connection just ended.</param>
+    /// <param name="Fault">Null if the connection just ended.</param>
     internal sealed record ConnectionLost(LinkConnection Line, string? Fault);
 
     internal sealed record PortVerified(ExecutorSession Caller, IPEndPoint? Port);

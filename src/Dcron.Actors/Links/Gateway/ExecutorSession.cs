@@ -40,7 +40,7 @@ internal sealed class ExecutorSession
 
     public TimeSpan? ClockOffset { get; set; }
 
-    /// <summary>The verified liveness port, or null if this node cannot reach it.</summary>
+    /// <summary>Null if this node cannot reach the port.</summary>
     public IPEndPoint? VerifiedPort { get; set; }
 
     /// <summary>Proof that the process has ended, and when it was obtained, by the boot clock.</summary>

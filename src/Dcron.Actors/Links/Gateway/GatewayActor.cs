@@ -18,7 +18,7 @@ namespace Dcron.Actors.Links.Gateway;
 /// </summary>
 internal sealed class GatewayActor : UntypedActor
 {
-    /// <summary>This many link calls of maximum size fit in one message.</summary>
+    /// <summary>This many link requests of maximum size fit in one message.</summary>
     private const int MaxCalls = 200;
 
     /// <summary>Changes are batched for this long, because each report scans the registry.</summary>
@@ -255,7 +255,7 @@ internal sealed class GatewayActor : UntypedActor
                 hub.Tell(asked with { IsPassedOn = true }, Sender);
     }
 
-    // Reported repeatedly, even to the next scheduler, until it is in the journal.
+    // A downed executor is reported repeatedly, even to the next scheduler, until it is persisted.
     private void HandleDownNodes(DownNodes asked)
     {
         foreach (var name in asked.Nodes)

@@ -15,7 +15,8 @@ internal sealed class LinkedNodesBuilder(
 
     public LinkedNodes Build()
     {
-        // The list must fit a message, and the registry has counted only the tags with which each node registered.
+        // The list must fit in one message, and the registry's size includes only each node's original tags, not
+        // reloaded ones.
         var room = ExecutorRegistry.MaxBytes - replica.Registry.Bytes;
         var views = new List<NodeView>(replica.Registry.Admitted.Count);
         foreach (var node in replica.Registry.Admitted.Values)

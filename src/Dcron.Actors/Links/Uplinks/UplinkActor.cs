@@ -17,10 +17,8 @@ internal sealed class UplinkActor : UntypedActor
 {
     private const int WarnEverySeconds = 30;
 
-    /// <summary>
-    /// After this many hang-ups without a greeting, the node shuts down, because the cluster may have rolled back to a
-    /// release without links.
-    /// </summary>
+    /// <summary>After this many connections are closed without a greeting, the node shuts down, because the cluster may
+    /// have rolled back to a release without links.</summary>
     private const int MaxHangUps = 60;
 
     private readonly ILoggingAdapter log = Context.GetLogger();
@@ -195,7 +193,7 @@ internal sealed class UplinkActor : UntypedActor
                     checkedBy = line.Peer.Tls!.IsTrusted
                         ? present
                         : throw new InvalidDataException("its certificate is no longer trusted");
-                // Apply it before the next read, because the connection ends if it revokes this node.
+                // Apply a trust update before the next read: if it revokes this node, the connection ends.
                 if (message is ClusterTrust told)
                     uplink.ApplyTrust(told);
                 actor.Tell(new MessageReceived(hub, line, message, lane), ActorRefs.NoSender);

@@ -18,7 +18,7 @@ internal sealed class CalendarDeletion
 
     public CalendarId Calendar { get; }
 
-    /// <summary>When to ask a partition again. Null once all have answered.</summary>
+    /// <summary>Null once all partitions have answered.</summary>
     public DateTimeOffset? Next => asked.NextResendAt;
 
     /// <summary>

@@ -44,8 +44,7 @@ internal sealed class AttemptReports(Partition partition)
         }
     }
 
-    // The fast path for steady jobs, which bypasses the rules. A result of false means that the rules continue from the
-    // current state.
+    // Fast path that bypasses the rules. On false, the rules continue from the current state.
     private bool TryHandleReportFast(PartitionRound round, Incarnation on, Report report)
     {
         var id = report.Attempt;

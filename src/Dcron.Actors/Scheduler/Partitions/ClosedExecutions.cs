@@ -34,7 +34,7 @@ internal sealed class ClosedExecutions
     /// <summary>Executions whose history record may be incomplete.</summary>
     public IReadOnlyCollection<ExecutionId> Unrecorded => unrecorded.Keys;
 
-    /// <summary>When the next history check is due. Null if none is pending.</summary>
+    /// <summary>Null if no check is pending.</summary>
     public DateTimeOffset? Next => unrecorded.Count == 0 ? null : Instants.Later(unrecorded.Values.Min(), nextCheckAt);
 
     /// <param name="before">The job before the event.</param>
@@ -48,9 +48,8 @@ internal sealed class ClosedExecutions
             Add(NeedsNoCompletion(before, open) ? open : WithFinalResults(before, open, end), end.At);
     }
 
-    /// <summary>
-    /// A mark is a rerun whose only attempt was skipped, so no count of successes or durations includes it.
-    /// </summary>
+    /// <summary>Stored as a rerun whose only attempt was skipped, so that success counts and durations exclude
+    /// it.</summary>
     public static OpenExecution FromMark(JobEvent.MarkedSucceeded mark, JobState job)
     {
         var result = new AttemptResult(Outcome.Skipped, null, mark.Reason, null, mark.At);
@@ -111,7 +110,6 @@ internal sealed class ClosedExecutions
     public ImmutableArray<EndedExecution> Snapshot(DateTimeOffset now) =>
         [.. FindSteadyEnds(now, _ => true), .. executions.Values.Where(c => IsKept(c, now))];
 
-    /// <summary>Returns the executions that are due for a history check.</summary>
     public IReadOnlyList<ExecutionId> TakeDueChecks(DateTimeOffset now)
     {
         if (Next is not { } next || next > now)

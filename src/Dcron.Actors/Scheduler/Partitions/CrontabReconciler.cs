@@ -32,7 +32,7 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
             return CrontabAnswers.Rejection(report);
         if (report.Declaration is { } declaration)
         {
-            // An older release would treat a mirror as an ordinary job and run it on any node.
+            // An older release would treat a per-node line's job as ordinary, and run it on any node.
             if (!declaration.Lines.IsEmpty && partition.Options.Formats is { } gate && !gate.TryEnable(StoreFormat.V3))
                 return CrontabAnswers.Rejection(report, gate.GetBlockingNodes(StoreFormat.V3));
             Declare(
@@ -101,7 +101,7 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
             var line = node.Own.GetValueOrDefault(id)?.Job;
             if ((line ?? partition.Jobs.Find(id)?.Definition) is { IsLocal: false })
                 ElectOnceLine(round, id);
-            // An edit moves the cursor, so it waits for the older results.
+            // An edit moves the job's cursor, so apply it only after all earlier results have arrived.
             if (!report.IsComplete || !IsMirrorOn(name, id))
                 continue;
             round.Apply(id, decision =>
@@ -149,10 +149,8 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
             ];
     }
 
-    /// <summary>
-    /// Asks the node to reset the clock of all its per-node lines. The mirrors follow with its next report. Null unless
-    /// the command resets a job of a suspended node.
-    /// </summary>
+    /// <summary>Asks the node to reset the clock of all its per-node lines. Their jobs are updated by its next report.
+    /// Null unless the command resets a job of a suspended node.</summary>
     public JobReply.Accepted? AskToResetClock(JobCommand command)
     {
         if (
@@ -264,10 +262,8 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
     private bool IsMirrorOn(string node, JobId id) =>
         partition.Jobs.Find(id)?.Definition.Crontab is { IsLocal: true } source && source.Nodes[0] == node;
 
-    /// <summary>
-    /// Runs after the round's messages. Repeats contested elections, and moves the jobs of long-absent nodes to the
-    /// trash.
-    /// </summary>
+    /// <summary>Runs after the round's messages. Re-elects the active variant of conflicting once lines, and moves the
+    /// jobs of long-absent nodes to the trash.</summary>
     public void Review(PartitionRound round)
     {
         if (contested.Count > 0)
@@ -284,7 +280,8 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
             RemoveIfAbandoned(round, partition.Jobs.Find(id)!, since);
     }
 
-    // A failover resets the absence time, but a mirror's first unreported due time still shows it.
+    // A failover resets the absence time, but a per-node job's first unreported due time still shows how long its node
+    // has been absent.
     private void RemoveIfAbandoned(PartitionRound round, JobState job, DateTimeOffset since)
     {
         var unreported = job is { Definition.IsLocal: true, Pause: null } ? job.Definition.NextDue(job.Cursor) : null;

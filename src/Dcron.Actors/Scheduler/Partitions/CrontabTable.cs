@@ -126,8 +126,7 @@ internal sealed class CrontabTable(JobTable jobs)
     }
 }
 
-/// <summary>A connected node and its lines.</summary>
-/// <param name="isOwn">Whether a job belongs to this partition.</param>
+/// <summary>A connected node and its watched crontab lines.</summary>
 internal sealed class WatchingNode(NodeInfo node, CrontabDeclaration declaration, Func<JobId, bool> isOwn)
 {
     public NodeInfo Node => node;
@@ -137,7 +136,6 @@ internal sealed class WatchingNode(NodeInfo node, CrontabDeclaration declaration
     public Dictionary<JobId, DeclaredLine> Own { get; } =
         declaration.Lines.Where(line => isOwn(line.Job.Name)).ToDictionary(line => line.Job.Name);
 
-    /// <summary>Why each inactive line is inactive.</summary>
     public Dictionary<JobId, string> Inactive { get; } =
         declaration.Inactive.Where(line => isOwn(line.Job)).ToDictionary(line => line.Job, line => line.Cause);
 

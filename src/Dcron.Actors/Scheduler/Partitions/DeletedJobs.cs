@@ -41,7 +41,7 @@ internal sealed class DeletedJobs(TimeSpan retention)
         entries.Insert(entries.Count(one => one.At > job.At), job with { KeptFor = retention });
         oldest.Add((job.At, job.Name));
         bytes += job.Bytes;
-        // Evict the newest predecessor, so that repeated deletions cannot push out the entry of the name's previous
+        // Evict the second-newest entry, so that repeated deletions cannot push out the entry of the name's previous
         // owner.
         while (entries.Count > MaxPredecessors + 1 || entries.Skip(1).Sum(one => one.Bytes) > MaxPredecessorBytes)
             Remove((entries[1].At, job.Name));
@@ -94,8 +94,8 @@ internal sealed class DeletedJobs(TimeSpan retention)
             Remove((job.At, job.Name));
     }
 
-    // Narrows the entries down while a label, or having none, accounts for more than half of them. A team is one of its
-    // jobs' labels.
+    // Narrows the entries repeatedly while one label (or the unlabelled group) uses more than half of their space.
+    // Labels identify teams.
     private static List<(DeletedJob Job, HashSet<JobLabel> Labels)> LargestShare(
         List<(DeletedJob Job, HashSet<JobLabel> Labels)> entries
     )

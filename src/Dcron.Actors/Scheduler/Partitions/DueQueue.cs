@@ -23,7 +23,6 @@ internal sealed class DueQueue
         queue.Enqueue(job, at);
     }
 
-    /// <summary>The earliest wake-up time, if any.</summary>
     public DateTimeOffset? Next
     {
         get

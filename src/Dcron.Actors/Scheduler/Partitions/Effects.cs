@@ -41,7 +41,7 @@ internal static class Effects
             new PlannedAttempt(attempt.Id.Node, attempt.On, attempt.Id.Number, attempt.StartAt)
         );
 
-    /// <summary>Fast path for a steady job's attempt, which is neither requested manually nor delayed.</summary>
+    /// <summary>A fast-path attempt is never requested manually or delayed.</summary>
     public static void ArmFirst(Partition partition, JobState job, JobEvent.ExecutionPlanned e) =>
         partition.Nodes.QueueOrder(
             e.Attempts[0].On,
@@ -287,7 +287,6 @@ internal static class Effects
     private static WorkSpec GetWorkToSend(JobDefinition job) =>
         job is { Crontab: not null, Work: ShellWork line } ? new ShellWork { User = line.User } : job.WorkToRun;
 
-    /// <summary>Sends a kill order for the attempt if its execution has been killed.</summary>
     public static void SendKillIfKilled(Partition partition, OpenExecution open, OpenAttempt attempt)
     {
         if (open.KillReason is { } reason && attempt.Phase is AttemptPhase.Armed or AttemptPhase.Revoking)

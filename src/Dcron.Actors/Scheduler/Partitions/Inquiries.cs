@@ -6,7 +6,7 @@ namespace Dcron.Actors.Scheduler.Partitions;
 /// </summary>
 internal sealed class Inquiries
 {
-    // The other parents usually finish a moment later, which makes an inquiry unnecessary.
+    // The other parents usually finish a moment later, which makes a probe unnecessary.
     private static readonly TimeSpan FirstInquiryDelay = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan RepeatInterval = TimeSpan.FromSeconds(10);
 
@@ -14,7 +14,7 @@ internal sealed class Inquiries
     private readonly HashSet<(JobId Dependent, JobId Parent, DateTimeOffset Due, string Suffix)> asked = [];
     private DateTimeOffset repeatAt = DateTimeOffset.MinValue;
 
-    /// <summary>When to check the waiting jobs next. Null if none is waiting.</summary>
+    /// <summary>Null if no job is waiting.</summary>
     public DateTimeOffset? Next { get; private set; }
 
     public void Track(JobId id, JobState? job, DateTimeOffset now)
@@ -25,7 +25,6 @@ internal sealed class Inquiries
             Next = Next is { } next && next < now + FirstInquiryDelay ? next : now + FirstInquiryDelay;
     }
 
-    /// <summary>Returns the inquiries to send now.</summary>
     public List<UpstreamProbe> TakeDue(JobTable jobs, DateTimeOffset now)
     {
         var due = new List<UpstreamProbe>();

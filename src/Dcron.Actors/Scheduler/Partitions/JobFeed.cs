@@ -18,13 +18,10 @@ internal sealed class JobFeed(int index)
     public static readonly TimeSpan BatchInterval = TimeSpan.FromMilliseconds(500);
     public static readonly TimeSpan SubscriptionTimeout = TimeSpan.FromSeconds(10);
 
-    /// <summary>Maximum number of jobs per message.</summary>
     public const int MaxJobs = 250;
 
-    /// <summary>
-    /// Above this number of steady jobs, their runs are sent only on request, because building a view costs more than a
-    /// run.
-    /// </summary>
+    /// <summary>With more fast-path jobs than this, their runs are sent only on request, because building a view costs
+    /// more than a run.</summary>
     public const int MaxSteady = 50;
 
     private readonly Dictionary<IActorRef, Listener> listeners = [];
@@ -34,7 +31,7 @@ internal sealed class JobFeed(int index)
     private bool hasNewMark;
     private int withheld;
 
-    /// <summary>When the next batch is due. Null if nothing has changed.</summary>
+    /// <summary>Null if nothing has changed.</summary>
     public DateTimeOffset? Next => changed.Count == 0 ? null : sentAt + BatchInterval;
 
     public void MarkChanged(JobId job)
@@ -43,7 +40,7 @@ internal sealed class JobFeed(int index)
             changed.Add(job);
     }
 
-    /// <summary>Records a routine run of a steady job, unless such runs are withheld.</summary>
+    /// <summary>Does nothing while the updates of fast-path jobs are deferred.</summary>
     public void MarkSteadyChanged(JobId job)
     {
         if (withheld == 0)
@@ -175,7 +172,7 @@ internal sealed class JobFeed(int index)
         }
 
         listener.HasAllJobs = !more;
-        // Those that do not fit follow as changes.
+        // Deleted jobs that do not fit are sent later as changes.
         if (!more)
             changed.UnionWith(FindDeletedWithRemains(partition).Where(job => !part.TryAdd(job)));
         return part.Build();
@@ -217,7 +214,7 @@ internal sealed class JobFeed(int index)
     {
         public static readonly Part None = new([], [], [], []);
 
-        /// <summary>The encoded size; 0 where no remote listener needs it measured.</summary>
+        /// <summary>0 if there is no remote listener, because the size is then not measured.</summary>
         public int Bytes { get; init; }
     }
 

@@ -5,7 +5,7 @@ internal sealed class JobTable
 {
     private readonly Dictionary<JobId, JobState> jobs = [];
 
-    // Jobs on the fast path. Their entries in the jobs dictionary are stale and have no executions.
+    // The entries of these jobs in the jobs dictionary are stale and have no executions.
     private readonly Dictionary<JobId, SteadyJob> steady = [];
     private JobId[]? ordered;
 
@@ -14,10 +14,8 @@ internal sealed class JobTable
     /// <summary>The calendars that jobs are bound to when they are stored.</summary>
     public CalendarCatalogue Calendars { get; set; } = CalendarCatalogue.Empty;
 
-    /// <summary>
-    /// Builds the state of every steady job. With thousands of them, <see cref="Unsteady"/> and <see cref="GetJobsOn"/>
-    /// are far cheaper.
-    /// </summary>
+    /// <summary>Builds the state of every fast-path job. With thousands of them, <see cref="Unsteady"/> and
+    /// <see cref="GetJobsOn"/> are far cheaper.</summary>
     public IEnumerable<JobState> All => jobs.Values.Select(GetCurrentState);
 
     /// <summary>Jobs that are not on the fast path, including all that are paused, deleted or revoking.</summary>
@@ -31,18 +29,14 @@ internal sealed class JobTable
             .Values.Where(job => FindSteady(job.Name)?.HasAttemptsOn(on) ?? HasUnfinishedAttemptOn(job, on))
             .Select(GetCurrentState);
 
-    /// <summary>
-    /// Jobs with open executions. Omits steady jobs with nothing due by the instant, because building their state is
-    /// expensive.
-    /// </summary>
+    /// <summary>Omits fast-path jobs with nothing due by the instant: building their state is expensive.</summary>
     public IEnumerable<JobState> OpenSince(DateTimeOffset instant) =>
         jobs
             .Values.Where(job => !job.Open.IsEmpty)
             .Concat(steady.Values.Where(job => job.WasDueBy(instant)).Select(job => job.State));
 
-    /// <summary>
-    /// All jobs, except steady ones that are armed only within the period, because building their state is expensive.
-    /// </summary>
+    /// <summary>All jobs, except fast-path ones that are armed only within the period, because building their state is
+    /// expensive.</summary>
     public IEnumerable<JobState> GetPossiblyLate(DateTimeOffset from, DateTimeOffset through) =>
         Unsteady.Concat(
             steady
@@ -52,7 +46,6 @@ internal sealed class JobTable
                 .Select(job => job.State)
         );
 
-    /// <summary>The process of each attempt that is open.</summary>
     public IEnumerable<(JobId Job, Incarnation On)> Placements =>
         jobs
             .Values.Where(job => !job.Open.IsEmpty)
@@ -111,7 +104,7 @@ internal sealed class JobTable
         jobs[id] = state;
     }
 
-    /// <summary>Binds all jobs to the current calendars without any decision. For recovery only.</summary>
+    /// <summary>For recovery only: runs no rules and produces no events.</summary>
     public void BindAll()
     {
         foreach (var job in jobs.Values.ToList())

@@ -56,7 +56,7 @@ internal static class JobViews
             (job, partition, now)
         );
 
-    /// <summary>Builds the view of an execution whose attempts all have a result.</summary>
+    /// <summary>Every attempt of the execution must have a result.</summary>
     public static ExecutionView ForEndedExecution(OpenExecution ended)
     {
         var view = CreateExecutionView(

@@ -55,7 +55,7 @@ internal sealed class KnownNodes
         RefreshEligibility(node.Name);
     }
 
-    /// <param name="why">The node's new standing.</param>
+    /// <param name="why">The node's new availability status.</param>
     public void MarkUnavailable(Incarnation on, NodeStanding why)
     {
         awaited?.Remove(on);
@@ -66,10 +66,8 @@ internal sealed class KnownNodes
         RefreshEligibility(entry.Node.Name);
     }
 
-    /// <summary>
-    /// The standing of the process's node, which may also have an earlier or later process. Null if the process is
-    /// unknown.
-    /// </summary>
+    /// <summary>The availability of the process's node, which may also have an earlier or later process. Null if the
+    /// process is unknown.</summary>
     public RosterChange? StandingOf(Incarnation on, DateTimeOffset at)
     {
         if (!entries.TryGetValue(on, out var entry))
@@ -243,17 +241,16 @@ internal sealed class KnownNodes
         public ImmutableArray<Incarnation> Predecessors { get; } = predecessors;
         public NodeInfo Node { get; set; } = node;
 
-        /// <summary>Attempts that this partition has armed there since the node's last load report.</summary>
+        /// <summary>Counts only the attempts that this partition has armed.</summary>
         public int Placed { get; set; }
 
-        /// <summary>How many of the placed attempts are included in the eligible node's load.</summary>
         public int Counted { get; set; }
 
         public IActorRef Link { get; } = link;
         public long Session { get; } = session;
         public bool Eligible { get; set; } = true;
 
-        /// <summary>The reason that it is not eligible.</summary>
+        /// <summary>Says why the executor is not eligible.</summary>
         public NodeStanding Standing { get; set; } = NodeStanding.Able;
         public List<Order> Orders { get; } = [];
     }

@@ -204,7 +204,7 @@ internal sealed class NodeChanges(Partition partition, PartitionRound round)
             SettleGoneNode(gone);
         foreach (var earlier in partition.ReturnGraces.InheritedBy(gone.On).ToList())
         {
-            // Its commands were supervised until now, so their grace starts again.
+            // The departed process supervised its predecessor's commands, so their grace period restarts.
             partition.Adoption.CancelWait(earlier);
             HandleNodeGone(gone with { On = earlier });
         }
@@ -238,8 +238,8 @@ internal sealed class NodeChanges(Partition partition, PartitionRound round)
             .Select(a => a.On)
             .ToHashSet();
         gone.Remove(Incarnation.Local);
-        // A successor that has not reported to this scheduler yet may still supervise their commands, so they are
-        // settled when it is gone.
+        // A successor that has not reported to this scheduler yet may still supervise these processes' commands, so
+        // resolve them only when it is gone.
         gone.RemoveWhere(process => known.Members.Contains(partition.ReturnGraces.SupervisorOf(process)));
         foreach (var incarnation in gone)
             HandleNodeGone(

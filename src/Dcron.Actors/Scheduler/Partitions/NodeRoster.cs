@@ -26,7 +26,7 @@ internal sealed class NodeRoster
             Saved = Saved.Add(changes);
     }
 
-    /// <summary>Records a new term, after which all earlier standings are unknown.</summary>
+    /// <summary>Records a new term, after which the availability of every node is unknown.</summary>
     public void BeginTerm(DateTimeOffset at)
     {
         if (!Saved.Changes.IsEmpty)

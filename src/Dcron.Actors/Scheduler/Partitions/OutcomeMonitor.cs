@@ -27,7 +27,7 @@ internal sealed class OutcomeMonitor(Partition partition) : IOutcomeContext
     /// <summary>As in <see cref="Core.Alerts.JobAlertFacts.IsSettled"/>.</summary>
     public bool IsSettled { get; private set; }
 
-    /// <summary>Checked again, so that a view shows a repair at once.</summary>
+    /// <summary>Checks the job again, so that its view shows at once that a problem is resolved.</summary>
     public JobProblem? ProblemOf(JobState job, DateTimeOffset now)
     {
         if (!problems.ContainsKey(job.Name))
@@ -36,7 +36,7 @@ internal sealed class OutcomeMonitor(Partition partition) : IOutcomeContext
         return Check(job);
     }
 
-    /// <summary>Returns the symptoms, as in <see cref="WorkSample.Misses"/>.</summary>
+    /// <summary>Returns all current misses, confirmed or not, as in <see cref="WorkSample.Misses"/>.</summary>
     public ImmutableArray<(string? Node, JobId Job, MissReason Reason)> Review(DateTimeOffset now)
     {
         Now = now;
@@ -46,7 +46,7 @@ internal sealed class OutcomeMonitor(Partition partition) : IOutcomeContext
         var since = new Dictionary<JobId, DateTimeOffset>();
         var lasting = new Dictionary<JobId, JobProblem>();
         var misses = ImmutableArray.CreateBuilder<(string?, JobId, MissReason)>();
-        // Scanning all jobs is memory-bound, so every second pass checks only the known symptoms.
+        // Scanning all jobs is memory-bound, so every second pass checks only known problems.
         wasFullPass = !wasFullPass;
         var jobs = wasFullPass
             ? partition.Jobs.GetPossiblyLate(now - times.LateThreshold, Horizon + times.LateThreshold)

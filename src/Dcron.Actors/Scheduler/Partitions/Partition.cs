@@ -85,7 +85,7 @@ internal sealed class Partition(
     /// <summary>The stream of job changes to API nodes.</summary>
     public JobFeed Feed { get; } = new(index);
 
-    /// <summary>All calendars, for the snapshot. Null if there has never been one.</summary>
+    /// <summary>Null if there has never been a calendar.</summary>
     public CalendarEntry? Calendars => Jobs.Calendars.Version == 0 ? null : CalendarEntry.FromCatalogue(Jobs.Calendars);
 
     public PartitionCalendars CalendarChanges => field ??= new(this);

@@ -133,7 +133,8 @@ internal sealed class PartitionActor : UntypedPersistentActor
             case TermEntered:
                 break;
             case RecoveryCompleted:
-                // After a store failover it may have recovered a stale state before the node has noticed the rollback.
+                // After a store failover, the recovered state may be stale although the node has not noticed the
+                // rollback yet.
                 if (awaitsStoreCheck)
                     Context.ActorSelection($"/user/{ClusterPeers.MembershipName}").Tell(new VerifyMembership(), Self);
                 EnterTerm();

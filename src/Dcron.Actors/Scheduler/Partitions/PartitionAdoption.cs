@@ -60,7 +60,8 @@ internal sealed class PartitionAdoption(
             if (uncertain.IsAwaited(record.Process))
                 graceLog.LogNodeDowned(log, record);
             ReturnGraces.Withdraw(record);
-            // After the withdrawal, the successor's departure would no longer settle this process, so settle it now.
+            // With the grace withdrawn, the successor's departure no longer resolves this process's attempts, so
+            // resolve them now.
             if (record.Supervisor != record.Process)
                 round.NodeChanges.HandleNodeGone(new NodeGone(record.Process));
             uncertain.Expire(record.Process, round.Now);
@@ -97,8 +98,8 @@ internal sealed class PartitionAdoption(
         ReturnGraces.Forget(gone.On);
     }
 
-    // Only after a wait: a node that is back at once records a more exact reason, which a record with a start time
-    // could replace (see Evidence).
+    // Null unless a wait is expiring. A node that returns at once records a more exact reason, which a record with a
+    // start time could overwrite (see Evidence).
     public DateTimeOffset? GetStartOfExpiredAttempt(JobEvent e, Dictionary<AttemptId, DateTimeOffset> started) =>
         isEndingWait && e is JobEvent.AttemptFinished lost && started.TryGetValue(lost.Attempt, out var at) ? at : null;
 

@@ -7,7 +7,7 @@ internal sealed class PartitionCalendars(Partition partition)
 {
     private const int MaxListedUsers = 5;
 
-    // The calendar that is being deleted, if any. Jobs may not start using it.
+    // Jobs may not start using this calendar.
     private CalendarId? beingDeleted;
 
     public void HandleCalendarsUpdate(PartitionRound round, CalendarsUpdate update)

@@ -1,6 +1,6 @@
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>Exchanges results and inquiries between a partition's jobs and their parents and dependents.</summary>
+/// <summary>Exchanges results and probes between a partition's jobs and their parents and dependents.</summary>
 internal sealed class PartitionDependencies(JobTable jobs, Quarantine quarantine)
 {
     /// <summary>Results that dependent jobs have not acknowledged yet.</summary>

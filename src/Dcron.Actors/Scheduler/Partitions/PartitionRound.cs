@@ -66,7 +66,7 @@ internal sealed class PartitionRound
     /// <summary>Whether this round sent a revocation that needs confirmation.</summary>
     public bool Revoked { get; set; }
 
-    /// <summary>Handles a message. Returns false for an unknown type.</summary>
+    /// <summary>Returns false for an unknown message type.</summary>
     public bool Handle(object message)
     {
         switch (message)
@@ -203,7 +203,6 @@ internal sealed class PartitionRound
         return updates;
     }
 
-    /// <summary>Runs an <c>@reboot</c> job.</summary>
     public void RunAtStart(JobId id)
     {
         if (partition.Jobs.Find(id) is { } job)
@@ -212,7 +211,7 @@ internal sealed class PartitionRound
             );
     }
 
-    /// <summary>Creates or updates the job of a line. A line that reappears gets its pause back.</summary>
+    /// <summary>Creates or updates the job. A line that reappears gets its pause back.</summary>
     public void SaveLineJob(JobDefinition line, DateTimeOffset at, Pause? onNode = null)
     {
         var job = partition.Jobs.Find(line.Name);
@@ -379,8 +378,7 @@ internal sealed class PartitionRound
         return decision;
     }
 
-    // The fast path for steady jobs, which bypasses the rules. A result of false means that the rules continue from the
-    // current state.
+    // Fast path that bypasses the rules. On false, the rules continue from the current state.
     private bool TryPlanFast(JobId id)
     {
         if (Context.AwaitsNodes)

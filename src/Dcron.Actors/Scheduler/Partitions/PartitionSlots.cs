@@ -3,7 +3,7 @@ namespace Dcron.Actors.Scheduler.Partitions;
 /// <summary>Applies slot grants and concurrency limits, and reports each round's changes in slot usage.</summary>
 internal sealed class PartitionSlots(SlotLimits limits, JobTable jobs, Quarantine quarantine, JobFeed feed)
 {
-    // These three describe the current round.
+    // These three fields are reset in each round.
     private readonly List<JobSlots> changes = [];
     private long lastAppliedGrant;
     private bool reportsAllSlots;

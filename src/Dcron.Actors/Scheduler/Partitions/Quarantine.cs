@@ -14,7 +14,7 @@ internal sealed class Quarantine(ILoggingAdapter log)
 
     public IReadOnlyCollection<JobId> Jobs => faults.Keys;
 
-    /// <summary>Why the job is quarantined. Null if it is not.</summary>
+    /// <summary>Null if the job is not quarantined.</summary>
     public string? FaultOf(JobId job) => faults.GetValueOrDefault(job);
 
     public void Add(JobId job, Exception cause)

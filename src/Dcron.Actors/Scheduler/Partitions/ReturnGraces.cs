@@ -1,10 +1,8 @@
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>
-/// The return grace of each executor process that has one. Durable, because a later scheduler may never hear from the
-/// process: a record is written with the next events, so at the latest with those that place work there. Releases up to
-/// 0.2.0 ignore the records.
-/// </summary>
+/// <summary>Each executor process's return grace: how long its attempts stay open for its node to return. Durable,
+/// because a later scheduler may never hear from the process: a record is written with the next events, so at the
+/// latest with those that place work there. Releases up to 0.2.0 ignore the records.</summary>
 internal sealed class ReturnGraces
 {
     private readonly Dictionary<Incarnation, AdoptingProcess> known = [];
@@ -16,7 +14,7 @@ internal sealed class ReturnGraces
     /// <summary>True if an unsaved change affects open attempts, and so cannot wait for the next events.</summary>
     public bool MustSave { get; private set; }
 
-    /// <summary>The process's return grace. Zero if its attempts are not awaited.</summary>
+    /// <summary>Zero if the process's attempts are not awaited.</summary>
     public TimeSpan GetGrace(Incarnation process) => known.GetValueOrDefault(process)?.ReturnGrace ?? TimeSpan.Zero;
 
     public AdoptingProcess? Find(Incarnation process) => known.GetValueOrDefault(process);
@@ -50,7 +48,7 @@ internal sealed class ReturnGraces
     /// </summary>
     public void Forget(Incarnation process)
     {
-        // Keep an unsaved withdrawal: its process is already absent from the known ones.
+        // Keep an unsaved cancellation, whose process has already been removed from the records.
         if (known.Remove(process))
             unsaved.Remove(process);
         inherited.Remove(process);

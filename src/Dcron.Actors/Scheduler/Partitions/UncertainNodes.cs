@@ -1,9 +1,8 @@
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>
-/// Departed processes whose attempts stay open until their node returns, or until the doubt grace or return grace
-/// expires. Not durable: after a failover the scheduler finds the same attempts on a non-member, and waits again.
-/// </summary>
+/// <summary>Executor processes that left the cluster. Their attempts stay open until the node returns, or until
+/// <c>doubt-grace</c> or <c>return-grace</c> expires. Not durable: after a failover the scheduler finds the same
+/// attempts on a non-member, and waits again.</summary>
 internal sealed class UncertainNodes
 {
     private readonly Dictionary<Incarnation, (NodeGone Gone, DateTimeOffset Until)> open = [];
@@ -20,7 +19,7 @@ internal sealed class UncertainNodes
         }
     }
 
-    /// <summary>Whether the process is still awaited, so that its attempts may or may not have started.</summary>
+    /// <summary>While a process is awaited, it is unknown whether its attempts have started.</summary>
     public bool IsAwaited(Incarnation on) => open.ContainsKey(on);
 
     public void Add(NodeGone gone, DateTimeOffset until) => open.TryAdd(gone.On, (gone, until));
@@ -28,7 +27,7 @@ internal sealed class UncertainNodes
     /// <summary>When the wait ends. Null if the process is not awaited.</summary>
     public DateTimeOffset? GetDeadline(Incarnation on) => open.TryGetValue(on, out var wait) ? wait.Until : null;
 
-    /// <summary>Ends the wait for the process, if there is one.</summary>
+    /// <summary>Moves the deadline to now, if the process is awaited.</summary>
     public void Expire(Incarnation on, DateTimeOffset now)
     {
         if (open.TryGetValue(on, out var wait))

@@ -20,10 +20,8 @@ internal static class RecordBatches
     public static WireType Row(string manifest) =>
         new(manifest, typeof(RecordAttempts), message => Write((RecordAttempts)message), Read);
 
-    /// <summary>
-    /// The encoded size of a record with its length prefix. Every attempt is measured, so this allocates nothing for a
-    /// plain one.
-    /// </summary>
+    /// <summary>The encoded size with its length prefix. Called for every attempt, so it allocates nothing for a
+    /// typical record.</summary>
     public static int SizeOf(AttemptRecord record)
     {
         var proto = Fill(sizeScratch ??= Empty(), record);
@@ -84,7 +82,7 @@ internal static class RecordBatches
 
     private static Proto.AttemptRecord Empty() => new() { Id = new(), Result = new() };
 
-    // The retention policy object is not reused: a record without one must be rejected, not read as "keep nothing".
+    // Resets the retention policy to null, so that a record without one is rejected, not read as "keep nothing".
     private static Proto.AttemptRecord Clear(Proto.AttemptRecord proto)
     {
         var id = proto.Id;

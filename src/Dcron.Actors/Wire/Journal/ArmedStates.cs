@@ -2,10 +2,8 @@ using static Dcron.Actors.Wire.Values;
 
 namespace Dcron.Actors.Wire.Journal;
 
-/// <summary>
-/// Reuses Protobuf objects like <see cref="FireEvents"/>, for a snapshot's executions that are only armed. A job may
-/// have fifteen of them.
-/// </summary>
+/// <summary>Maps a snapshot's jobs, reusing Protobuf objects for armed executions as <see cref="FireEvents"/> does for
+/// events. A job may have fifteen armed executions.</summary>
 internal sealed class ArmedStates
 {
     private readonly List<Proto.OpenExecution> armed = [];

@@ -12,7 +12,8 @@ internal sealed class FireEvents
     private Proto.JobEvent? finished;
     private Proto.JobEvent? ended;
 
-    // The first event of each kind is mapped normally, which sets the fields that the patterns hold constant.
+    // The first event of each kind is mapped in full. Later ones overwrite only the fields that can differ under these
+    // patterns.
     public Proto.JobEvent ToProto(JobEvent fact) =>
         fact switch
         {

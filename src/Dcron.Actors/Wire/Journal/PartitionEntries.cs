@@ -19,7 +19,7 @@ internal static class PartitionEntries
 
     private const byte CompressedMarker = 0;
 
-    // The marker and the total length. The length detects truncation, which zlib reads as a shorter stream.
+    // The marker and the total length. The length detects truncation, which zlib does not report.
     private const int HeaderBytes = 1 + sizeof(int);
 
     private static readonly ZLibCompressionOptions FastCompression = new() { CompressionLevel = 2 };

@@ -7,7 +7,6 @@ namespace Dcron.Api.Native.Bulk;
 
 /// <summary>Streams a job export, one document per line.</summary>
 /// <param name="calendars">Written before the jobs. Null exports only job documents, without pauses.</param>
-/// <param name="notes">Warnings about data that the export omits.</param>
 internal sealed class ExportedJobs(
     IReadOnlyCollection<JobView> jobs,
     ImmutableArray<CalendarDefinition>? calendars,

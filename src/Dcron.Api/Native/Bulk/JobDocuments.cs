@@ -54,9 +54,7 @@ internal static class JobDocuments
         }
     }
 
-    /// <summary>
-    /// Limits the bytes read since the last document, so that an unterminated one is not buffered forever.
-    /// </summary>
+    /// <summary>Limits the bytes read per document, so that an unterminated one is not buffered forever.</summary>
     private sealed class LimitedStream(Stream inner, int maxBytes) : Stream
     {
         private long bytesSinceReset;

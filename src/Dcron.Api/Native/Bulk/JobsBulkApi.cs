@@ -14,7 +14,7 @@ internal static class JobsBulkApi
 {
     public const string NdjsonType = "application/x-ndjson";
 
-    /// <summary>The body size limit. 100,000 jobs take about 30 MB.</summary>
+    /// <summary>100,000 jobs take about 30 MB.</summary>
     private const long MaxBytes = 1L << 30;
 
     private static readonly string[] NdjsonTypes = [NdjsonType, "application/ndjson", "application/jsonl"];

@@ -34,10 +34,7 @@ public sealed class HttpSender(TimeProvider clock) : IDisposable
     public async Task<Receipt> SendAsync(HttpTarget target, byte[] body, string? delivery, CancellationToken cancel) =>
         (await RequestAsync(target, body, delivery, cancel)).Receipt;
 
-    /// <summary>
-    /// After HTTP 400 or 413, sends the notification once more without job output, which is what receivers most often
-    /// reject.
-    /// </summary>
+    /// <summary>After HTTP 400 or 413, retries once without job output, the part most often rejected.</summary>
     public async Task<Receipt> SendAsync(
         HttpTarget target,
         byte[] body,

@@ -43,7 +43,7 @@ internal sealed class MailRecipients
             string.Join(", ", Problems())
         );
 
-    // Permanent refusals come first: the detail is truncated, and no retry will report them again.
+    // Permanent rejections come first: the text is truncated, and no retry reports them again.
     private IEnumerable<string> Problems() =>
         [
             .. invalid == 0

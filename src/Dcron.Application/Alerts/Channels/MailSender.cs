@@ -89,7 +89,7 @@ public sealed class MailSender(SmtpSettings smtp, OAuthTokens tokens, TimeProvid
                 : $"[IPv6:{new IPAddress(address.GetAddressBytes())}]";
     }
 
-    // Configuration errors are retried too, so that the notification is still delivered after they are fixed.
+    // Configuration errors are retried too, so that delivery succeeds once they are fixed.
     private string? Describe(Exception e, SmtpReplies replies, Deadline deadline) =>
         e switch
         {
@@ -111,7 +111,7 @@ public sealed class MailSender(SmtpSettings smtp, OAuthTokens tokens, TimeProvid
     private async Task SubmitAsync(MimeMessage mail, MailRecipients recipients, SmtpReplies replies, Deadline deadline)
     {
         var token = smtp.OAuth is { } oauth ? await tokens.GetAsync(oauth, deadline.Token) : null;
-        // Connected here, because the greeting may need the local address.
+        // Connect the socket here, because EHLO may need its local address.
         using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
         await socket.ConnectAsync(smtp.Host, smtp.Port, deadline.Token);
         using var client = new Client(recipients, replies)
@@ -119,7 +119,7 @@ public sealed class MailSender(SmtpSettings smtp, OAuthTokens tokens, TimeProvid
             LocalDomain = HeloName(smtp.HeloName, Dns.GetHostName(), ((IPEndPoint)socket.LocalEndPoint!).Address),
             // MailKit's own limit of two minutes per read would end the wait for the confirmation.
             Timeout = (int)(2 * ConfirmTimeout).TotalMilliseconds,
-            // As for HTTPS: an unreachable revocation list must not block the alert about a broken network.
+            // As with HTTPS: an unreachable revocation list must not block an alert about the network.
             CheckCertificateRevocation = false,
             ServerCertificateValidationCallback = IsTrusted,
         };

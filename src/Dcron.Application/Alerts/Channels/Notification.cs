@@ -17,7 +17,6 @@ public sealed record Notification(AlertMessage Message, string Cluster, Uri? Pub
     /// <summary>Further sections are summarized in one. The default suits a chat message.</summary>
     public int MaxSections { get; init; } = 6;
 
-    /// <summary>The maximum number of jobs or nodes that one fact lists.</summary>
     public int MaxNames { get; init; } = ShortListCount;
 
     /// <summary>In characters.</summary>
@@ -58,7 +57,7 @@ public sealed record Notification(AlertMessage Message, string Cluster, Uri? Pub
 
     public string? Link(string page) => PublicUrl is null ? null : $"{PublicUrl.AbsoluteUri.TrimEnd('/')}/{page}";
 
-    /// <summary>The alerts with the most impact, in chronological order.</summary>
+    /// <summary>In chronological order.</summary>
     public IReadOnlyList<Alert> ListedAlerts()
     {
         var listed = OrderByImpact()
@@ -76,7 +75,7 @@ public sealed record Notification(AlertMessage Message, string Cluster, Uri? Pub
     private static IEnumerable<string> GetDownstreamJobs(List<Alert> same) =>
         same.SelectMany(alert => alert.Downstream).Except(same.Select(alert => alert.Subject));
 
-    // Only decides what is omitted. The display order is unchanged, so that a job's latest state comes last.
+    // Decides only what is omitted. Display order stays, so a job's latest state comes last.
     private IEnumerable<List<Alert>> OrderByImpact() =>
         alertsByReason.OrderByDescending(same => (IsProblem(same[0]), GetDownstreamJobs(same).Count()));
 
@@ -131,7 +130,7 @@ public sealed record Notification(AlertMessage Message, string Cluster, Uri? Pub
             Link(first.Page)
         );
 
-        // Under a heading for several jobs, one job's text would mislead.
+        // In a section for several jobs, a value from only one of them would mislead.
         string ValueIfShared(Func<Alert, string> value) =>
             same.TrueForAll(alert => value(alert) == value(first)) ? value(first) : "";
     }
@@ -141,7 +140,7 @@ public sealed record Notification(AlertMessage Message, string Cluster, Uri? Pub
         var rest = alertsByReason.Where(same => !shown.Contains(same)).SelectMany(same => same).ToList();
         if (rest.Count + Message.Delivery.Omitted == 0)
             yield break;
-        // A job whose latest alert has a section must not be listed after it with an earlier state.
+        // List only each job's latest alert, so that the summary never shows an outdated state.
         var latest = alertsByReason
             .SelectMany(same => same)
             .GroupBy(alert => alert.Subject, (_, turns) => turns.Last())

@@ -4,10 +4,7 @@ using Dcron.Application.Notifications;
 
 namespace Dcron.Application.Alerts.Channels;
 
-/// <summary>
-/// Gets the access token for the mail server with the client credentials grant (RFC 6749, 4.4), and caches it until it
-/// is about to expire.
-/// </summary>
+/// <summary>Gets and caches the mail server's access token (client credentials grant, RFC 6749, 4.4).</summary>
 public sealed class OAuthTokens(TimeProvider clock) : IDisposable
 {
     private const int MaxResponse = 64 * 1024,

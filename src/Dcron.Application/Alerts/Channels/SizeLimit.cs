@@ -20,7 +20,7 @@ internal static class SizeLimit
         return body;
     }
 
-    // Output is dropped first, because the link leads to it. The failed jobs and their causes are dropped last.
+    // Drops output first, as the link leads to it, and the failed jobs and causes last.
     private static IEnumerable<Notification> ShorterVersions(Notification next)
     {
         foreach (var length in OutputLengths)

@@ -19,7 +19,7 @@ internal sealed partial class SmtpReplies(string user, string password) : IProto
 
     public IAuthenticationSecretDetector? AuthenticationSecretDetector { get; set; }
 
-    /// <summary>The code and text of the latest 4xx or 5xx reply since authentication began, or null.</summary>
+    /// <summary>The latest 4xx or 5xx reply since authentication began, or null.</summary>
     public string? LastRefusal { get; private set; }
 
     public static bool IsPermanent(SmtpStatusCode status) => (int)status >= 500;

@@ -31,9 +31,7 @@ public static class TemplatePayload
 
     public static readonly ImmutableArray<string> Variables = [.. Values.Keys];
 
-    /// <summary>
-    /// Escapes values for the content type automatically. Otherwise a quote in job output would break the notification.
-    /// </summary>
+    /// <summary>Escapes values for the content type, so that a quote in job output cannot break the body.</summary>
     public static byte[] Render(Notification notification, HttpTarget target)
     {
         var type = HttpSender.ContentType(target).ToLowerInvariant();
@@ -49,10 +47,7 @@ public static class TemplatePayload
     public static bool ResolvesIncidents(HttpTarget target) =>
         target.Body is { } body && body.Render(name => name == "Action" ? name : "") != body.Render(_ => "");
 
-    /// <summary>
-    /// Whether the content type is JSON but the template produces invalid JSON, for example because a value is not
-    /// quoted.
-    /// </summary>
+    /// <summary>Whether a template with a JSON content type is invalid, such as with an unquoted value.</summary>
     public static bool ProducesInvalidJson(HttpTarget target)
     {
         var sample = target.Body?.Render(name => name == "Count" ? "1" : "x") ?? "";

@@ -5,10 +5,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Dcron.Application.Alerts.Managed;
 
-/// <summary>
-/// The effective channels on this node: those from its configuration files, and the managed ones. It tracks changes to
-/// both.
-/// </summary>
+/// <summary>Merges this node's file-based and managed channels, and tracks changes to both.</summary>
 public sealed partial class ChannelDirectory
 {
     private readonly Lock gate = new();

@@ -24,7 +24,6 @@ public sealed record ChannelInfo(
     string Problem
 )
 {
-    /// <summary>The most recently attempted delivery.</summary>
     public Delivery? Latest { get; init; }
 }
 

@@ -6,7 +6,6 @@ using Values = System.Collections.Immutable.ImmutableSortedDictionary<string, st
 
 namespace Dcron.Application.Alerts.Managed;
 
-/// <param name="Unreached">The nodes that did not confirm the change in time.</param>
 public sealed record ChannelSaved(ChannelInfo Channel, JobChange Change, ImmutableArray<string> Unreached);
 
 /// <summary>
@@ -86,7 +85,7 @@ public sealed class ChannelService(
         return new ChannelSaved(list.ToChannelInfo(saved ?? put.Channel), kind, answer.Unreached);
     }
 
-    /// <returns>The nodes that did not confirm it in time.</returns>
+    /// <summary>Returns the nodes that did not confirm the deletion in time.</summary>
     public async Task<ImmutableArray<string>> DeleteAsync(string name, CancellationToken cancel)
     {
         var change = new Change("channel.delete", $"channel/{Excerpt.Shorten(name)}");

@@ -9,10 +9,8 @@ internal static class CronEnvironment
     /// <summary>cron's own working directory, in which a command stays if it cannot enter its home.</summary>
     public const string FallbackDirectory = "/var/spool/cron";
 
-    /// <summary>
-    /// Builds cron's defaults plus the file's variables, which cannot override the user name. PAM's variables override
-    /// the first part but not the second.
-    /// </summary>
+    /// <summary>Builds cron's defaults plus the file's variables, which cannot override the user name. PAM's variables
+    /// override <c>BelowPam</c> but not <c>AbovePam</c>.</summary>
     public static (Dictionary<string, string> BelowPam, Dictionary<string, string> AbovePam) Build(
         ShellWork work,
         Account account,

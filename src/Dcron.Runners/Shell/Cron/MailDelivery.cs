@@ -16,7 +16,7 @@ internal static class MailDelivery
 
     private const int MaxErrorBytes = 1024;
 
-    /// <returns>The failure reason, or null if sendmail accepted the message.</returns>
+    /// <summary>Returns the failure reason, or null if sendmail accepted the message.</summary>
     public static async Task<string?> SendAsync(Launch sendmail, string headers, OutputSpool body, TimeProvider clock)
     {
         using var timeout = new CancellationTokenSource(Timeout, clock);

@@ -45,7 +45,7 @@ public static unsafe class PamProgram
         return 0;
     }
 
-    /// <returns>Null if PAM is not configured.</returns>
+    /// <summary>Returns null if PAM is not configured.</summary>
     internal static string? FindService() =>
         Array.Find(
             [.. CronFlavor.Debian.PamServices, OwnService, .. CronFlavor.Cronie.PamServices, DefaultService],

@@ -4,7 +4,7 @@ using Dcron.Runners.Shell.Cron;
 
 namespace Dcron.Runners.Shell.Pam;
 
-/// <summary>The numbers are sent to the wrapper, which may be of a later release.</summary>
+/// <summary>The values must not change: they are sent to the wrapper, which may be a later release.</summary>
 internal enum PamUse
 {
     /// <summary>The wrapper only changes the user.</summary>

@@ -59,7 +59,7 @@ internal sealed unsafe class PamSession
         pamStrError;
     private readonly int* errno = (int*)FromLibC("__errno_location").CallForPointer();
 
-    // Rules in access.conf and time.conf match this name.
+    // The PAM_TTY value, which rules in access.conf and time.conf match.
     private readonly nint terminal = Marshal.StringToCoTaskMemUTF8("cron");
 
     // Has no callback, because prompts cannot be answered.
@@ -107,7 +107,7 @@ internal sealed unsafe class PamSession
         pamStrError = FromLibrary(pam, "pam_strerror");
     }
 
-    /// <summary>Ends the process.</summary>
+    /// <summary>Runs the command in the session, then exits the process.</summary>
     public void Run()
     {
         foreach (
@@ -129,7 +129,7 @@ internal sealed unsafe class PamSession
             close.Call(reserved);
         if (service == 0 && use == PamUse.Required)
             Fail(PamReport.NotInstalled);
-        // Before PAM, whose modules add groups. Root of a restricted container may not set any.
+        // Set groups before PAM, whose modules add more. Root in a restricted container may fail here.
         if (initgroups.Call(user, gid) != 0 && uid != 0)
             Fail(PamReport.UserFailed);
         if (service != 0)
@@ -187,7 +187,7 @@ internal sealed unsafe class PamSession
         {
             if (*(byte*)fallbackDirectory == 0)
                 Fail(PamReport.DirectoryFailed);
-            // If this fails too, it stays in the root directory.
+            // If this fails too, the command runs in the root directory.
             chdir.Call(fallbackDirectory);
         }
 

@@ -151,7 +151,7 @@ internal sealed class PamWrapper(Launch launch, PamRequest request, UnixChild pr
         process.Kill();
     }
 
-    /// <returns>Null if the wrapper exited without sending that report.</returns>
+    /// <summary>Returns null if the wrapper exited without sending the wanted report.</summary>
     private async Task<(int Value, byte[] Data)?> ReadUntilAsync(PamReport wanted)
     {
         try

@@ -7,9 +7,8 @@ using Google.Protobuf;
 
 namespace Dcron.Runners.Shell.Shim;
 
-/// <summary>
-/// A command in its shim, from the start order until the node releases its result. The shim's lock guards the reports.
-/// </summary>
+/// <summary>A command in its shim, from the start request until the node releases its result. Callers must hold the
+/// shim's lock to send updates.</summary>
 internal sealed class HeldCommand
 {
     private readonly TimeProvider clock;
@@ -45,7 +44,7 @@ internal sealed class HeldCommand
     /// <summary>Null while the command is running.</summary>
     public Ended? Result { get; set; }
 
-    /// <summary>After the command has ended, completes when its leftover processes have closed the output.</summary>
+    /// <summary>Once the command has ended, completes when its leftover processes close the output.</summary>
     public Task OutputClosed { get; private set; } = Task.CompletedTask;
 
     public async Task<Ended> RunAsync(Start start, Func<string, Cgroups> cgroupsIn)
@@ -112,7 +111,6 @@ internal sealed class HeldCommand
             Stop.Kill();
     }
 
-    /// <summary>Sends the command's full state to a node that has just attached.</summary>
     public void SendFullState(ShimChannel node)
     {
         hasReportedPid = false;

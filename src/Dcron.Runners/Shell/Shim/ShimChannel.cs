@@ -14,7 +14,7 @@ internal sealed class ShimChannel
 {
     private const int BufferSize = 16 * 1024;
 
-    // The first four bytes of any stray text decode to a larger length.
+    // Detects stray text on the channel, whose first four bytes decode to a larger length.
     private const int MaxFrame = 500 * 1024 * 1024;
 
     private readonly object gate = new();
@@ -92,7 +92,7 @@ internal sealed class ShimChannel
         }
     }
 
-    /// <summary>Frames that were already sent are still delivered.</summary>
+    /// <summary>Closes the channel. Frames that are already queued are still delivered.</summary>
     public void Close()
     {
         lock (gate)

@@ -24,7 +24,7 @@ public sealed class ShimCommand
 
     public AttemptId Id { get; }
 
-    /// <summary>The executor process that started it.</summary>
+    /// <summary>The executor process that started the command.</summary>
     public Incarnation Owner => Shim.Owner;
 
     public DateTimeOffset StartedAt => DateTimeOffset.FromUnixTimeMilliseconds(description.StartedAt);

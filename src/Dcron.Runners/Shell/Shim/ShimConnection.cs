@@ -6,11 +6,8 @@ using Dcron.Runners.Shell.Shim.Proto;
 
 namespace Dcron.Runners.Shell.Shim;
 
-/// <summary>
-/// A node's connection to one shim and its commands. If the shim dies, this kills the commands, which would otherwise
-/// run unsupervised.
-/// </summary>
-/// <param name="killShim">Kills the shim's process.</param>
+/// <summary>A node's connection to one shim and its commands. If the shim dies, this kills the commands, which would
+/// otherwise run unsupervised.</summary>
 internal sealed class ShimConnection(ShimChannel channel, Action killShim, string node, TimeProvider clock)
 {
     /// <summary>
@@ -22,9 +19,7 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
     /// <summary>Unanswered pings after which new commands go to another shim.</summary>
     public const int MaxUnansweredBeforeStart = 3;
 
-    /// <summary>
-    /// A shim that has sent a frame this recently needs no ping before a start, which saves a busy node the round trip.
-    /// </summary>
+    /// <summary>A shim that sent a frame this recently is not pinged before a start, to save a round trip.</summary>
     private static readonly TimeSpan PingSkipWindow = TimeSpan.FromMilliseconds(100);
 
     private readonly Lock gate = new();
@@ -120,7 +115,8 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
 
     public void Send(Frame frame) => channel.Send(frame);
 
-    /// <summary>Call this every second. Pings are also the heartbeat from which the shim measures its fence.</summary>
+    /// <summary>Call this every second. Pings also serve as the heartbeat that resets the shim's <see cref="Fence"/>
+    /// deadlines.</summary>
     public void Ping(long stamp)
     {
         int count;
@@ -139,7 +135,7 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
             channel.Send(new Frame { Ping = stamp });
     }
 
-    /// <summary>Leaves the commands to the shim. Completes when all pending frames have been written.</summary>
+    /// <summary>Disconnects and leaves the commands running. Completes when all frames are written.</summary>
     public Task Detach()
     {
         lock (gate)

@@ -20,7 +20,7 @@ internal sealed class ShimLauncher(ShimOptions options, TimeProvider clock, Acti
         ["DOTNET_EnableDiagnostics"] = "0",
     };
 
-    /// <summary>Set during the start if commands should survive a node restart but would not. Otherwise null.</summary>
+    /// <summary>Why commands would not survive a node restart although adoption is on, or null.</summary>
     public string? Problem { get; private set; }
 
     private bool ShouldListen => options is { Adopts: true, SocketFolder: not null };

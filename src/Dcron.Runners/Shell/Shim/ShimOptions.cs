@@ -3,11 +3,8 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell.Shim;
 
-/// <summary>How an executor starts its shim and finds those of its predecessors.</summary>
-/// <param name="Program">The command line that starts a shim.</param>
-/// <param name="Owner">The executor's incarnation.</param>
+/// <summary>How an executor starts its shim and finds the shims of its earlier processes.</summary>
 /// <param name="SocketFolder">An absolute path, or null if the node has no data directory.</param>
-/// <param name="Adopts">Whether the node's next process should adopt the commands that this one starts.</param>
 public sealed record ShimOptions(
     ImmutableArray<string> Program,
     string Node,
@@ -16,7 +13,7 @@ public sealed record ShimOptions(
     bool Adopts
 )
 {
-    /// <summary>How long a shim may take to start or to answer a successor.</summary>
+    /// <summary>How long a shim may take to start, or to answer a later node process that attaches.</summary>
     public TimeSpan AttachTimeout { get; init; } = TimeSpan.FromSeconds(20);
 
     /// <summary>Optional location for the socket while <see cref="SocketFolder"/> is not writable.</summary>

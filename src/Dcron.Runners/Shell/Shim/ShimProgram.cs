@@ -61,13 +61,13 @@ public static class ShimProgram
         return usageError;
     }
 
-    // Never closed. Otherwise a command's pipe could reuse the descriptor number and be overwritten when its standard
-    // streams are set up.
+    // The descriptor is never closed. Otherwise a command's pipe could reuse its number and be overwritten when the
+    // command's standard streams are set up.
     private static FileStream Open(int descriptor, FileAccess access) =>
         new(new SafeFileHandle(descriptor, ownsHandle: false), access, bufferSize: 0);
 
-    // An upgrade may replace or delete the program's files while this process lives. The node's warm-up command loads
-    // the rest.
+    // Loads assemblies early, because an upgrade may replace or delete their files while this process runs. The node's
+    // warm-up command loads the rest.
     private static void LoadLibraries()
     {
         string[] needed =

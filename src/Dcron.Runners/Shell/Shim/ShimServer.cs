@@ -147,8 +147,8 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
     {
         lock (gate)
         {
-            // Attaching must not lift the fence, because a successor may crash repeatedly without ever reaching a
-            // scheduler.
+            // Attaching does not reset the fence deadlines, because a restarted node may crash repeatedly without ever
+            // reaching a scheduler.
             node = channel;
             isConfirmed = isOwner;
             foreach (var command in held.Values.Where(command => command.IsAdoptable))
@@ -215,7 +215,8 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
         tick ??= clock.CreateTimer(_ => Tick(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         if (!isTicking)
             ScheduleTick();
-        // This process may have been frozen since the order was sent, and the scheduler may have abandoned the attempt.
+        // This process may have been frozen since the start request was sent, and the scheduler may have abandoned the
+        // attempt.
         command.EnforceFence(lastHeartbeatAt, bootClock.Milliseconds, init.Node);
         // Starting a process blocks its thread, indefinitely on a hung file system.
         _ = Task.Run(() => RunCommandAsync(command, start));

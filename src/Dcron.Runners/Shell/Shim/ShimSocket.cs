@@ -81,7 +81,7 @@ internal sealed record ShimSocket(string Folder, ProcessIdentity Shim)
         }
         catch (IOException)
         {
-            // On a read-only disk, it stays for a later process to remove.
+            // On a read-only disk, the socket file stays for a later process to remove.
         }
     }
 

@@ -17,7 +17,7 @@ public sealed class Shims
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
-    // A dead shim is replaced immediately, so without this a crash-looping shim would look healthy.
+    // How long a crash is reported. A dead shim is replaced immediately, so a crash loop would otherwise look healthy.
     private static readonly TimeSpan CrashReportDuration = TimeSpan.FromHours(1);
 
     private readonly Lock gate = new();
@@ -170,10 +170,8 @@ public sealed class Shims
         }
     }
 
-    /// <summary>
-    /// Leaves all commands to their shims. No further orders or results are exchanged. Completes when the channels are
-    /// flushed.
-    /// </summary>
+    /// <summary>Disconnects from all shims and leaves their commands running. No further requests or results are
+    /// exchanged. Completes when the channels are flushed.</summary>
     public Task DetachAsync()
     {
         ForgetSettled();
@@ -211,9 +209,8 @@ public sealed class Shims
         return await (started?.WaitAsync(run, stop) ?? RunAsync(command, run, stop));
     }
 
-    /// <summary>
-    /// Returns null if the shim is dead or frozen. A frozen shim gets no orders, because they could not be revoked.
-    /// </summary>
+    /// <summary>Returns null if the shim is dead or frozen. A frozen shim gets no start requests, because they could
+    /// not be revoked.</summary>
     private async Task<ShimConnection?> GetResponsiveShimAsync(Task<ShimConnection> starting)
     {
         var shim = await starting;
@@ -223,7 +220,7 @@ public sealed class Shims
         {
             if (currentShim != starting || isDetached || shim.IsDead)
                 return null;
-            // It may only be slow, so its commands get more time.
+            // The shim may only be slow, so keep it and give its commands more time.
             previousShims.Add(shim);
             currentShim = null;
         }

@@ -27,8 +27,8 @@ public sealed class JobObject(SafeHandle handle) : IDisposable
             if (job.IsInvalid)
                 throw new Win32Exception();
             Kernel32.Check(Kernel32.AssignProcessToJobObject(job, process));
-            // A name exists only while a handle is open. Giving one to the process lets the node find the job object
-            // after a crash.
+            // A job object keeps its name only while a handle is open. Give the process a handle, so that the node can
+            // find the job object after a crash.
             Kernel32.Check(
                 Kernel32.DuplicateHandle(ThisProcess, job, process, out _, MayQuery, inherit: 0, options: 0)
             );
@@ -41,7 +41,7 @@ public sealed class JobObject(SafeHandle handle) : IDisposable
         }
     }
 
-    /// <summary>Kills work that an earlier process of the node started.</summary>
+    /// <summary>Kills a process tree that an earlier process of the node started.</summary>
     public static void KillOrphan(ProcessIdentity first)
     {
         using var job = Kernel32.OpenJobObjectW(MayTerminate, inherit: 0, NameOf(first));
@@ -49,8 +49,8 @@ public sealed class JobObject(SafeHandle handle) : IDisposable
             return;
         try
         {
-            // It was started by an older release or in another logon session. Verify its identity, because Windows
-            // reuses pids quickly.
+            // Without a job object, the process was started by an older release or in another logon session. Verify its
+            // identity, because Windows reuses pids quickly.
             using var found = Process.GetProcessById(first.Pid);
             if (first.IsAlive)
                 found.Kill(entireProcessTree: true);

@@ -34,7 +34,7 @@ internal sealed class WindowsChild : ChildProcess
 
     public static new WindowsChild Start(Launch launch)
     {
-        // Standard input, standard output and, if it must be marked, standard error.
+        // The pipe ends for stdin, stdout and, if its lines must be marked, stderr.
         List<PipeStream> ours = [],
             theirs = [];
         try

@@ -162,7 +162,7 @@ public sealed class OrphansSpec
             Process = process,
         };
 
-    /// <summary>Its wall time runs a hundred times as fast as its timers.</summary>
+    /// <summary>A clock whose wall time runs a hundred times as fast as its timers.</summary>
     private sealed class FastClock : TimeProvider
     {
         private readonly DateTimeOffset began = System.GetUtcNow();

@@ -25,7 +25,7 @@ internal sealed class DroppedStartChecker(World world)
     public bool DropOrderAndCheckDetection(int ordersBeforeDrop)
     {
         var partition = world.Partition;
-        // A backlog under a limit is a real problem.
+        // Exclude jobs under a concurrency limit, because their backlog is rightly reported as a problem.
         var unlimitedJobs = partition
             .Jobs.All.Where(job => !partition.Slots.IsLimited(job.Definition))
             .Select(job => job.Name)

@@ -214,7 +214,7 @@ public sealed class AccidentMatrixSpec
         );
     }
 
-    // Only every second pass reads all jobs.
+    // Only every second health check reads all jobs.
     [Theory]
     [InlineData(0)]
     [InlineData(1)]
@@ -234,7 +234,7 @@ public sealed class AccidentMatrixSpec
         Assert.All(passes.Skip(1), symptoms => Assert.Contains(symptoms, symptom => symptom.Job == JobIds[0]));
     }
 
-    // Returns between two due times, when nothing is running.
+    // Starts the cluster and returns between two due times, when nothing is running.
     private static Machine Start(CrontabWorld world)
     {
         world.Health = new HealthObserver(world.Now);

@@ -4,7 +4,7 @@ using Dcron.Cli.Output;
 
 namespace Dcron.Node.Tests.Manual.Generated;
 
-/// <summary>docs/reference/commands.md, from the command trees that also produce <c>--help</c>.</summary>
+/// <summary>Renders docs/reference/commands.md from the commands that also produce <c>--help</c>.</summary>
 internal static class CommandsPage
 {
     private const string Introduction = """
@@ -41,7 +41,7 @@ internal static class CommandsPage
     private static List<string> RenderSections(Command command, string path)
     {
         List<string> lines = [$"{(command is RootCommand ? "##" : "###")} {path}", ""];
-        // Indented lines are aligned columns, which only a fence preserves.
+        // Indented lines are aligned columns, which only a fenced code block preserves.
         var isFormatted = command.Description?.Contains("\n  ", StringComparison.Ordinal) == true;
         lines.AddRange(
             isFormatted ? ["```text", command.Description!, "```", ""] : [Markdown.Text(command.Description), ""]

@@ -2,7 +2,6 @@ using System.Text;
 
 namespace Dcron.Node.Tests.Manual.Generated;
 
-/// <summary>Escapes and formats plain text as Markdown.</summary>
 internal static class Markdown
 {
     public static string Text(string? plain)

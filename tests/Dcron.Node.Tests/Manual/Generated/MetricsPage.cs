@@ -71,7 +71,8 @@ internal static partial class MetricsPage
         return Markdown.Row(Markdown.Code(name), type, Markdown.Text(call.Groups["description"].Value));
     }
 
-    // The second half is optional so that a call of another shape fails the test instead of being left out.
+    // The arguments are optional in the pattern, so that a call in an unexpected form fails the test instead of being
+    // skipped.
     private const string InstrumentPattern =
         @"\.Create(Observable)?(?<kind>Counter|UpDownCounter|Histogram|Gauge)(<\w+>)?\("
         + @"(\s*""(?<name>[\w.]+)"",[^;]*?(unit: null|""(?<unit>s|By|\{\w+\})""),\s*""(?<description>[^""]+)""\s*[,)])?";

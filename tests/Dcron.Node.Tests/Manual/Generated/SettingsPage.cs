@@ -2,10 +2,8 @@ using System.Text.RegularExpressions;
 
 namespace Dcron.Node.Tests.Manual.Generated;
 
-/// <summary>
-/// docs/reference/settings.md, from the comments in the reference.conf files. A comment describes the keys up to the
-/// next empty line.
-/// </summary>
+/// <summary>Renders docs/reference/settings.md from the comments in the reference.conf files. A comment describes the
+/// keys up to the next empty line.</summary>
 internal static partial class SettingsPage
 {
     private const string Introduction = """

@@ -63,7 +63,7 @@ public sealed class ImageSpec
             ended.ExitCode == 0
         );
 
-        // Process 1 inherits the orphan. A zombie would keep its entry in /proc.
+        // PID 1 inherits the orphan. A zombie would keep its entry in /proc.
         var orphan = (await container.Exec("sh", "-c", "sleep 0.3 >/dev/null 2>&1 & echo $!").OutputAsync()).Trim();
         await Until.SeenAsync(
             "the orphan to be reaped",

@@ -35,7 +35,7 @@ internal sealed class Machine(string name, Store? store) : IAsyncDisposable
     private readonly Scratch scratch = new();
     private readonly int port = FreePorts.Next();
 
-    // One for each start. They are disposed only at the end, because their shims outlive them.
+    // One node per start. All are disposed only at the end, because their shims outlive them.
     private readonly List<TestNode> nodes = [];
 
     public string Name => name;
@@ -46,7 +46,6 @@ internal sealed class Machine(string name, Store? store) : IAsyncDisposable
 
     public string Seed => $"akka.tcp://dcron@127.0.0.1:{port}";
 
-    /// <summary>The API token that the CLI uses.</summary>
     public string? Token { get; set; }
 
     /// <summary>The directory of the most recently started release.</summary>

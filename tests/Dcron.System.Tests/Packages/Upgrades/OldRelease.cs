@@ -83,7 +83,7 @@ internal sealed class OldRelease
         }
         catch (IOException) when (Directory.Exists(kept))
         {
-            // The tests of another clone have finished the same build first.
+            // A test run in another clone finished the same build first.
         }
         finally
         {

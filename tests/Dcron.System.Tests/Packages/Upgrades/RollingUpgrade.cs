@@ -15,7 +15,7 @@ public abstract class RollingUpgrade(string kind, bool withExecutor) : IAsyncLif
     // Makes current nodes compress the history as soon as the storage format allows it.
     private const string CompressHistorySetting = "dcron.history.pack-above=0";
 
-    // The web server accounts for much of the startup time.
+    // Omits the API role, because the web server accounts for much of the startup time.
     private const string NoApi = "akka.cluster.roles=scheduler,executor";
 
     private readonly Ticks ticks = new();
@@ -43,8 +43,8 @@ public abstract class RollingUpgrade(string kind, bool withExecutor) : IAsyncLif
         await PutJobsAsync();
         await Task.WhenAll(StartAsync(b, old, NoApi), StartAsync(c, old, NoApi));
 
-        // A node with nothing armed stops at once, even while its first order is being written. That attempt is Lost if
-        // the node is gone first.
+        // A node with no armed attempts stops at once, even while its first assignment is being persisted. That attempt
+        // is Lost if the node exits first.
         await Task.WhenAll(ticks.UntilNextRunAsync(null, b), ticks.UntilNextRunAsync(null, c));
         var from = Ticks.Now + 1;
 
@@ -142,7 +142,8 @@ public abstract class RollingUpgrade(string kind, bool withExecutor) : IAsyncLif
         await a.SendAsync(HttpMethod.Post, "/api/jobs:apply", $"[{string.Join(',', idle)}]");
     }
 
-    // A short arm-ahead makes each scheduler plan runs. Frequent snapshots make each release read the other's.
+    // A short arm-ahead makes each scheduler plan runs. Frequent snapshots make each release read the other's
+    // snapshots.
     private Task StartAsync(Machine machine, string release, params string[] settings) =>
         machine.StartAsync(
             release,

@@ -104,7 +104,8 @@ internal sealed class Ticks : IDisposable
         if (machine.Release != today || !schedulers.Any(other => other != machine && other.Release == today))
         {
             await asked.SendAsync(HttpMethod.Post, drain, "{}");
-            // This changes nothing, but a job's partition responds only after it has recorded the drain's revocations.
+            // Saving the unchanged jobs is a barrier: a partition responds only after it has recorded the drain's
+            // revocations.
             await PutJobsAsync(asked);
             await Until.SeenAsync(
                 $"{machine.Name} to be empty",

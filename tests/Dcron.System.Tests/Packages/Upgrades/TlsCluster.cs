@@ -32,7 +32,7 @@ internal sealed class TlsCluster : IAsyncDisposable
 
     public Ticks Ticks { get; } = new();
 
-    /// <summary>The first one forms the cluster. The one that has been up longest is the active scheduler.</summary>
+    /// <summary>The first node forms the cluster. The one with the longest uptime is the active scheduler.</summary>
     public Machine[] Schedulers { get; }
 
     public Machine Worker { get; } = new("worker", store: null);
@@ -81,7 +81,7 @@ internal sealed class TlsCluster : IAsyncDisposable
         await Until.SeenAsync(
             "the store to have three voters",
             () => First.Api.SendAsync(HttpMethod.Get, "/health/ready"),
-            // Release 0.2.0 has the second wording.
+            // Release 0.2.0 prints "survives the loss of 1".
             ready =>
                 ready.Contains("can tolerate 1 failure", StringComparison.Ordinal)
                 || ready.Contains("survives the loss of 1", StringComparison.Ordinal)

@@ -7,7 +7,6 @@ internal static class PowerShell
 
     public static string Executable => Path.Combine(Folder, "pwsh");
 
-    /// <summary>Disables telemetry and update checks.</summary>
     public static Dictionary<string, string?> OfflineVariables =>
         new() { ["POWERSHELL_TELEMETRY_OPTOUT"] = "1", ["POWERSHELL_UPDATECHECK"] = "Off" };
 

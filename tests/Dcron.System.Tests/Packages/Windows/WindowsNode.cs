@@ -36,7 +36,7 @@ public sealed class WindowsNode : IAsyncLifetime
         if (!Wine.CanRun)
             return;
         await Wine.StartAsync();
-        // This blocks forever, because a job's console gets no input.
+        // The script blocks forever, because a job's console gets no input.
         Write("wait.cmd", "@set /p line=<CON\n");
         // tree.cmd leaves two waiting processes, the first of them orphaned.
         Write("detach.cmd", $"@start /b {WaitCommand("%1")}\n");

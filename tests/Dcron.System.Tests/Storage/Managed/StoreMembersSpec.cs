@@ -23,8 +23,8 @@ public sealed class StoreMembersSpec
         );
         Assert.Equal("of one", await b.GetAsync());
 
-        // A learner that was updated in place would be listed as a voter, and the store would not survive the loss of a
-        // below.
+        // Updating a learner's address in place would list it as a voter, and the store would not survive stopping node
+        // a below.
         await b.UntilAllKeysRegisteredAsync();
         await b.StopAsync();
         b.MoveToOtherPorts();
@@ -49,7 +49,7 @@ public sealed class StoreMembersSpec
             )
         );
 
-        // b's client was opened when a was the only member.
+        // Node b's client was opened when node a was the only member.
         await a.StopAsync();
         await b.PutAsync("of three");
         Assert.Contains(

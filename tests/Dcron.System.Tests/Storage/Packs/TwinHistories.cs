@@ -15,7 +15,7 @@ namespace Dcron.SystemTests.Storage.Packs;
 /// </summary>
 internal sealed class TwinHistories(int seed, IExecutionStore rows, PackedHistory[] nodes)
 {
-    // The first two share a bucket. "a" and "a-1" sort differently in SQL and etcd.
+    // The first two jobs share a bucket. "a" and "a-1" sort differently in SQL and etcd.
     private static readonly JobId[] Jobs =
     [
         Backup,

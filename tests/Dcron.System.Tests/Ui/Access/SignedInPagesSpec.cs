@@ -4,7 +4,6 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Dcron.SystemTests.Ui.Access;
 
-/// <summary>Browser tests on a cluster that requires authentication.</summary>
 [Collection(ClosedCluster.Name)]
 public sealed class SignedInPagesSpec(ClosedCluster cluster)
 {
