@@ -139,6 +139,8 @@ internal static partial class WireMapper
         };
     }
 
+    private static string MapOutcome(DueTimeOutcome outcome) => outcome.ToString();
+
     [MapProperty(nameof(AccountingEntry.Due), nameof(AccountingEntry.Due), Use = nameof(Seconds))]
     public static partial Proto.AccountingEntry ToProto(this AccountingEntry model);
 
