@@ -6,13 +6,13 @@ namespace Dcron.Benchmarks;
 internal sealed record BenchOptions(
     IReadOnlyList<Scenario> Scenarios,
     IReadOnlyList<string> NodeSettings,
-    int Runs,
+    int RepeatCount,
     int? ExitCode
 )
 {
     public const int UsageExitCode = 64;
 
-    private static string Help =>
+    private static string HelpText =>
         $"""
             usage: ./build.sh bench [NAME...] [OPTION...]
 
@@ -42,7 +42,7 @@ internal sealed record BenchOptions(
     {
         if (args.Any(word => word is "--help" or "-h"))
         {
-            Console.WriteLine(Help);
+            Console.WriteLine(HelpText);
             return new BenchOptions([], [], 0, 0);
         }
 
@@ -69,10 +69,10 @@ internal sealed record BenchOptions(
             switch (word)
             {
                 case "--short":
-                    size = size with { Short = true };
+                    size = size with { IsShortRun = true };
                     break;
                 case "all":
-                    named.AddRange(Catalogue.All.Where(e => !e.OnlyByName));
+                    named.AddRange(Catalogue.All.Where(e => !e.IsExcludedFromAll));
                     break;
                 case "--runs":
                     runs = ParseNumber(word, NextValue(), 1, 99);
@@ -98,12 +98,12 @@ internal sealed record BenchOptions(
         }
 
         // A short run shares the machine with the tests, so a node may get no CPU for seconds.
-        if (size.Short)
+        if (size.IsShortRun)
             settings.Insert(0, "akka.cluster.failure-detector.acceptable-heartbeat-pause=20s");
         if (named.Count == 0)
-            named.AddRange(Catalogue.Default);
+            named.AddRange(Catalogue.DefaultScenarios);
         foreach (var entry in named)
-            if (sizes.Except(entry.Options.Split(' ')).FirstOrDefault() is { } unsupported)
+            if (sizes.Except(entry.SupportedOptions.Split(' ')).FirstOrDefault() is { } unsupported)
                 throw new BenchException($"{entry.Name} takes no {unsupported}");
         return new BenchOptions(
             [.. named.Distinct().SelectMany(entry => entry.CreateScenarios(size))],
@@ -133,9 +133,9 @@ internal sealed record BenchOptions(
                 ],
             },
             "--store" => size with { Stores = [.. value.Split(',').Select(ParseStore)] },
-            "--seconds" => size with { Seconds = ParseNumber(option, value, 1, 1_000_000) },
-            "--settle" => size with { Settle = ParseNumber(option, value, 0, 1_000_000) },
-            "--events" => size with { Events = ParseNumber(option, value, 1000, 1_000_000_000) },
+            "--seconds" => size with { MeasurementSeconds = ParseNumber(option, value, 1, 1_000_000) },
+            "--settle" => size with { WarmUpSeconds = ParseNumber(option, value, 0, 1_000_000) },
+            "--events" => size with { EventCount = ParseNumber(option, value, 1000, 1_000_000_000) },
             _ => throw new BenchException($"there is no option {option}"),
         };
 
@@ -152,6 +152,6 @@ internal sealed record BenchOptions(
     private static string FormatScenarioList(bool onlyByName) =>
         string.Join(
             '\n',
-            Catalogue.All.Where(e => e.OnlyByName == onlyByName).Select(e => $"  {e.Name, -14}{e.Description}")
+            Catalogue.All.Where(e => e.IsExcludedFromAll == onlyByName).Select(e => $"  {e.Name, -14}{e.Description}")
         );
 }

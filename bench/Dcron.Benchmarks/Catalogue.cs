@@ -3,54 +3,58 @@ namespace Dcron.Benchmarks;
 /// <summary>All scenarios, by their command-line names.</summary>
 internal static class Catalogue
 {
-    private const string TimedOptions = "--jobs --seconds --settle";
+    private const string TimedScenarioOptions = "--jobs --seconds --settle";
 
     public static readonly IReadOnlyList<Entry> All =
     [
         new(
             "spread",
             "120,000 HTTP jobs, each due once a minute: lateness at nginx, CPU, bytes, memory, response times",
-            $"{TimedOptions} --store",
-            s => CreateHttpScenarios(s, SpreadWorkloads(s), CallTiming(s))
+            $"{TimedScenarioOptions} --store",
+            s => CreateHttpScenarios(s, CreateSpreadWorkloads(s), GetHttpScenarioTiming(s))
         ),
-        new("burst", "20,000 HTTP jobs, all due in the first second of each minute", $"{TimedOptions} --store", s =>
-            CreateHttpScenarios(s, BurstWorkloads(s), CallTiming(s))
+        new(
+            "burst",
+            "20,000 HTTP jobs, all due in the first second of each minute",
+            $"{TimedScenarioOptions} --store",
+            s => CreateHttpScenarios(s, CreateBurstWorkloads(s), GetHttpScenarioTiming(s))
         ),
         new(
             "aged",
             "1,000 HTTP jobs, each due every second, once the history has a million runs and is being trimmed",
-            $"{TimedOptions} --store",
+            $"{TimedScenarioOptions} --store",
             s =>
                 CreateHttpScenarios(
                     s,
-                    s.GetJobCounts(20, 1000).Select(jobs => new Workload("aged", jobs, Period: 1, IsBurst: false)),
+                    s.GetJobCounts(20, 1000)
+                        .Select(jobs => new Workload("aged", jobs, PeriodSeconds: 1, IsBurst: false)),
                     s.GetTiming(1100, 300)
                 ),
-            OnlyByName: true
+            IsExcludedFromAll: true
         ),
         new(
             "trimming",
             "spread, with every job trimmed after each of its runs: the worst case for the history",
-            $"{TimedOptions} --store",
+            $"{TimedScenarioOptions} --store",
             s =>
                 CreateHttpScenarios(
                     s,
-                    SpreadWorkloads(s).Select(work => work with { Name = "trimming", KeepEvery = 1 }),
-                    CallTiming(s)
+                    CreateSpreadWorkloads(s).Select(work => work with { Name = "trimming", CustomKeepJobStride = 1 }),
+                    GetHttpScenarioTiming(s)
                 ),
-            OnlyByName: true
+            IsExcludedFromAll: true
         ),
         new(
             "soak",
             "30 minutes of spread, burst, aged and shell jobs: whether memory, descriptors, disk and lateness level off",
             "--seconds --settle",
-            s => [new Soak(s.Short, s.GetTiming(15, 1800, shortSeconds: 3))],
-            OnlyByName: true
+            s => [new Soak(s.IsShortRun, s.GetTiming(15, 1800, shortSeconds: 3))],
+            IsExcludedFromAll: true
         ),
         new(
             "fires",
             "1,000, 10,000 and 20,000 no-op jobs, each due every second: lateness, CPU, bytes, memory",
-            $"{TimedOptions} --store",
+            $"{TimedScenarioOptions} --store",
             s =>
                 s.Stores.SelectMany(store =>
                     s.GetJobCounts(20, 1000, 10_000, 20_000).Select(jobs => new Fires(store, jobs, s.GetTiming(20, 30)))
@@ -59,16 +63,19 @@ internal static class Catalogue
         new(
             "rate",
             "ever more of them: the most of which 99 % start within 1 s and all are in the history",
-            $"{TimedOptions} --store",
+            $"{TimedScenarioOptions} --store",
             s =>
                 s.Stores.Select(store => new HighestRate(
                     store,
-                    s.GetJobCounts(20, HighestRate.Steps),
+                    s.GetJobCounts(20, HighestRate.DefaultJobCountSteps),
                     s.GetTiming(20, 15)
                 ))
         ),
-        new("shell", "shells a second with their output captured, beside a bare loop of posix_spawn", TimedOptions, s =>
-            s.GetJobCounts(20, int.MaxValue).Select(jobs => new Shells(jobs, s.GetTiming(20, 15)))
+        new(
+            "shell",
+            "shells a second with their output captured, beside a bare loop of posix_spawn",
+            TimedScenarioOptions,
+            s => s.GetJobCounts(20, int.MaxValue).Select(jobs => new Shells(jobs, s.GetTiming(20, 15)))
         ),
         new("import", "10,000 jobs from a crontab by dcron, and by plain HTTP", "--jobs", s =>
             s.GetJobCounts(20, 10_000).Select(jobs => new Import(jobs))
@@ -77,14 +84,14 @@ internal static class Catalogue
             "many",
             "100,000 jobs due once a day: apply, memory, recovery after SIGTERM and after kill -9",
             "--jobs --settle",
-            s => s.GetJobCounts(20, 100_000).Select(jobs => new Many(jobs, s.GetTiming(10, 0).Settle))
+            s => s.GetJobCounts(20, 100_000).Select(jobs => new ManyJobsScenario(jobs, s.GetTiming(10, 0).WarmUpTime))
         ),
         // The JIT recompiles once-a-second code after 30 calls and again after 60. A longer warm-up keeps that out of
         // the measurement.
         new(
             "idle",
             "100 jobs due hourly: CPU and memory of a node and of an executor that have nothing to do",
-            TimedOptions,
+            TimedScenarioOptions,
             s => s.GetJobCounts(20, 100).Select(jobs => new Idle(jobs, s.GetTiming(120, 30)))
         ),
         new("apply", "100,000 jobs in one request, and once more", "--jobs --store", s =>
@@ -94,7 +101,7 @@ internal static class Catalogue
             "watchers",
             "1,000 watchers of the event stream: what they cost the active scheduler",
             "--seconds --settle",
-            s => [new Watchers(s.Short ? 5 : 1000, s.GetTiming(60, 60))]
+            s => [new Watchers(s.IsShortRun ? 5 : 1000, s.GetTiming(60, 60))]
         ),
         new(
             "lists",
@@ -103,100 +110,107 @@ internal static class Catalogue
             s =>
                 [
                     .. s.GetJobCounts(20, 100_000).Select(jobs => new Lists(jobs)),
-                    .. s.GetJobCounts(20, 50_000).Select(jobs => new Readers(jobs, s.GetTiming(0, 15).Seconds)),
+                    .. s.GetJobCounts(20, 50_000)
+                        .Select(jobs => new Readers(jobs, s.GetTiming(0, 15).MeasurementSeconds)),
                 ]
         ),
-        new("feed", "1,000 fires a second: what an api node costs the scheduler's node", TimedOptions, s =>
+        new("feed", "1,000 fires a second: what an api node costs the scheduler's node", TimedScenarioOptions, s =>
             s.GetJobCounts(20, 1000).Select(jobs => new Feed(jobs, s.GetTiming(20, 30)))
         ),
-        new("tls", "1,000 fires a second between two nodes: what certificates cost", TimedOptions, s =>
+        new("tls", "1,000 fires a second between two nodes: what certificates cost", TimedScenarioOptions, s =>
             s.GetJobCounts(20, 1000).Select(jobs => new Tls(jobs, s.GetTiming(20, 30)))
         ),
         new(
             "peers",
             "spread and burst on Quartz.NET, Graphile Worker and Dcron; with --store postgresql, also Quartz.NET on that",
-            $"{TimedOptions} --store",
+            $"{TimedScenarioOptions} --store",
             s =>
-                SpreadWorkloads(s)
-                    .Concat(BurstWorkloads(s))
-                    .Select(work => new PeerCalls(work, s.Stores, CallTiming(s))),
-            OnlyByName: true
+                CreateSpreadWorkloads(s)
+                    .Concat(CreateBurstWorkloads(s))
+                    .Select(work => new PeerCalls(work, s.Stores, GetHttpScenarioTiming(s))),
+            IsExcludedFromAll: true
         ),
         new(
             "peers-noop",
             "Quartz.NET, Hangfire and Dcron in turn: CPU a fire, the highest rate on PostgreSQL (--jobs: Dcron's steps)",
-            TimedOptions,
-            s => [new Peers(s.GetJobCounts(20, HighestRate.Steps), s.GetTiming(20, 15), s.Short)],
-            OnlyByName: true
+            TimedScenarioOptions,
+            s => [new Peers(s.GetJobCounts(20, HighestRate.DefaultJobCountSteps), s.GetTiming(20, 15), s.IsShortRun)],
+            IsExcludedFromAll: true
         ),
         new(
             "executors",
             "2,000 fires a second on 3, 10 and 100 executor processes, with three scheduler nodes",
-            $"{TimedOptions} --nodes",
+            $"{TimedScenarioOptions} --nodes",
             s =>
                 s.GetJobCounts(20, 2000)
                     .Select(jobs => new Executors(s.GetNodeCounts(1, 3, 10, 100), jobs, s.GetTiming(16, 8))),
-            OnlyByName: true
+            IsExcludedFromAll: true
         ),
         new(
             "links",
             "5,000 simulated executors on real links: memory and CPU of the scheduler nodes, lists, a takeover",
-            $"{TimedOptions} --nodes",
+            $"{TimedScenarioOptions} --nodes",
             s =>
                 s.GetNodeCounts(20, 5000)
                     .SelectMany(nodes =>
                         s.GetJobCounts(20, 500).Select(jobs => new LinkedExecutors(nodes, jobs, s.GetTiming(16, 10)))
                     ),
-            OnlyByName: true
+            IsExcludedFromAll: true
         ),
         new(
             "pages",
             "the web UI with 100,000 jobs, and 50 pages open at once",
-            TimedOptions,
+            TimedScenarioOptions,
             s =>
                 s.GetJobCounts(2000, 100_000)
-                    .Select(jobs => new Pages(jobs, s.Short ? 20 : 1000, s.Short ? 2 : 50, s.GetTiming(30, 30))),
-            OnlyByName: true
+                    .Select(jobs => new Pages(
+                        jobs,
+                        s.IsShortRun ? 20 : 1000,
+                        s.IsShortRun ? 2 : 50,
+                        s.GetTiming(30, 30)
+                    )),
+            IsExcludedFromAll: true
         ),
         new(
             "apply-etcd",
             "apply --store etcd",
             "--jobs",
             s => s.GetJobCounts(20, 100_000).Select(jobs => new Apply(jobs, Store.Etcd)),
-            OnlyByName: true
+            IsExcludedFromAll: true
         ),
         new(
             "etcd",
             "the etcd plugin beside bare transactions: writing, replay, snapshots, memory an event",
             "--events",
-            s => [new EtcdSpeed((int)(s.Events ?? (s.Short ? 20_000 : 300_000)))],
-            OnlyByName: true
+            s => [new EtcdSpeed((int)(s.EventCount ?? (s.IsShortRun ? 20_000 : 300_000)))],
+            IsExcludedFromAll: true
         ),
         new(
             "etcd-bounded",
             "10,000,000 events with snapshots, deletes and compaction: the size of etcd's database over time",
             "--events",
-            s => [new EtcdBounded(s.Events ?? (s.Short ? 200_000 : 10_000_000))],
-            OnlyByName: true
+            s => [new EtcdBounded(s.EventCount ?? (s.IsShortRun ? 200_000 : 10_000_000))],
+            IsExcludedFromAll: true
         ),
     ];
 
     /// <summary>The scenarios that run when none is named.</summary>
-    public static IEnumerable<Entry> Default => All.Where(entry => entry.Name is "spread" or "burst" or "shell");
+    public static IEnumerable<Entry> DefaultScenarios =>
+        All.Where(entry => entry.Name is "spread" or "burst" or "shell");
 
-    private static IEnumerable<Workload> SpreadWorkloads(ScaleOptions s) =>
+    private static IEnumerable<Workload> CreateSpreadWorkloads(ScaleOptions s) =>
         s.GetJobCounts(20, 120_000).Select(jobs => CreateMinutelyWorkload(s, "spread", jobs, isBurst: false));
 
-    private static IEnumerable<Workload> BurstWorkloads(ScaleOptions s) =>
+    private static IEnumerable<Workload> CreateBurstWorkloads(ScaleOptions s) =>
         s.GetJobCounts(20, 20_000).Select(jobs => CreateMinutelyWorkload(s, "burst", jobs, isBurst: true));
 
     // With the default retention, these jobs' history would first be trimmed after 17 hours, and then hourly. To
     // simulate that load, every seventh job keeps only one run, and is trimmed every minute from its second run on.
     // Seven is coprime with 60 and 50, so these jobs are spread evenly over due seconds and error responses.
     private static Workload CreateMinutelyWorkload(ScaleOptions s, string name, int jobs, bool isBurst) =>
-        new(name, jobs, s.Short ? 1 : 60, isBurst) { Keep = 1, KeepEvery = 7 };
+        new(name, jobs, s.IsShortRun ? 1 : 60, isBurst) { CustomHistoryKeep = 1, CustomKeepJobStride = 7 };
 
-    private static Timing CallTiming(ScaleOptions s) => s.GetTiming(125, 60);
+    private static Timing GetHttpScenarioTiming(ScaleOptions s) => s.GetTiming(125, 60);
 
     private static IEnumerable<Scenario> CreateHttpScenarios(
         ScaleOptions s,
@@ -204,35 +218,38 @@ internal static class Catalogue
         Timing timing
     ) => from store in s.Stores from work in workloads select new HttpCalls(work, store, timing);
 
-    /// <param name="Options">The <see cref="ScaleOptions"/> options that the scenario supports.</param>
-    /// <param name="OnlyByName">Excludes the scenario from <c>all</c>, because it is slow or needs more than .NET and
+    /// <param name="SupportedOptions">The <see cref="ScaleOptions"/> options that the scenario supports.</param>
+    /// <param name="IsExcludedFromAll">Excludes the scenario from <c>all</c>, because it is slow or needs more than .NET and
     /// nginx.</param>
     internal sealed record Entry(
         string Name,
         string Description,
-        string Options,
+        string SupportedOptions,
         Func<ScaleOptions, IEnumerable<Scenario>> CreateScenarios,
-        bool OnlyByName = false
+        bool IsExcludedFromAll = false
     );
 }
 
 /// <summary>Scale overrides from the command line. A null value selects the scenario's default.</summary>
 internal sealed record ScaleOptions(
-    bool Short = false,
+    bool IsShortRun = false,
     int[]? JobCounts = null,
-    int? Seconds = null,
-    int? Settle = null,
-    long? Events = null
+    int? MeasurementSeconds = null,
+    int? WarmUpSeconds = null,
+    long? EventCount = null
 )
 {
     public IReadOnlyList<Store> Stores { get; init; } = [Store.SQLite];
 
     public int[]? NodeCounts { get; init; }
 
-    public int[] GetNodeCounts(int inShort, params int[] inFull) => NodeCounts ?? (Short ? [inShort] : inFull);
+    public int[] GetNodeCounts(int inShort, params int[] inFull) => NodeCounts ?? (IsShortRun ? [inShort] : inFull);
 
-    public int[] GetJobCounts(int inShort, params int[] inFull) => JobCounts ?? (Short ? [inShort] : inFull);
+    public int[] GetJobCounts(int inShort, params int[] inFull) => JobCounts ?? (IsShortRun ? [inShort] : inFull);
 
     public Timing GetTiming(int settle, int seconds, int shortSeconds = 1) =>
-        new(TimeSpan.FromSeconds(Settle ?? (Short ? 0 : settle)), Seconds ?? (Short ? shortSeconds : seconds));
+        new(
+            TimeSpan.FromSeconds(WarmUpSeconds ?? (IsShortRun ? 0 : settle)),
+            MeasurementSeconds ?? (IsShortRun ? shortSeconds : seconds)
+        );
 }

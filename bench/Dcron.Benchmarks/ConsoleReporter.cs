@@ -34,7 +34,7 @@ internal static class ConsoleReporter
         if (report.Failure is { } failure)
             Console.WriteLine($"  NOT MEASURED to the end: {failure}");
         var others =
-            report.OtherCores <= BackgroundLoadMeter.MaxOtherCores
+            report.OtherCores <= BackgroundLoadMeter.MaxBackgroundCores
                 ? ""
                 : ": DISTURBED, measure again on a quiet machine";
         Console.WriteLine($"  other programs used {report.OtherCores:0.00} cores meanwhile{others}");

@@ -21,12 +21,12 @@ internal static class History
         // Let the window end first, or the node would also count upcoming runs.
         await Task.Delay(PollInterval, TimeProvider.System);
         // Poll only the last second at first: it is cheap to count and is recorded last.
-        var queried = new Window(window.To - 1, 1);
+        var queried = new Window(window.EndUnixSeconds - 1, 1);
         for (var since = TimeProvider.System.GetTimestamp(); ; )
         {
             var lag = TimeProvider.System.GetElapsedTime(since);
-            var runs = await CountAsync(node, queried);
-            if (runs.Count < jobs * (long)queried.Seconds && lag < timeout)
+            var runs = await GetRunStatisticsAsync(node, queried);
+            if (runs.SucceededCount < jobs * (long)queried.DurationSeconds && lag < timeout)
                 await Task.Delay(PollInterval, TimeProvider.System);
             else if (queried == window)
                 return (runs, lag.TotalSeconds);
@@ -55,10 +55,10 @@ internal static class History
         ];
     }
 
-    private static async Task<Runs> CountAsync(NodeUnderTest node, Window window)
+    private static async Task<Runs> GetRunStatisticsAsync(NodeUnderTest node, Window window)
     {
         var chart = await node.Http.GetFromJsonAsync<JsonElement>(
-            $"api/timeline?from={FormatTime(window.From)}&to={FormatTime(window.To)}&step={window.Seconds}s"
+            $"api/timeline?from={FormatTime(window.StartUnixSeconds)}&to={FormatTime(window.EndUnixSeconds)}&step={window.DurationSeconds}s"
         );
         var step = chart.GetProperty("items")[0];
         return new Runs(
@@ -77,4 +77,9 @@ internal static class History
     private static string FormatTime(long second) => $"{DateTimeOffset.FromUnixTimeSeconds(second):s}Z";
 }
 
-internal sealed record Runs(long Count, double P50, double P99, double Worst);
+internal sealed record Runs(
+    long SucceededCount,
+    double LatenessP50Millis,
+    double LatenessP99Millis,
+    double MaxLatenessMillis
+);

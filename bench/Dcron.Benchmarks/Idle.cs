@@ -1,9 +1,9 @@
 namespace Dcron.Benchmarks;
 
 /// <summary>Measures the CPU and memory of a node and a separate executor while no job is due.</summary>
-internal sealed class Idle(int jobs, Timing timing) : Scenario
+internal sealed class Idle(int jobCount, Timing timing) : Scenario
 {
-    public override string Title => $"idle: {jobs:#,0} jobs due hourly, measured for {timing.Seconds} s";
+    public override string Title => $"idle: {jobCount:#,0} jobs due hourly, measured for {timing.MeasurementSeconds} s";
 
     protected override async Task RunAsync(NodeUnderTest node, Report report)
     {
@@ -20,9 +20,11 @@ internal sealed class Idle(int jobs, Timing timing) : Scenario
         var minute = TimeProvider.System.GetUtcNow().AddMinutes(30).Minute;
         await Jobs.ApplyAsync(
             node,
-            Enumerable.Range(0, jobs).Select(i => ($"hourly-{i:000000}", Jobs.Noop($"{minute} * * * *")))
+            Enumerable
+                .Range(0, jobCount)
+                .Select(i => ($"hourly-{i:000000}", Jobs.CreateNoopJobJson($"{minute} * * * *")))
         );
-        await timing.SettleAsync();
+        await timing.WaitForWarmUpAsync();
 
         var ofNode = new CpuMeter(node.RunningProcessId);
         var ofExecutor = new CpuMeter(executor.RunningProcessId);
@@ -32,9 +34,13 @@ internal sealed class Idle(int jobs, Timing timing) : Scenario
 
         void Add(string name, int process, CpuMeter cpu, double maxMiB)
         {
-            report.Add($"{name}: CPU, of one core", cpu.Cores * 100, "%", below: 2);
-            report.Add($"{name}: RSS", Measures.ResidentMiB(process), "MiB", below: maxMiB);
-            report.Add($"{name}: of that its own, without the program's files", Measures.PrivateMiB(process), "MiB");
+            report.AddFigure($"{name}: CPU, of one core", cpu.AverageCoresUsed * 100, "%", below: 2);
+            report.AddFigure($"{name}: RSS", ProcessStats.ReadResidentMiB(process), "MiB", below: maxMiB);
+            report.AddFigure(
+                $"{name}: of that its own, without the program's files",
+                ProcessStats.ReadPrivateResidentMiB(process),
+                "MiB"
+            );
         }
     }
 }

@@ -9,14 +9,14 @@ namespace Dcron.Benchmarks;
 /// <summary>Creates and lists jobs over plain HTTP, as an API client would.</summary>
 internal static class Jobs
 {
-    public const int Connections = 32;
-    public const string EachSecond = "* * * * * *";
+    public const int MaxConcurrentRequests = 32;
+    public const string EverySecondSchedule = "* * * * * *";
 
     private const int PageSize = 1000;
-    private const int MaxTries = 10;
+    private const int MaxPutAttempts = 10;
 
     /// <summary>
-    /// Creates the jobs, <see cref="Connections"/> at a time, retrying on 503. Returns the response times in
+    /// Creates the jobs, <see cref="MaxConcurrentRequests"/> at a time, retrying on 503. Returns the response times in
     /// milliseconds, ascending.
     /// </summary>
     public static async Task<List<double>> PutAsync(
@@ -29,14 +29,14 @@ internal static class Jobs
         await Parallel.ForAsync(
             0,
             count,
-            new ParallelOptions { MaxDegreeOfParallelism = Connections },
+            new ParallelOptions { MaxDegreeOfParallelism = MaxConcurrentRequests },
             async (i, cancel) =>
             {
                 var (name, document) = job(i);
                 var since = TimeProvider.System.GetTimestamp();
                 for (var tries = 1; !await TryPutAsync(node, name, document, cancel); tries++)
-                    if (tries == MaxTries)
-                        throw new BenchException($"PUT {name} was answered by 503 {MaxTries} times");
+                    if (tries == MaxPutAttempts)
+                        throw new BenchException($"PUT {name} was answered by 503 {MaxPutAttempts} times");
                 millis.Add(TimeProvider.System.GetElapsedTime(since).TotalMilliseconds);
             }
         );
@@ -99,6 +99,6 @@ internal static class Jobs
     }
 
     /// <summary>A no-op job whose history is not trimmed while it is measured.</summary>
-    public static string Noop(string schedule) =>
+    public static string CreateNoopJobJson(string schedule) =>
         $$"""{"schedule": "{{schedule}}", "work": {"kind": "noop"}, "history": {"keep": 1000000} }""";
 }

@@ -7,13 +7,13 @@ namespace Dcron.Benchmarks;
 /// <summary>
 /// Measures the response time of job list pages with various filters and sort orders, on an idle node.
 /// </summary>
-internal sealed class Lists(int jobs) : Scenario
+internal sealed class Lists(int jobCount) : Scenario
 {
-    private const int Requests = 300;
-    private const int WarmUp = 50;
+    private const int MeasuredRequestCount = 300;
+    private const int WarmUpRequestCount = 50;
 
     // The last two queries differ on every request, so that no cache can answer them.
-    private static readonly (string Name, Func<int, string> Query)[] Pages =
+    private static readonly (string Name, Func<int, string> Query)[] PageQueries =
     [
         ("by name", _ => ""),
         ("by next due time", _ => "&sort=next"),
@@ -24,29 +24,29 @@ internal sealed class Lists(int jobs) : Scenario
         ("a label and another search each time", i => $"&label=team=t{i % 20}&q={i * 41}&sort=-next"),
     ];
 
-    public override string Title => $"lists: a page of 100 out of {jobs:#,0} jobs";
+    public override string Title => $"lists: a page of 100 out of {jobCount:#,0} jobs";
 
     protected override async Task RunAsync(NodeUnderTest node, Report report)
     {
         await node.StartAsync();
-        await ApplyAsync(node, jobs);
-        foreach (var (name, query) in Pages)
+        await CreateDailyJobsAsync(node, jobCount);
+        foreach (var (name, query) in PageQueries)
         {
-            for (var i = 0; i < Math.Min(jobs, WarmUp); i++)
+            for (var i = 0; i < Math.Min(jobCount, WarmUpRequestCount); i++)
                 await MeasurePageAsync(node, query(i));
             var millis = new List<double>();
-            for (var i = 0; i < Math.Min(jobs, Requests); i++)
-                millis.Add(await MeasurePageAsync(node, query(WarmUp + i)));
+            for (var i = 0; i < Math.Min(jobCount, MeasuredRequestCount); i++)
+                millis.Add(await MeasurePageAsync(node, query(WarmUpRequestCount + i)));
             millis.Sort();
-            report.Add($"{name}, p50", Measures.Percentile(millis, 0.5), "ms");
-            report.Add($"{name}, p95", Measures.Percentile(millis, 0.95), "ms", below: 30);
+            report.AddFigure($"{name}, p50", ProcessStats.Percentile(millis, 0.5), "ms");
+            report.AddFigure($"{name}, p95", ProcessStats.Percentile(millis, 0.95), "ms", below: 30);
         }
 
-        report.Add("RSS", Measures.ResidentMiB(node.RunningProcessId), "MiB");
+        report.AddFigure("RSS", ProcessStats.ReadResidentMiB(node.RunningProcessId), "MiB");
     }
 
     /// <summary>Creates daily jobs, and waits until the job list contains all of them.</summary>
-    public static async Task ApplyAsync(NodeUnderTest node, int jobs)
+    public static async Task CreateDailyJobsAsync(NodeUnderTest node, int jobs)
     {
         var lines = new StringBuilder();
         for (var i = 0; i < jobs; i++)
@@ -81,22 +81,23 @@ internal sealed class Lists(int jobs) : Scenario
 }
 
 /// <summary>Many concurrent clients that request job list pages without pause.</summary>
-internal sealed class Readers(int jobs, int seconds) : Scenario
+internal sealed class Readers(int jobCount, int durationSeconds) : Scenario
 {
-    private const int Count = 200;
+    private const int ReaderCount = 200;
 
-    public override string Title => $"lists: {Count} readers at once of {jobs:#,0} jobs, for {seconds} s";
+    public override string Title =>
+        $"lists: {ReaderCount} readers at once of {jobCount:#,0} jobs, for {durationSeconds} s";
 
     protected override async Task RunAsync(NodeUnderTest node, Report report)
     {
         await node.StartAsync();
-        await Lists.ApplyAsync(node, jobs);
+        await Lists.CreateDailyJobsAsync(node, jobCount);
         var millis = new ConcurrentBag<double>();
         var cpu = new CpuMeter(node.RunningProcessId);
-        using var end = new CancellationTokenSource(TimeSpan.FromSeconds(seconds), TimeProvider.System);
+        using var end = new CancellationTokenSource(TimeSpan.FromSeconds(durationSeconds), TimeProvider.System);
         await Task.WhenAll(
             Enumerable
-                .Range(0, Count)
+                .Range(0, ReaderCount)
                 .Select(async reader =>
                 {
                     while (!end.IsCancellationRequested)
@@ -104,10 +105,10 @@ internal sealed class Readers(int jobs, int seconds) : Scenario
                 })
         );
         var sorted = millis.Order().ToList();
-        report.Add("pages a second", sorted.Count / (double)seconds);
-        report.Add("a page, p50", Measures.Percentile(sorted, 0.5), "ms");
-        report.Add("a page, p99", Measures.Percentile(sorted, 0.99), "ms");
-        report.Add("CPU of the node, cores in use", cpu.Cores);
-        report.Add("RSS, peak", Measures.PeakResidentMiB(node.RunningProcessId), "MiB");
+        report.AddFigure("pages a second", sorted.Count / (double)durationSeconds);
+        report.AddFigure("a page, p50", ProcessStats.Percentile(sorted, 0.5), "ms");
+        report.AddFigure("a page, p99", ProcessStats.Percentile(sorted, 0.99), "ms");
+        report.AddFigure("CPU of the node, cores in use", cpu.AverageCoresUsed);
+        report.AddFigure("RSS, peak", ProcessStats.ReadPeakResidentMiB(node.RunningProcessId), "MiB");
     }
 }

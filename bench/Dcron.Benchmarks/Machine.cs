@@ -20,7 +20,7 @@ internal sealed record Machine(
     double LoadAverage
 )
 {
-    public static Machine Describe()
+    public static Machine DetectCurrent()
     {
         var folder = Path.GetTempPath();
         return new Machine(
@@ -70,6 +70,6 @@ internal sealed record Machine(
         }
 
         millis.Sort();
-        return Measures.Percentile(millis, 0.5);
+        return ProcessStats.Percentile(millis, 0.5);
     }
 }

@@ -5,25 +5,26 @@ namespace Dcron.Benchmarks;
 /// <summary>A timestamped scrape of a node's <c>/metrics</c>.</summary>
 internal sealed class Metrics(string[] lines, long at)
 {
-    private readonly long at = at;
+    private readonly long scrapeTimestamp = at;
 
-    public static async Task<Metrics> ReadAsync(NodeUnderTest node) =>
+    public static async Task<Metrics> ScrapeAsync(NodeUnderTest node) =>
         new((await node.Http.GetStringAsync("metrics")).Split('\n'), TimeProvider.System.GetTimestamp());
 
     /// <summary>
     /// A counter's increase per second, summed over all its series or over those that contain the label.
     /// </summary>
-    public double RateSince(Metrics before, string name, string label = "") =>
-        GrowthSince(before, name, label) / TimeProvider.System.GetElapsedTime(before.at, at).TotalSeconds;
+    public double GetRateSince(Metrics before, string name, string label = "") =>
+        GetIncreaseSince(before, name, label)
+        / TimeProvider.System.GetElapsedTime(before.scrapeTimestamp, scrapeTimestamp).TotalSeconds;
 
-    public double GrowthSince(Metrics before, string name, string label = "")
+    public double GetIncreaseSince(Metrics before, string name, string label = "")
     {
-        if (!Values(name, label).Any())
+        if (!GetSeriesValues(name, label).Any())
             throw new BenchException($"the node has no metric {name} {label}");
-        return Values(name, label).Sum() - before.Values(name, label).Sum();
+        return GetSeriesValues(name, label).Sum() - before.GetSeriesValues(name, label).Sum();
     }
 
-    private IEnumerable<double> Values(string name, string label) =>
+    private IEnumerable<double> GetSeriesValues(string name, string label) =>
         lines
             .Where(line =>
                 line.StartsWith(name + "{", StringComparison.Ordinal)

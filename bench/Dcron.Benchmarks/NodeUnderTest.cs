@@ -202,7 +202,7 @@ internal sealed class NodeUnderTest : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         // A shim outlives its node, and its commands would disturb the next measurement.
-        var shims = ProcessId is { } running ? Measures.FindShims(running) : [];
+        var shims = ProcessId is { } running ? ProcessStats.FindShims(running) : [];
         await KillAsync();
         foreach (var shim in shims)
         {
@@ -223,7 +223,7 @@ internal sealed class NodeUnderTest : IAsyncDisposable
 
     private bool IsClusterCertificate(X509Certificate? certificate) =>
         certificate is X509Certificate2 own
-        && Chains.ValidateByFingerprint(own, token!.Fingerprint!, [], now: null) is null;
+        && CertificateChains.ValidateByFingerprint(own, token!.Fingerprint!, [], now: null) is null;
 
     // Returns the words that the program prints. The environment isolates it from the user's own contexts and cluster.
     private async Task<string[]> RunProgramAsync(string program, string[] arguments)

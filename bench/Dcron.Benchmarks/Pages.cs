@@ -6,12 +6,12 @@ namespace Dcron.Benchmarks;
 /// Measures the web UI with many jobs in a real browser: page load time, search latency, and what open pages cost the
 /// active scheduler.
 /// </summary>
-internal sealed class Pages(int jobs, int running, int browsers, Timing timing) : Scenario
+internal sealed class Pages(int jobCount, int runningJobCount, int openPageCount, Timing timing) : Scenario
 {
-    private const int Rounds = 12;
+    private const int MeasurementRounds = 12;
     private const int JobsPerSecond = 20;
 
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(700);
+    private static readonly TimeSpan DelayBetweenRounds = TimeSpan.FromMilliseconds(700);
     private static readonly string[] PagePaths = ["", "jobs", "timeline", "nodes", "jobs?state=running"];
 
     // Times a search from keystroke to result row inside the browser, which excludes the benchmark's own delays.
@@ -31,19 +31,19 @@ internal sealed class Pages(int jobs, int running, int browsers, Timing timing) 
         """;
 
     public override string Title =>
-        $"pages: the web UI with {jobs:#,0} jobs and {running:#,0} running, and {browsers} pages open at once";
+        $"pages: the web UI with {jobCount:#,0} jobs and {runningJobCount:#,0} running, and {openPageCount} pages open at once";
 
     protected override async Task RunAsync(NodeUnderTest node, Report report)
     {
-        await node.StartAsync([$"dcron.executor.max-running={running + (10 * JobsPerSecond)}"]);
-        await Lists.ApplyAsync(node, jobs);
-        await Jobs.PutAsync(node, running, i =>
+        await node.StartAsync([$"dcron.executor.max-running={runningJobCount + (10 * JobsPerSecond)}"]);
+        await Lists.CreateDailyJobsAsync(node, jobCount);
+        await Jobs.PutAsync(node, runningJobCount, i =>
             ($"long-{i:0000}", """{"schedule": "@manually", "work": {"kind": "shell", "command": "exec sleep 240"} }""")
         );
-        await Parallel.ForAsync(0, running, async (i, cancel) =>
+        await Parallel.ForAsync(0, runningJobCount, async (i, cancel) =>
             (await node.Http.PostAsync($"api/jobs/long-{i:0000}/run", null, cancel)).EnsureSuccessStatusCode()
         );
-        await Jobs.PutAsync(node, JobsPerSecond, i => ($"bench-{i:000000}", Jobs.Noop("* * * * * *")));
+        await Jobs.PutAsync(node, JobsPerSecond, i => ($"bench-{i:000000}", Jobs.CreateNoopJobJson("* * * * * *")));
 
         using var playwright = await Playwright.CreateAsync();
         await using var browser = await playwright.Chromium.LaunchAsync(
@@ -71,7 +71,7 @@ internal sealed class Pages(int jobs, int running, int browsers, Timing timing) 
     {
         var page = await browser.NewPageAsync();
         var millis = new List<double>();
-        for (var i = 0; i < Rounds; i++)
+        for (var i = 0; i < MeasurementRounds; i++)
         {
             var since = TimeProvider.System.GetTimestamp();
             await page.GotoAsync(
@@ -82,7 +82,7 @@ internal sealed class Pages(int jobs, int running, int browsers, Timing timing) 
             // Skip the first two rounds, which warm up the browser and the node.
             if (i > 1)
                 millis.Add(TimeProvider.System.GetElapsedTime(since).TotalMilliseconds);
-            await Task.Delay(Pause, TimeProvider.System);
+            await Task.Delay(DelayBetweenRounds, TimeProvider.System);
         }
 
         ReportLatency(report, $"page '{name}' is there", millis, 1500);
@@ -92,10 +92,12 @@ internal sealed class Pages(int jobs, int running, int browsers, Timing timing) 
     private async Task MeasureSearchAsync(Report report, IPage page)
     {
         var millis = new List<double>();
-        for (var i = 0; i < Rounds; i++)
+        for (var i = 0; i < MeasurementRounds; i++)
         {
-            millis.Add(await page.EvaluateAsync<double>(SearchScript, $"{(jobs / 2) + (i * 97 % (jobs / 2)):000000}"));
-            await Task.Delay(Pause, TimeProvider.System);
+            millis.Add(
+                await page.EvaluateAsync<double>(SearchScript, $"{(jobCount / 2) + (i * 97 % (jobCount / 2)):000000}")
+            );
+            await Task.Delay(DelayBetweenRounds, TimeProvider.System);
         }
 
         ReportLatency(report, "a search is answered", millis, 300);
@@ -111,17 +113,17 @@ internal sealed class Pages(int jobs, int running, int browsers, Timing timing) 
             "akka.cluster.roles=[api]",
             $"akka.cluster.seed-nodes=[\"{node.Address}\"]",
         ]);
-        await timing.SettleAsync();
+        await timing.WaitForWarmUpAsync();
         var (without, _) = await MeasureCpuAsync(node, apiNode);
-        for (var i = 0; i < browsers; i++)
+        for (var i = 0; i < openPageCount; i++)
             await (await browser.NewPageAsync()).GotoAsync(
                 new Uri(apiNode.Endpoint, PagePaths[i % PagePaths.Length]).AbsoluteUri
             );
-        await timing.SettleAsync();
+        await timing.WaitForWarmUpAsync();
         var (with, shown) = await MeasureCpuAsync(node, apiNode);
-        report.Add("CPU of the active scheduler, without pages", without, "%");
-        report.Add($"the same with {browsers} pages of the other", with, "%", below: without + 5);
-        report.Add("CPU of the node that shows them", shown, "%");
+        report.AddFigure("CPU of the active scheduler, without pages", without, "%");
+        report.AddFigure($"the same with {openPageCount} pages of the other", with, "%", below: without + 5);
+        report.AddFigure("CPU of the node that shows them", shown, "%");
     }
 
     private async Task<(double Scheduler, double Face)> MeasureCpuAsync(NodeUnderTest node, NodeUnderTest apiNode)
@@ -129,13 +131,13 @@ internal sealed class Pages(int jobs, int running, int browsers, Timing timing) 
         var scheduler = new CpuMeter(node.RunningProcessId);
         var api = new CpuMeter(apiNode.RunningProcessId);
         await timing.WaitForMeasurementAsync();
-        return (scheduler.Cores * 100, api.Cores * 100);
+        return (scheduler.AverageCoresUsed * 100, api.AverageCoresUsed * 100);
     }
 
     private static void ReportLatency(Report report, string what, List<double> millis, double below)
     {
         millis.Sort();
-        report.Add($"{what}, median", Measures.Percentile(millis, 0.5), "ms");
-        report.Add($"{what}, slowest of {millis.Count}", millis[^1], "ms", below: below);
+        report.AddFigure($"{what}, median", ProcessStats.Percentile(millis, 0.5), "ms");
+        report.AddFigure($"{what}, slowest of {millis.Count}", millis[^1], "ms", below: below);
     }
 }

@@ -3,7 +3,8 @@ using System.Diagnostics;
 namespace Dcron.Benchmarks;
 
 /// <summary>A third-party scheduler in a child process. It replies to each command with one line.</summary>
-internal sealed class PeerProcess(string runtime, string program, string name, bool durable) : IAsyncDisposable
+internal sealed class PeerProcess(string runtimeExecutable, string programPath, string name, bool usesPostgres)
+    : IAsyncDisposable
 {
     private static readonly TimeSpan ReplyTimeout = TimeSpan.FromMinutes(20);
 
@@ -13,7 +14,8 @@ internal sealed class PeerProcess(string runtime, string program, string name, b
     public int ProcessId =>
         process is { HasExited: false } ? process.Id : throw new BenchException($"{name} has ended");
 
-    public Spent ServerUsage => postgres is null ? default : Spent.ForProcessAndChildren(postgres.ProcessId);
+    public ProcessResourceUsage DatabaseServerUsage =>
+        postgres is null ? default : ProcessResourceUsage.ForProcessAndChildren(postgres.ProcessId);
 
     public static PeerProcess CreateDotNet(string name, bool durable) =>
         new("dotnet", NodeUnderTest.FindExecutable("Dcron.Peers.dll"), name, durable);
@@ -25,7 +27,7 @@ internal sealed class PeerProcess(string runtime, string program, string name, b
         using var npm = Process.Start("env", ["npm", "install", "--silent", "--prefix", folder]);
         await npm.WaitForExitAsync();
         return npm.ExitCode == 0
-            ? new PeerProcess("node", Path.Combine(folder, "graphile.mjs"), "graphile", durable: true)
+            ? new PeerProcess("node", Path.Combine(folder, "graphile.mjs"), "graphile", usesPostgres: true)
             : throw new BenchException(
                 $"npm could not install Graphile Worker in {folder}; it needs Node.js 20 or later"
             );
@@ -33,12 +35,12 @@ internal sealed class PeerProcess(string runtime, string program, string name, b
 
     public async Task StartAsync()
     {
-        if (!File.Exists(program))
-            throw new BenchException($"{program} is not there: ./build.sh bench peers builds it");
+        if (!File.Exists(programPath))
+            throw new BenchException($"{programPath} is not there: ./build.sh bench peers builds it");
 
-        postgres = durable ? await PostgresProcess.StartAsync() : null;
+        postgres = usesPostgres ? await PostgresProcess.StartAsync() : null;
         process = Process.Start(
-            new ProcessStartInfo(runtime, [program, name])
+            new ProcessStartInfo(runtimeExecutable, [programPath, name])
             {
                 UseShellExecute = false,
                 RedirectStandardInput = true,
@@ -48,14 +50,14 @@ internal sealed class PeerProcess(string runtime, string program, string name, b
         );
     }
 
-    public async Task<string> AskAsync(string line) =>
-        await TryAskAsync(line, ReplyTimeout)
+    public async Task<string> SendCommandAsync(string line) =>
+        await TrySendCommandAsync(line, ReplyTimeout)
         ?? throw new BenchException(
             $"{name} did not answer the command '{line}' within {ReplyTimeout.TotalMinutes} minutes"
         );
 
     /// <summary>Returns null on timeout. The process must not be sent another command after that.</summary>
-    public async Task<string?> TryAskAsync(string line, TimeSpan timeout)
+    public async Task<string?> TrySendCommandAsync(string line, TimeSpan timeout)
     {
         using var deadline = new CancellationTokenSource(timeout, TimeProvider.System);
         await process!.StandardInput.WriteLineAsync(line);

@@ -1,7 +1,7 @@
 using Dcron.Benchmarks;
 
-if (args is [SimulatedExecutors.Verb, var first, var count, .. var set])
-    return SimulatedExecutors.Run(int.Parse(first), int.Parse(count), set);
+if (args is [SimulatedExecutors.ChildProcessCommand, var first, var count, .. var set])
+    return SimulatedExecutors.RunChildProcess(int.Parse(first), int.Parse(count), set);
 
 var options = BenchOptions.Parse(args);
 if (options.ExitCode is { } ended)
@@ -12,21 +12,21 @@ if (!OperatingSystem.IsLinux())
     return BenchOptions.UsageExitCode;
 }
 
-var machine = Machine.Describe();
+var machine = Machine.DetectCurrent();
 ConsoleReporter.Print(machine);
 var reports = new List<Report>();
 foreach (var scenario in options.Scenarios)
 {
-    for (var run = 0; run < options.Runs; run++)
+    for (var run = 0; run < options.RepeatCount; run++)
     {
         Console.WriteLine($"\n{scenario.Title} ...");
         reports.Add(await scenario.MeasureAsync(options.NodeSettings));
         ConsoleReporter.PrintFooter(reports[^1]);
     }
 
-    if (options.Runs == 1)
+    if (options.RepeatCount == 1)
         continue;
-    reports.Add(Report.FromMedians(reports[^options.Runs..]));
+    reports.Add(Report.FromMedians(reports[^options.RepeatCount..]));
     Console.WriteLine($"\n{reports[^1].Title}");
     reports[^1].Figures.ForEach(ConsoleReporter.Print);
     reports[^1].Notes.ForEach(ConsoleReporter.Print);

@@ -26,7 +26,7 @@ internal abstract class Scenario
             report.Failure = e.Message;
         }
 
-        report.OtherCores = disturbance.OtherCores;
+        report.OtherCores = disturbance.AverageBackgroundCores;
         report.NodeLog = node.Log;
         return report;
     }
@@ -68,7 +68,7 @@ internal sealed class Report(string title)
             median.Figures.Add(
                 same.First() with
                 {
-                    Value = Measures.Percentile([.. same.Select(figure => figure.Value).Order()], 0.5),
+                    Value = ProcessStats.Percentile([.. same.Select(figure => figure.Value).Order()], 0.5),
                 }
             );
         median.Notes.AddRange(runs.SelectMany(run => run.Notes));
@@ -82,7 +82,7 @@ internal sealed class Report(string title)
     }
 
     /// <summary>Adds a figure and prints it immediately, because a scenario may take many minutes.</summary>
-    public void Add(
+    public void AddFigure(
         string name,
         double value,
         string unit = "",

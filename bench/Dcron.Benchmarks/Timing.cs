@@ -1,33 +1,36 @@
 namespace Dcron.Benchmarks;
 
-/// <param name="Settle">Lets the node compile its hot paths and run the attempts that it armed under lighter
+/// <param name="WarmUpTime">Lets the node compile its hot paths and run the attempts that it armed under lighter
 /// load.</param>
-internal sealed record Timing(TimeSpan Settle, int Seconds)
+internal sealed record Timing(TimeSpan WarmUpTime, int MeasurementSeconds)
 {
-    public Task SettleAsync() => Task.Delay(Settle, TimeProvider.System);
+    public Task WaitForWarmUpAsync() => Task.Delay(WarmUpTime, TimeProvider.System);
 
-    public Task WaitForMeasurementAsync() => Task.Delay(TimeSpan.FromSeconds(Seconds), TimeProvider.System);
+    public Task WaitForMeasurementAsync() => Task.Delay(TimeSpan.FromSeconds(MeasurementSeconds), TimeProvider.System);
 
-    public Window NextWindow() =>
-        new((TimeProvider.System.GetUtcNow() + Settle + Window.ReadLeadTime).ToUnixTimeSeconds() + 1, Seconds);
+    public Window CreateNextWindow() =>
+        new(
+            (TimeProvider.System.GetUtcNow() + WarmUpTime + Window.MeterReadLeadTime).ToUnixTimeSeconds() + 1,
+            MeasurementSeconds
+        );
 }
 
 /// <summary>The range of due times to measure.</summary>
-internal sealed record Window(long From, int Seconds)
+internal sealed record Window(long StartUnixSeconds, int DurationSeconds)
 {
     /// <summary>Meters are read this long before a whole second, so that reading them delays no job.</summary>
-    public static readonly TimeSpan ReadLeadTime = TimeSpan.FromMilliseconds(200);
+    public static readonly TimeSpan MeterReadLeadTime = TimeSpan.FromMilliseconds(200);
 
     /// <summary>Exclusive.</summary>
-    public long To => From + Seconds;
+    public long EndUnixSeconds => StartUnixSeconds + DurationSeconds;
 
-    public Task WaitForStartAsync() => WaitUntilJustBeforeAsync(From);
+    public Task WaitForStartAsync() => WaitUntilJustBeforeAsync(StartUnixSeconds);
 
-    public Task WaitForEndAsync() => WaitUntilJustBeforeAsync(To);
+    public Task WaitForEndAsync() => WaitUntilJustBeforeAsync(EndUnixSeconds);
 
     private static Task WaitUntilJustBeforeAsync(long second)
     {
-        var wait = DateTimeOffset.FromUnixTimeSeconds(second) - ReadLeadTime - TimeProvider.System.GetUtcNow();
+        var wait = DateTimeOffset.FromUnixTimeSeconds(second) - MeterReadLeadTime - TimeProvider.System.GetUtcNow();
         return wait > TimeSpan.Zero ? Task.Delay(wait, TimeProvider.System) : Task.CompletedTask;
     }
 }

@@ -4,14 +4,14 @@ namespace Dcron.Benchmarks;
 /// Measures what many event stream subscribers on an API node cost the active scheduler. Every subscriber receives the
 /// events of all jobs.
 /// </summary>
-internal sealed class Watchers(int watchers, Timing timing) : Scenario
+internal sealed class Watchers(int watcherCount, Timing timing) : Scenario
 {
     private const int JobsPerSecond = 20;
 
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
     public override string Title =>
-        $"watchers: {watchers:#,0} of the events of {JobsPerSecond} jobs each second, {timing.Seconds} s without and with them";
+        $"watchers: {watcherCount:#,0} of the events of {JobsPerSecond} jobs each second, {timing.MeasurementSeconds} s without and with them";
 
     protected override async Task RunAsync(NodeUnderTest node, Report report)
     {
@@ -23,41 +23,45 @@ internal sealed class Watchers(int watchers, Timing timing) : Scenario
             "akka.cluster.roles=[api]",
             $"akka.cluster.seed-nodes=[\"{node.Address}\"]",
         ]);
-        await Jobs.PutAsync(node, JobsPerSecond, i => ($"bench-{i:000000}", Jobs.Noop("* * * * * *")));
-        await timing.SettleAsync();
-        await MeasureAsync(node, apiNode, report, "without watchers");
+        await Jobs.PutAsync(node, JobsPerSecond, i => ($"bench-{i:000000}", Jobs.CreateNoopJobJson("* * * * * *")));
+        await timing.WaitForWarmUpAsync();
+        await ReportCpuUsageAsync(node, apiNode, report, "without watchers");
 
         using var http = new HttpClient(new SocketsHttpHandler()) { BaseAddress = apiNode.Endpoint };
         using var leave = new CancellationTokenSource();
-        var received = new int[watchers];
+        var received = new int[watcherCount];
         var watching = Enumerable
-            .Range(0, watchers)
-            .Select(i => WatchAsync(http, count => received[i] += count, leave.Token))
+            .Range(0, watcherCount)
+            .Select(i => ReadEventStreamAsync(http, count => received[i] += count, leave.Token))
             .ToList();
         await apiNode.UntilAsync("every watcher has seen something", WaitTimeout, () =>
             Task.FromResult(Array.TrueForAll(received, count => count > 0))
         );
         var before = received.Sum(count => (long)count);
-        await MeasureAsync(node, apiNode, report, "with them");
-        report.Add(
+        await ReportCpuUsageAsync(node, apiNode, report, "with them");
+        report.AddFigure(
             "bytes to a watcher each second",
-            (received.Sum(count => (long)count) - before) / (double)watchers / timing.Seconds,
+            (received.Sum(count => (long)count) - before) / (double)watcherCount / timing.MeasurementSeconds,
             "B"
         );
         await leave.CancelAsync();
         await Task.WhenAll(watching);
     }
 
-    private async Task MeasureAsync(NodeUnderTest node, NodeUnderTest apiNode, Report report, string when)
+    private async Task ReportCpuUsageAsync(NodeUnderTest node, NodeUnderTest apiNode, Report report, string when)
     {
         var scheduler = new CpuMeter(node.RunningProcessId);
         var api = new CpuMeter(apiNode.RunningProcessId);
         await timing.WaitForMeasurementAsync();
-        report.Add($"{when}: CPU of the active scheduler, of one core", scheduler.Cores * 100, "%");
-        report.Add($"{when}: CPU of the node that is watched", api.Cores * 100, "%");
+        report.AddFigure($"{when}: CPU of the active scheduler, of one core", scheduler.AverageCoresUsed * 100, "%");
+        report.AddFigure($"{when}: CPU of the node that is watched", api.AverageCoresUsed * 100, "%");
     }
 
-    private static async Task WatchAsync(HttpClient http, Action<int> onBytesRead, CancellationToken cancellation)
+    private static async Task ReadEventStreamAsync(
+        HttpClient http,
+        Action<int> onBytesRead,
+        CancellationToken cancellation
+    )
     {
         var buffer = new byte[4096];
         try

@@ -8,7 +8,7 @@ namespace Dcron.Pack;
 /// </summary>
 internal static class Archives
 {
-    private const int RegularFile = 0x8000;
+    private const int UnixRegularFileFlag = 0x8000;
 
     public static void Write(Plan plan, string platform, Entry[] help)
     {
@@ -43,7 +43,7 @@ internal static class Archives
         foreach (var entry in entries)
         {
             var zipped = zip.CreateEntry(entry.Name, plan.Compression);
-            zipped.ExternalAttributes = (RegularFile | (int)entry.Mode) << 16;
+            zipped.ExternalAttributes = (UnixRegularFileFlag | (int)entry.Mode) << 16;
             using var content = zipped.Open();
             entry.CopyTo(content);
         }

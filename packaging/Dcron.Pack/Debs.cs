@@ -10,13 +10,13 @@ namespace Dcron.Pack;
 internal sealed class Debs(Plan plan, string platform, string architecture)
 {
     // Nothing runs from this directory: see postinst.
-    private const string UnpackedDirectory = "usr/lib/dcron/unpacked";
+    private const string InstallStagingDirectory = "usr/lib/dcron/unpacked";
 
     // A systemd drop-in cannot remove a dependency. So the unit's network dependency is in this separate file, which
     // the dcron-cron package replaces with dpkg-divert.
-    private const string DropInPath = "usr/lib/systemd/system/dcrond.service.d/startup.conf";
+    private const string SystemdDropInPath = "usr/lib/systemd/system/dcrond.service.d/startup.conf";
 
-    public void Write(Entry[] help)
+    public void WriteAllPackages(Entry[] help)
     {
         Entry[] settings =
         [
@@ -27,24 +27,27 @@ internal sealed class Debs(Plan plan, string platform, string architecture)
         Entry[] control =
         [
             Entry.FromText("conffiles", string.Concat(settings.Select(entry => $"/{entry.Name}\n"))),
-            Entry.FromText("triggers", $"interest-noawait /{UnpackedDirectory}/connectors\n"),
-            .. MaintainerScripts("", "postinst", "prerm", "postrm"),
+            Entry.FromText("triggers", $"interest-noawait /{InstallStagingDirectory}/connectors\n"),
+            .. CreateMaintainerScriptEntries("", "postinst", "prerm", "postrm"),
         ];
         Write(
             "dcron",
             control,
             [
                 .. settings,
-                .. Entry.FromDirectory(UnpackedDirectory, plan.GetLayoutDirectory(platform)),
+                .. Entry.FromDirectory(InstallStagingDirectory, plan.GetLayoutDirectory(platform)),
                 .. help.Select(entry => entry.InDirectory("usr")),
                 .. Entry
                     .FromDirectory("usr/share/doc/dcron", "docs")
                     .Where(page => !page.Name.Contains("/images/", StringComparison.Ordinal)),
                 Entry.FromText(
                     "usr/lib/systemd/system/dcrond.service",
-                    string.Concat(ReadUnitLines().Where(line => !WaitsForNetwork(line)))
+                    string.Concat(ReadUnitLines().Where(line => !IsNetworkDependencyLine(line)))
                 ),
-                Entry.FromText(DropInPath, "[Unit]\n" + string.Concat(ReadUnitLines().Where(WaitsForNetwork))),
+                Entry.FromText(
+                    SystemdDropInPath,
+                    "[Unit]\n" + string.Concat(ReadUnitLines().Where(IsNetworkDependencyLine))
+                ),
                 Entry.CreateSymlink("usr/bin/dcron", "../lib/dcron/current/dcron"),
                 Entry.CreateSymlink("usr/bin/dcrond", "../lib/dcron/current/dcrond"),
             ]
@@ -54,7 +57,7 @@ internal sealed class Debs(Plan plan, string platform, string architecture)
             [],
             [
                 .. Entry.FromDirectory(
-                    $"{UnpackedDirectory}/connectors",
+                    $"{InstallStagingDirectory}/connectors",
                     plan.GetPublishDirectory("Dcron.Connectors", platform)
                 ),
             ]
@@ -63,31 +66,31 @@ internal sealed class Debs(Plan plan, string platform, string architecture)
             "dcron-cron",
             [
                 Entry.FromText("conffiles", "/etc/pam.d/dcron-cron\n"),
-                .. MaintainerScripts("dcron-cron.", "preinst", "postinst", "postrm"),
+                .. CreateMaintainerScriptEntries("dcron-cron.", "preinst", "postinst", "postrm"),
             ],
             [
                 Entry.FromSourceFile("etc/pam.d/dcron-cron", "debian/dcron-cron.pam"),
-                Entry.FromSourceFile(DropInPath, "debian/dcron-cron.conf"),
+                Entry.FromSourceFile(SystemdDropInPath, "debian/dcron-cron.conf"),
                 // A symlink, because removing cron leaves a dpkg-statoverride that would make a regular file setgid.
                 Entry.CreateSymlink("usr/bin/crontab", "dcrond"),
                 Entry
                     .FromSourceFile("usr/share/man/man1/crontab.1", "debian/crontab.1")
-                    .Gzipped(CompressionLevel.SmallestSize),
+                    .ToGzipped(CompressionLevel.SmallestSize),
             ]
         );
     }
 
-    private static IEnumerable<Entry> MaintainerScripts(string prefix, params string[] names) =>
+    private static IEnumerable<Entry> CreateMaintainerScriptEntries(string prefix, params string[] names) =>
         from name in names
         let functions = File.ReadAllText("packaging/debian/functions").TrimEnd()
         let script = File.ReadAllText($"packaging/debian/{prefix}{name}")
             .Replace("#FUNCTIONS#", functions, StringComparison.Ordinal)
         select Entry.FromText(name, script) with
         {
-            Mode = Entry.Executable,
+            Mode = Entry.ExecutableMode,
         };
 
-    private static bool WaitsForNetwork(string line) =>
+    private static bool IsNetworkDependencyLine(string line) =>
         line.EndsWith("=network-online.target\n", StringComparison.Ordinal);
 
     // Omits the header comment, which describes manual installation.
@@ -98,7 +101,7 @@ internal sealed class Debs(Plan plan, string platform, string architecture)
                 line.Replace("/opt/dcron/dcrond/dcrond", "/usr/bin/dcrond", StringComparison.Ordinal) + "\n"
             );
 
-    private static Entry LintianOverrides(string package) =>
+    private static Entry CreateLintianOverridesEntry(string package) =>
         Entry.FromSourceFile($"usr/share/lintian/overrides/{package}", "debian/lintian-overrides");
 
     private void Write(string package, Entry[] control, Entry[] data)
@@ -106,15 +109,17 @@ internal sealed class Debs(Plan plan, string platform, string architecture)
         data =
         [
             Entry.FromSourceFile($"usr/share/doc/{package}/copyright", "debian/copyright"),
-            LintianOverrides(package),
+            CreateLintianOverridesEntry(package),
             .. data,
         ];
         var fields = new StringBuilder(File.ReadAllText($"packaging/debian/{package}.control"))
             .Replace("@VERSION@", Plan.Version)
             .Replace("@ARCHITECTURE@", architecture)
             .Replace("@SIZE@", $"{data.Sum(entry => (entry.Length / 1024) + 1)}");
-        var sums = data.Where(entry => entry.Target is null && entry.Name.StartsWith("usr/", StringComparison.Ordinal))
-            .Select(e => $"{e.Md5()}  {e.Name}\n");
+        var sums = data.Where(entry =>
+                entry.SymlinkTarget is null && entry.Name.StartsWith("usr/", StringComparison.Ordinal)
+            )
+            .Select(e => $"{e.ComputeMd5()}  {e.Name}\n");
         control =
         [
             Entry.FromText("control", fields.ToString()),
@@ -125,7 +130,7 @@ internal sealed class Debs(Plan plan, string platform, string architecture)
         var parts = Path.Combine(plan.WorkDirectory, $"deb-{architecture}");
         Directories.Recreate(parts);
         var path = plan.GetPackagePath($"{package}_{Plan.Version}_{architecture}.deb");
-        WriteAr(
+        WriteArArchive(
             path,
             Entry.FromText("debian-binary", "2.0\n"),
             WriteTarMember("control", control),
@@ -141,7 +146,7 @@ internal sealed class Debs(Plan plan, string platform, string architecture)
             );
     }
 
-    private static void WriteAr(string path, params Entry[] members)
+    private static void WriteArArchive(string path, params Entry[] members)
     {
         using var file = File.Create(path);
         file.Write("!<arch>\n"u8);
@@ -149,7 +154,7 @@ internal sealed class Debs(Plan plan, string platform, string architecture)
         {
             file.Write(
                 Encoding.ASCII.GetBytes(
-                    $"{member.Name, -16}{Entry.Time.ToUnixTimeSeconds(), -12}0     0     100644  {member.Length, -10}`\n"
+                    $"{member.Name, -16}{Entry.BuildTimestamp.ToUnixTimeSeconds(), -12}0     0     100644  {member.Length, -10}`\n"
                 )
             );
             member.CopyTo(file);

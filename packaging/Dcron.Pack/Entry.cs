@@ -8,21 +8,21 @@ namespace Dcron.Pack;
 /// A file in a package. Its mode is explicit rather than read from disk, so that every machine and account builds the
 /// same package.
 /// </summary>
-internal sealed record Entry(string Name, Func<Stream> Open)
+internal sealed record Entry(string Name, Func<Stream> OpenContent)
 {
-    public const UnixFileMode Readable =
+    public const UnixFileMode ReadableMode =
         UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
-    public const UnixFileMode Executable =
-        Readable | UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
+    public const UnixFileMode ExecutableMode =
+        ReadableMode | UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
 
-    public static readonly DateTimeOffset Time = TimeProvider.System.GetUtcNow();
+    public static readonly DateTimeOffset BuildTimestamp = TimeProvider.System.GetUtcNow();
 
-    public UnixFileMode Mode { get; init; } = Readable;
+    public UnixFileMode Mode { get; init; } = ReadableMode;
 
     /// <summary>Null for a regular file.</summary>
-    public string? Target { get; init; }
+    public string? SymlinkTarget { get; init; }
 
-    public long Length => Read(content => content.Length);
+    public long Length => ReadContent(content => content.Length);
 
     public static Entry FromFile(string name, string file) => new(name, () => File.OpenRead(file));
 
@@ -35,22 +35,26 @@ internal sealed record Entry(string Name, Func<Stream> Open)
     public static Entry FromSourceFile(string name, string file) =>
         FromText(name, File.ReadAllText(Path.Combine("packaging", file)));
 
-    public static Entry FromScript(string name, string file) => FromSourceFile(name, file) with { Mode = Executable };
+    public static Entry FromScript(string name, string file) =>
+        FromSourceFile(name, file) with
+        {
+            Mode = ExecutableMode,
+        };
 
     public static Entry CreateSymlink(string name, string target) =>
-        new(name, () => Stream.Null) { Target = target, Mode = Executable };
+        new(name, () => Stream.Null) { SymlinkTarget = target, Mode = ExecutableMode };
 
     public static IEnumerable<Entry> FromDirectory(string name, string folder) =>
         from file in Directory.GetFiles(folder, "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal)
         let path = Path.GetRelativePath(folder, file).Replace('\\', '/')
         select FromFile($"{name}/{path}", file) with
         {
-            Mode = path is "dcrond" or "dcron" or "createdump" ? Executable : Readable,
+            Mode = path is "dcrond" or "dcron" or "createdump" ? ExecutableMode : ReadableMode,
         };
 
     public Entry InDirectory(string folder) => this with { Name = $"{folder}/{Name}" };
 
-    public Entry Gzipped(CompressionLevel level)
+    public Entry ToGzipped(CompressionLevel level)
     {
         var packed = new MemoryStream();
         using (var gzip = new GZipStream(packed, level, leaveOpen: true))
@@ -58,19 +62,19 @@ internal sealed record Entry(string Name, Func<Stream> Open)
         return new Entry(Name + ".gz", () => new MemoryStream(packed.GetBuffer(), 0, (int)packed.Length));
     }
 
-    public string Sha256() => Convert.ToHexStringLower(Read(SHA256.HashData));
+    public string ComputeSha256() => Convert.ToHexStringLower(ReadContent(SHA256.HashData));
 
-    public string Md5() => Convert.ToHexStringLower(Read(MD5.HashData));
+    public string ComputeMd5() => Convert.ToHexStringLower(ReadContent(MD5.HashData));
 
     public void CopyTo(Stream target)
     {
-        using var content = Open();
+        using var content = OpenContent();
         content.CopyTo(target);
     }
 
-    private T Read<T>(Func<Stream, T> read)
+    private T ReadContent<T>(Func<Stream, T> read)
     {
-        using var content = Open();
+        using var content = OpenContent();
         return read(content);
     }
 }

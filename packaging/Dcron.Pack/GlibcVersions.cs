@@ -10,7 +10,7 @@ internal static partial class GlibcVersions
     private static readonly Version DocumentedMinimum = new(2, 34);
 
     /// <exception cref="IOException">A program or library in the directory needs a later glibc version.</exception>
-    public static void Check(string directory)
+    public static void EnsureNoNewerVersionRequired(string directory)
     {
         foreach (var file in Directory.GetFiles(directory).Where(file => Path.GetExtension(file) is "" or ".so"))
         {

@@ -13,8 +13,8 @@ internal static class Help
         var node = Path.Combine(plan.GetBuildDirectory("Dcron.Node"), "dcrond.dll");
         return
         [
-            (await CaptureOutputAsync("man/man1/dcron.1", cli, "[man]")).Gzipped(CompressionLevel.SmallestSize),
-            (await CaptureOutputAsync("man/man8/dcrond.8", node, "[man]")).Gzipped(CompressionLevel.SmallestSize),
+            (await CaptureOutputAsync("man/man1/dcron.1", cli, "[man]")).ToGzipped(CompressionLevel.SmallestSize),
+            (await CaptureOutputAsync("man/man8/dcrond.8", node, "[man]")).ToGzipped(CompressionLevel.SmallestSize),
             await CaptureOutputAsync("bash-completion/completions/dcron", cli, "completion", "bash"),
             await CaptureOutputAsync("zsh/vendor-completions/_dcron", cli, "completion", "zsh"),
             await CaptureOutputAsync("fish/vendor_completions.d/dcron.fish", cli, "completion", "fish"),

@@ -10,7 +10,7 @@ internal static class Image
     private const string MediaTypePrefix = "application/vnd.oci.image.";
 
     /// <summary>Null if this machine cannot build an image.</summary>
-    public static string? Platform => File.Exists("/usr/bin/apt-get") ? Plan.HostLinuxPlatform : null;
+    public static string? BuildablePlatform => File.Exists("/usr/bin/apt-get") ? Plan.HostLinuxPlatform : null;
 
     public static async Task WriteAsync(Plan plan, string architecture)
     {
@@ -41,13 +41,13 @@ internal static class Image
     {
         var settings = File.ReadAllText("packaging/image/config.json")
             .Replace("@VERSION@", Plan.Version, StringComparison.Ordinal);
-        var rootfs = new { type = "layers", diff_ids = layers.Select(layer => $"sha256:{layer.Sha256()}") };
-        var config = Blob(
-            Json(
+        var rootfs = new { type = "layers", diff_ids = layers.Select(layer => $"sha256:{layer.ComputeSha256()}") };
+        var config = ToBlobEntry(
+            CreateJsonEntry(
                 "",
                 new
                 {
-                    created = Entry.Time.UtcDateTime,
+                    created = Entry.BuildTimestamp.UtcDateTime,
                     architecture,
                     os = "linux",
                     config = JsonElement.Parse(settings),
@@ -55,28 +55,28 @@ internal static class Image
                 }
             )
         );
-        var packed = layers.Select(layer => Blob(layer.Gzipped(plan.Compression))).ToList();
-        var manifest = Blob(
-            Json(
+        var packed = layers.Select(layer => ToBlobEntry(layer.ToGzipped(plan.Compression))).ToList();
+        var manifest = ToBlobEntry(
+            CreateJsonEntry(
                 "",
                 new
                 {
                     schemaVersion = 2,
                     mediaType = MediaTypePrefix + "manifest.v1+json",
-                    config = Descriptor(config, "config.v1+json"),
-                    layers = packed.Select(layer => Descriptor(layer, "layer.v1.tar+gzip")),
+                    config = CreateDescriptor(config, "config.v1+json"),
+                    layers = packed.Select(layer => CreateDescriptor(layer, "layer.v1.tar+gzip")),
                 }
             )
         );
         // The name is fully qualified, because containerd does not expand short names, and so that it cannot resolve to
         // a third party's image.
-        var named = Descriptor(manifest, "manifest.v1+json");
+        var named = CreateDescriptor(manifest, "manifest.v1+json");
         var name = $"localhost/dcron:{Plan.Version}";
         named["annotations"] = new Dictionary<string, string> { ["org.opencontainers.image.ref.name"] = name };
         return
         [
-            Json("oci-layout", new { imageLayoutVersion = "1.0.0" }),
-            Json(
+            CreateJsonEntry("oci-layout", new { imageLayoutVersion = "1.0.0" }),
+            CreateJsonEntry(
                 "index.json",
                 new
                 {
@@ -86,7 +86,7 @@ internal static class Image
                 }
             ),
             // 'docker load' reads this file when Docker does not store its images in containerd.
-            Json(
+            CreateJsonEntry(
                 "manifest.json",
                 new[]
                 {
@@ -104,11 +104,16 @@ internal static class Image
         ];
     }
 
-    private static Entry Json(string name, object value) => Entry.FromText(name, JsonSerializer.Serialize(value));
+    private static Entry CreateJsonEntry(string name, object value) =>
+        Entry.FromText(name, JsonSerializer.Serialize(value));
 
-    private static Entry Blob(Entry content) => content with { Name = $"blobs/sha256/{content.Sha256()}" };
+    private static Entry ToBlobEntry(Entry content) =>
+        content with
+        {
+            Name = $"blobs/sha256/{content.ComputeSha256()}",
+        };
 
-    private static Dictionary<string, object> Descriptor(Entry blob, string type) =>
+    private static Dictionary<string, object> CreateDescriptor(Entry blob, string type) =>
         new()
         {
             ["mediaType"] = MediaTypePrefix + type,

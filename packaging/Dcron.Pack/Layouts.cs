@@ -8,14 +8,16 @@ namespace Dcron.Pack;
 /// </summary>
 internal static class Layouts
 {
-    private const string Glibc = "linux-x64";
-    private const string Musl = "linux-musl-x64";
+    private const string GlibcPlatform = "linux-x64";
+    private const string MuslPlatform = "linux-musl-x64";
 
     public static async Task PublishAsync(Plan plan)
     {
         // Precompiling is most of the work and does not depend on libc, so musl reuses glibc's.
-        var muslReusesGlibc = plan.Platforms.Contains(Musl) && plan.Platforms.Contains(Glibc);
-        var precompiled = plan.Platforms.Where(platform => !plan.IsForTests && !(muslReusesGlibc && platform == Musl));
+        var muslReusesGlibc = plan.Platforms.Contains(MuslPlatform) && plan.Platforms.Contains(GlibcPlatform);
+        var precompiled = plan.Platforms.Where(platform =>
+            !plan.IsForTests && !(muslReusesGlibc && platform == MuslPlatform)
+        );
         Console.Write(
             await Programs.RunAsync(
                 "dotnet",
@@ -36,7 +38,7 @@ internal static class Layouts
         );
 
         foreach (var platform in plan.Platforms)
-            Merge(plan, platform);
+            MergeNodeAndCliOutput(plan, platform);
         if (muslReusesGlibc)
             CopyPrecompiledToMusl(plan);
         if (plan.IsForTests && Environment.GetEnvironmentVariable("DCRON_PUBLISHED") is { } published)
@@ -44,7 +46,7 @@ internal static class Layouts
     }
 
     // If both projects have a library, keeps the node's copy, which is the same version or later.
-    private static void Merge(Plan plan, string platform)
+    private static void MergeNodeAndCliOutput(Plan plan, string platform)
     {
         var layout = plan.GetLayoutDirectory(platform);
         var cli = plan.GetPublishDirectory("Dcron.Cli", platform);
@@ -57,7 +59,7 @@ internal static class Layouts
             file.MoveTo(Path.Combine(layout, file.Name));
         Directories.Delete(cli);
         if (platform.StartsWith("linux-", StringComparison.Ordinal))
-            GlibcVersions.Check(layout);
+            GlibcVersions.EnsureNoNewerVersionRequired(layout);
         File.Copy("LICENSE", Path.Combine(layout, "LICENSE"));
         File.WriteAllText(Path.Combine(layout, Notices.FileName), Notices.Generate(plan, layout));
         if (!plan.ConnectorPlatforms.Contains(platform))
@@ -72,13 +74,13 @@ internal static class Layouts
         {
             foreach (
                 var library in new DirectoryInfo(
-                    Path.Combine(plan.WorkDirectory, "obj", project, $"release_{Glibc}", "R2R")
+                    Path.Combine(plan.WorkDirectory, "obj", project, $"release_{GlibcPlatform}", "R2R")
                 ).GetFiles("*.dll")
             )
             {
-                var own = Path.Combine(plan.GetLayoutDirectory(Musl), library.Name);
+                var own = Path.Combine(plan.GetLayoutDirectory(MuslPlatform), library.Name);
                 if (File.Exists(own))
-                    File.Copy(Path.Combine(plan.GetLayoutDirectory(Glibc), library.Name), own, overwrite: true);
+                    File.Copy(Path.Combine(plan.GetLayoutDirectory(GlibcPlatform), library.Name), own, overwrite: true);
             }
         }
     }

@@ -6,7 +6,7 @@ namespace Dcron.Pack;
 /// <summary>The platforms to package, and the output paths.</summary>
 /// <param name="IsForTests">Builds only what the tests can run, as cheaply as possible, from the solution's existing
 /// build output.</param>
-internal sealed record Plan(string[] Platforms, string Output, bool IsForTests = false)
+internal sealed record Plan(string[] Platforms, string OutputDirectory, bool IsForTests = false)
 {
     public static readonly string[] AllPlatforms =
     [
@@ -29,9 +29,9 @@ internal sealed record Plan(string[] Platforms, string Output, bool IsForTests =
     /// <summary>The solution build configuration to reuse. Empty if packaging compiles the projects itself.</summary>
     public string PrebuiltConfiguration => IsForTests ? new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name : "";
 
-    public string WorkDirectory => Path.Combine(Output, "packing");
+    public string WorkDirectory => Path.Combine(OutputDirectory, "packing");
 
-    public string PackagesDirectory => Path.Combine(Output, "packages");
+    public string PackagesDirectory => Path.Combine(OutputDirectory, "packages");
 
     /// <summary>Replaces <see cref="PackagesDirectory"/> once all packages are complete.</summary>
     public string StagingDirectory => Path.Combine(WorkDirectory, "packages");
@@ -61,7 +61,7 @@ internal sealed record Plan(string[] Platforms, string Output, bool IsForTests =
 
     public string GetPackagePath(string package) => Path.Combine(StagingDirectory, package);
 
-    public string GetLayoutDirectory(string platform) => Path.Combine(Output, "layouts", platform);
+    public string GetLayoutDirectory(string platform) => Path.Combine(OutputDirectory, "layouts", platform);
 
     public string GetPublishDirectory(string project, string platform) =>
         Path.Combine(WorkDirectory, "publish", project, $"release_{platform}");

@@ -21,8 +21,8 @@ try
         Archives.Write(plan, platform, help);
         if (Plan.GetDebianArchitecture(platform) is not { } architecture)
             return;
-        new Debs(plan, platform, architecture).Write(help);
-        if (platform == Image.Platform)
+        new Debs(plan, platform, architecture).WriteAllPackages(help);
+        if (platform == Image.BuildablePlatform)
             await Image.WriteAsync(plan, architecture);
     });
 
@@ -30,13 +30,13 @@ try
         .GetFiles()
         .OrderBy(file => file.Name, StringComparer.Ordinal)
         .ToList();
-    var sums = files.Select(file => $"{Entry.FromFile(file.Name, file.FullName).Sha256()}  {file.Name}\n");
+    var sums = files.Select(file => $"{Entry.FromFile(file.Name, file.FullName).ComputeSha256()}  {file.Name}\n");
     await File.WriteAllTextAsync(plan.GetPackagePath("SHA256SUMS"), string.Concat(sums));
     foreach (var file in files)
         Console.WriteLine(
             $"{file.Length / 1e6, 6:0.0} MB  {Path.GetRelativePath(".", Path.Combine(plan.PackagesDirectory, file.Name))}"
         );
-    if (!plan.Platforms.Contains(Image.Platform))
+    if (!plan.Platforms.Contains(Image.BuildablePlatform))
         Console.WriteLine("No image: it is made on Debian or Ubuntu, for the platform of that machine.");
     Directories.Delete(plan.PackagesDirectory);
     Directory.Move(plan.StagingDirectory, plan.PackagesDirectory);

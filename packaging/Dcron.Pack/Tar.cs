@@ -22,28 +22,28 @@ internal static class Tar
                 .Where(letter => letter.Item == '/')
                 .Select(slash => entry.Name[..(slash.Index + 1)]);
             foreach (var folder in parents.Where(folders.Add))
-                tar.WriteEntry(Header(TarEntryType.Directory, folder, Entry.Executable));
-            using var content = entry.Open();
-            var header = Header(
-                entry.Target is null ? TarEntryType.RegularFile : TarEntryType.SymbolicLink,
+                tar.WriteEntry(CreateHeader(TarEntryType.Directory, folder, Entry.ExecutableMode));
+            using var content = entry.OpenContent();
+            var header = CreateHeader(
+                entry.SymlinkTarget is null ? TarEntryType.RegularFile : TarEntryType.SymbolicLink,
                 entry.Name,
                 entry.Mode
             );
-            if (entry.Target is null)
+            if (entry.SymlinkTarget is null)
                 header.DataStream = content;
             else
-                header.LinkName = entry.Target;
+                header.LinkName = entry.SymlinkTarget;
             tar.WriteEntry(header);
         }
 
         return Entry.FromFile(Path.GetFileName(path), path);
     }
 
-    private static GnuTarEntry Header(TarEntryType type, string name, UnixFileMode mode) =>
+    private static GnuTarEntry CreateHeader(TarEntryType type, string name, UnixFileMode mode) =>
         new(type, name)
         {
             Mode = mode,
-            ModificationTime = Entry.Time,
+            ModificationTime = Entry.BuildTimestamp,
             UserName = "root",
             GroupName = "root",
         };

@@ -9,15 +9,15 @@ namespace Akka.Persistence.Etcd;
 internal sealed class EtcdAccess : IDisposable
 {
     private readonly Housekeeper housekeeper;
-    private readonly HealthCheck health;
+    private readonly HealthCheck healthCheck;
 
     public EtcdAccess(EtcdSettings settings, HousekeepingSettings housekeeping, ILoggingAdapter log)
     {
         Settings = settings;
         Connection = new EtcdConnection(settings, TimeProvider.System);
         Keys = new EtcdKeys(settings.KeyPrefix);
-        health = new HealthCheck(Connection, Keys, settings);
-        housekeeper = new Housekeeper(Connection, Keys, housekeeping, health, log, TimeProvider.System);
+        healthCheck = new HealthCheck(Connection, Keys, settings);
+        housekeeper = new Housekeeper(Connection, Keys, housekeeping, healthCheck, log, TimeProvider.System);
     }
 
     public EtcdSettings Settings { get; }
@@ -26,14 +26,14 @@ internal sealed class EtcdAccess : IDisposable
 
     public EtcdKeys Keys { get; }
 
-    public EtcdHealth? LatestHealth => housekeeper.Latest;
+    public EtcdHealth? LatestHealth => housekeeper.LatestHealth;
 
     public Task<EtcdHealth> CheckHealthAsync(CancellationToken cancel) => housekeeper.CheckHealthAsync(cancel);
 
     /// <summary>Checks that a quorum read succeeds, and returns the result as an Akka health check.</summary>
     /// <param name="plugin">The plugin's display name.</param>
-    public async Task<PersistenceHealthCheckResult> CheckPluginAsync(string plugin, CancellationToken cancel) =>
-        await health.CheckQuorumReadAsync($"Health check of the {plugin}", cancel) is { } failure
+    public async Task<PersistenceHealthCheckResult> CheckPluginHealthAsync(string plugin, CancellationToken cancel) =>
+        await healthCheck.CheckQuorumReadAsync($"Health check of the {plugin}", cancel) is { } failure
             ? new PersistenceHealthCheckResult(PersistenceHealthStatus.Unhealthy, failure.Message, failure)
             : new PersistenceHealthCheckResult(PersistenceHealthStatus.Healthy, $"{Settings} is reachable.");
 

@@ -15,13 +15,13 @@ internal static class EtcdMetrics
         "Duration of journal transactions, including retries."
     );
 
-    public static readonly Histogram<int> CommitEvents = Meter.CreateHistogram<int>(
+    public static readonly Histogram<int> EventsPerCommit = Meter.CreateHistogram<int>(
         "akka.persistence.etcd.commit.events",
         "{event}",
         "Events per transaction."
     );
 
-    public static readonly UpDownCounter<int> InFlight = Meter.CreateUpDownCounter<int>(
+    public static readonly UpDownCounter<int> TransactionsInFlight = Meter.CreateUpDownCounter<int>(
         "akka.persistence.etcd.commit.in_flight",
         "{transaction}",
         "Journal transactions in flight."
@@ -33,13 +33,13 @@ internal static class EtcdMetrics
         "Bytes of keys and values sent in journal transactions."
     );
 
-    public static readonly Counter<long> Conflicts = Meter.CreateCounter<long>(
+    public static readonly Counter<long> WriteConflicts = Meter.CreateCounter<long>(
         "akka.persistence.etcd.conflicts",
         "{write}",
         "Writes that failed because another writer had used the sequence number."
     );
 
-    public static readonly Counter<long> Failures = Meter.CreateCounter<long>(
+    public static readonly Counter<long> WriteFailures = Meter.CreateCounter<long>(
         "akka.persistence.etcd.failures",
         "{write}",
         "Writes that failed for any reason, including conflicts."
@@ -63,7 +63,7 @@ internal static class EtcdMetrics
         "Bytes of snapshots saved or loaded, by 'operation'."
     );
 
-    public static readonly Counter<long> WatchBreaks = Meter.CreateCounter<long>(
+    public static readonly Counter<long> WatchInterruptions = Meter.CreateCounter<long>(
         "akka.persistence.etcd.watch.breaks",
         "{break}",
         "Live query watches that were interrupted or failed to open."
@@ -81,19 +81,19 @@ internal static class EtcdMetrics
         "Compactions performed by this process."
     );
 
-    private static readonly ConcurrentDictionary<string, EtcdMember> Members = new(StringComparer.Ordinal);
+    private static readonly ConcurrentDictionary<string, EtcdMember> MembersByEndpoint = new(StringComparer.Ordinal);
 
     static EtcdMetrics()
     {
         Meter.CreateObservableGauge(
             "akka.persistence.etcd.database.size",
-            () => Measure(m => m.DatabaseSize),
+            () => MeasureEachMember(m => m.DatabaseSize),
             "By",
             "Size of a member's database file, by 'endpoint'."
         );
         Meter.CreateObservableGauge(
             "akka.persistence.etcd.database.in_use",
-            () => Measure(m => m.DatabaseSizeInUse),
+            () => MeasureEachMember(m => m.DatabaseSizeInUse),
             "By",
             "Bytes in use in a member's database file, by 'endpoint'."
         );
@@ -101,8 +101,11 @@ internal static class EtcdMetrics
 
     /// <summary>Records a member's latest database size.</summary>
     public static void RecordDatabaseSize(EtcdMember member) =>
-        Members[member.Endpoint.GetLeftPart(UriPartial.Authority)] = member;
+        MembersByEndpoint[member.Endpoint.GetLeftPart(UriPartial.Authority)] = member;
 
-    private static IEnumerable<Measurement<long>> Measure(Func<EtcdMember, long> size) =>
-        Members.Select(m => new Measurement<long>(size(m.Value), new KeyValuePair<string, object?>("endpoint", m.Key)));
+    private static IEnumerable<Measurement<long>> MeasureEachMember(Func<EtcdMember, long> size) =>
+        MembersByEndpoint.Select(m => new Measurement<long>(
+            size(m.Value),
+            new KeyValuePair<string, object?>("endpoint", m.Key)
+        ));
 }

@@ -15,9 +15,9 @@ public sealed class EtcdPersistence : IExtension
 {
     private readonly ExtendedActorSystem system;
     private readonly ILoggingAdapter log;
-    private readonly Config shared;
+    private readonly Config sharedConfig;
     private readonly Lock gate = new();
-    private readonly Dictionary<object, EtcdAccess> opened = [];
+    private readonly Dictionary<object, EtcdAccess> accessBySharingKey = [];
     private readonly HashSet<object> clustersWithHousekeeping = [];
 
     internal EtcdPersistence(ExtendedActorSystem system)
@@ -25,10 +25,10 @@ public sealed class EtcdPersistence : IExtension
         this.system = system;
         log = Logging.GetLogger(system, typeof(EtcdPersistence));
         system.Settings.InjectTopLevelFallback(DefaultConfiguration);
-        shared = system.Settings.Config.GetConfig(EtcdSettings.Section);
-        (Settings, _) = PluginConnection.Resolve(system, EtcdSettings.Section, own: null, shared);
-        HousekeepingSettings.From(shared, EtcdSettings.Section);
-        system.RegisterOnTermination(Close);
+        sharedConfig = system.Settings.Config.GetConfig(EtcdSettings.Section);
+        (Settings, _) = PluginConnection.ResolveSettings(system, EtcdSettings.Section, own: null, sharedConfig);
+        HousekeepingSettings.From(sharedConfig, EtcdSettings.Section);
+        system.RegisterOnTermination(CloseConnections);
 
         // Start housekeeping before any plugin is used, unless plugins set their own endpoints: the shared ones may
         // then be unconfigured.
@@ -46,17 +46,17 @@ public sealed class EtcdPersistence : IExtension
     /// <summary>
     /// The connection for <see cref="Settings"/>, used by leases and by every plugin without its own <c>connection</c>.
     /// </summary>
-    public EtcdConnection Connection => Shared.Connection;
+    public EtcdConnection Connection => SharedAccess.Connection;
 
     /// <summary>
     /// The cached result of the health check that runs every <c>status-interval</c>. Null before the first check, or if
     /// the check is disabled.
     /// </summary>
-    public EtcdHealth? LatestHealth => Shared.LatestHealth;
+    public EtcdHealth? LatestHealth => SharedAccess.LatestHealth;
 
-    internal EtcdKeys Keys => Shared.Keys;
+    internal EtcdKeys Keys => SharedAccess.Keys;
 
-    private EtcdAccess Shared => GetAccess(EtcdSettings.Section, section: null);
+    private EtcdAccess SharedAccess => GetAccess(EtcdSettings.Section, section: null);
 
     /// <summary>Returns the extension of an actor system, creating it on first use.</summary>
     /// <exception cref="ConfigurationException">A setting under <c>akka.persistence.etcd</c> is unknown or out of
@@ -65,7 +65,7 @@ public sealed class EtcdPersistence : IExtension
         system.WithExtension<EtcdPersistence, EtcdPersistenceProvider>();
 
     /// <summary>Queries the status of every member and the active alarms.</summary>
-    public Task<EtcdHealth> CheckHealthAsync(CancellationToken cancel) => Shared.CheckHealthAsync(cancel);
+    public Task<EtcdHealth> CheckHealthAsync(CancellationToken cancel) => SharedAccess.CheckHealthAsync(cancel);
 
     /// <summary>Returns a plugin's connection, opening it on first use.</summary>
     /// <param name="path">The plugin's path in the configuration.</param>
@@ -73,16 +73,16 @@ public sealed class EtcdPersistence : IExtension
     /// <exception cref="ConfigurationException">A setting is unknown or out of range; the message names it.</exception>
     internal EtcdAccess GetAccess(string path, Config? section)
     {
-        var (settings, from) = PluginConnection.Resolve(system, path, section, shared);
-        var housekeeping = HousekeepingSettings.From(from, settings.Path);
+        var (settings, from) = PluginConnection.ResolveSettings(system, path, section, sharedConfig);
+        var housekeeping = HousekeepingSettings.From(from, settings.ConfigPath);
         lock (gate)
         {
-            if (opened.TryGetValue(settings.Identity, out var known))
+            if (accessBySharingKey.TryGetValue(settings.ConnectionSharingKey, out var known))
                 return known;
 
             // Run housekeeping once per etcd cluster, regardless of the number of key prefixes.
             var isFirst = clustersWithHousekeeping.Add((string.Join(' ', settings.Endpoints), housekeeping));
-            return opened[settings.Identity] = new EtcdAccess(
+            return accessBySharingKey[settings.ConnectionSharingKey] = new EtcdAccess(
                 settings,
                 isFirst ? housekeeping : HousekeepingSettings.Off,
                 log
@@ -95,13 +95,13 @@ public sealed class EtcdPersistence : IExtension
         var plugins = system.Settings.Config.GetConfig($"akka.persistence.{kind}");
         return plugins
             .AsEnumerable()
-            .Any(p => p.Value.IsObject() && plugins.HasPath($"\"{p.Key}\".{PluginConnection.Key}.endpoints"));
+            .Any(p => p.Value.IsObject() && plugins.HasPath($"\"{p.Key}\".{PluginConnection.SectionName}.endpoints"));
     }
 
-    private void Close()
+    private void CloseConnections()
     {
         lock (gate)
-            foreach (var access in opened.Values)
+            foreach (var access in accessBySharingKey.Values)
                 access.Dispose();
     }
 }

@@ -20,7 +20,7 @@ public static class CrontabHosting
     private const string StuckScanMessage =
         "Reading the crontabs hangs, so changes have no effect. Check their file system and the user database";
 
-    private static readonly TimeSpan StuckAfter = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan StuckScanThreshold = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan ScanInterval = TimeSpan.FromSeconds(1);
 
     /// <param name="folder">The directory for the planner's and the executor's files.</param>
@@ -35,16 +35,16 @@ public static class CrontabHosting
     ) =>
         builder
             .AddHocon("akka { actor.provider = local, extensions = [] }", HoconAddMode.Prepend)
-            .AddHocon(Draining.Config(settings), HoconAddMode.Prepend)
+            .AddHocon(Draining.CreateShutdownConfig(settings), HoconAddMode.Prepend)
             .WithActors(
                 (system, registry) =>
                 {
                     var own = WithLocalPaths(settings, folder);
-                    var store = OpenStore(folder, own.Fallback!, system.Log);
+                    var store = OpenStore(folder, own.DiskFailureFallback!, system.Log);
                     system.RegisterOnTermination(store.Dispose);
                     var self = new Incarnation(Random.Shared.NextInt64(1, long.MaxValue));
                     var node = new NodeInfo(settings.NodeName, self, ImmutableSortedDictionary<string, string>.Empty);
-                    var boot = BootId.Current(clock, new BootClock());
+                    var boot = BootId.GetCurrent(clock, new BootClock());
                     crontabs.Planner = system.ActorOf(
                         Props.Create(() => new LocalPlannerActor(settings, node, crontabs, store, boot, clock)),
                         "planner"
@@ -55,13 +55,13 @@ public static class CrontabHosting
                         own with
                         {
                             IsOnlyScheduler = true,
-                            Lease = TimeSpan.FromDays(1),
+                            LeaseDuration = TimeSpan.FromDays(1),
                         },
                         self,
                         crontabs,
                         clock
                     );
-                    _ = Task.Run(() => ScanAsync(watch, crontabs, system, clock));
+                    _ = Task.Run(() => RunScanLoopAsync(watch, crontabs, system, clock));
                 }
             );
 
@@ -73,11 +73,13 @@ public static class CrontabHosting
         if (!Directory.Exists(folder))
             return false;
         var released = 0;
-        LocalStore.Try(() =>
+        LocalStore.TryFileOperation(() =>
         {
             using var ownership = LocalStore.AcquireLock(folder);
             var own = WithLocalPaths(settings, folder);
-            released = new[] { own.Fallback!.Find(), own.ShimFolder }.OfType<string>().Sum(Shims.ReleaseAll);
+            released = new[] { own.DiskFailureFallback!.FindExistingPath(), own.ShimFolder }
+                .OfType<string>()
+                .Sum(Shims.ReleaseAll);
         });
         return released > 0;
     }
@@ -85,8 +87,8 @@ public static class CrontabHosting
     private static DcronSettings WithLocalPaths(DcronSettings settings, string folder) =>
         settings with
         {
-            StartsFile = Path.Combine(folder, "local.starts"),
-            Fallback = new FallbackFolder(folder),
+            StartLedgerPath = Path.Combine(folder, "local.starts"),
+            DiskFailureFallback = new FallbackFolder(folder),
         };
 
     private static LocalStore OpenStore(string folder, FallbackFolder fallback, ILoggingAdapter log)
@@ -98,7 +100,7 @@ public static class CrontabHosting
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             throw new StartException(
-                NodeExitCode.Store,
+                NodeExitCode.StoreUnavailable,
                 $"Cannot open {folder}: {e.Message} "
                     + "Check that no node with the same name and dcron.data-dir is already running, and that this user can write there."
             );
@@ -125,17 +127,17 @@ public static class CrontabHosting
                 crontabs
             );
         }
-        catch (StartLedgerException e) when (settings.StartsFile is not null)
+        catch (StartLedgerException e) when (settings.StartLedgerPath is not null)
         {
             system.Log.Warning(
                 "Crontab lines run without a start ledger, so their commands will not survive a restart: {0}",
                 e.InnerException?.Message
             );
-            StartExecutor(system, settings with { StartsFile = null }, self, crontabs, clock);
+            StartExecutor(system, settings with { StartLedgerPath = null }, self, crontabs, clock);
         }
     }
 
-    internal static async Task ScanAsync(
+    internal static async Task RunScanLoopAsync(
         Func<ICrontabWatcher> watch,
         NodeCrontabs crontabs,
         ActorSystem system,
@@ -152,11 +154,11 @@ public static class CrontabHosting
                 using var stuck = clock.CreateTimer(
                     _ => crontabs.ScanProblem = StuckScanMessage,
                     null,
-                    StuckAfter,
+                    StuckScanThreshold,
                     Timeout.InfiniteTimeSpan
                 );
                 if ((watcher ??= watch()).Scan() is { } scan)
-                    crontabs.Publish(scan);
+                    crontabs.PublishScan(scan);
                 crontabs.ScanProblem = null;
             }
             catch (Exception e)

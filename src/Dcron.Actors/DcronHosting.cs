@@ -50,8 +50,8 @@ public static class DcronHosting
         TimeProvider clock
     ) =>
         builder
-            .AddHocon(DcronSerialization.Config(), HoconAddMode.Prepend)
-            .AddHocon(Draining.Config(settings), HoconAddMode.Prepend)
+            .AddHocon(DcronSerialization.BuildConfig(), HoconAddMode.Prepend)
+            .AddHocon(Draining.CreateShutdownConfig(settings), HoconAddMode.Prepend)
             .WithActors(
                 (system, registry) =>
                 {
@@ -59,7 +59,7 @@ public static class DcronHosting
                     DistributedPubSub.Get(system);
                     var failover = Props.Create(() =>
                         new SingletonFailover(
-                            $"/user/{SchedulerHosting.ManagerName}",
+                            $"/user/{SchedulerHosting.SingletonManagerName}",
                             $"/user/{SchedulerHosting.ProxyName}"
                         )
                     );
@@ -98,7 +98,7 @@ public static class DcronHosting
         builder.WithActors(
             (system, _) =>
             {
-                store.Rule = PackingRule.ForCluster(system, settings.HistoryPackAbove, formats, clock);
+                store.Rule = PackingRule.ForCluster(system, settings.HistoryCompressionThreshold, formats, clock);
                 system.ActorOf(
                     Props.Create(() => new HistoryActor(store, clock, settings.HistoryMaxAge)),
                     ClusterPeers.HistoryName
@@ -112,7 +112,7 @@ public static class DcronHosting
             (system, _) =>
             {
                 var mediator = DistributedPubSub.Get(system).Mediator;
-                Func<string, bool> isSpokesman = new ClusterPeers(system).IsOldestExcept;
+                Func<string, bool> isSpokesman = new ClusterPeers(system).IsOldestSchedulerExcluding;
                 Action<Update> publish = update =>
                     mediator.Tell(new Publish(UpdatesTopic.Name, new UpdateBatch([update])));
                 system.ActorOf(
@@ -151,7 +151,7 @@ public static class DcronHosting
         TimeProvider clock
     )
     {
-        var gateway = settings.AcceptsLinks
+        var gateway = settings.AcceptsLinkedExecutors
             ? new TaskCompletionSource<IActorRef>(TaskCreationOptions.RunContinuationsAsynchronously)
             : null;
         if (trust is not null || gateway is not null)
@@ -254,13 +254,13 @@ public static class DcronHosting
         var shutdown = CoordinatedShutdown.Get(system);
         shutdown.AddTask(CoordinatedShutdown.PhaseBeforeClusterShutdown, "leave-in-order", () =>
         {
-            if (!NodeRemoval.IsRemoved(system))
-                coordinator.Leave();
+            if (!NodeRemoval.IsSelfDowned(system))
+                coordinator.BeginLeaving();
             return Task.FromResult(Done.Instance);
         });
         shutdown.AddTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate, "strike-off", async () =>
         {
-            if (!NodeRemoval.IsRemoved(system))
+            if (!NodeRemoval.IsSelfDowned(system))
                 await membership
                     .Ask<Deregistered>(new Deregister(), DeregisterTimeout)
                     .ContinueWith(_ => Done.Instance, TaskScheduler.Default);
@@ -282,33 +282,33 @@ public static class DcronHosting
     {
         // Fail at startup, not at the first job, if the ledger is unusable or the node already runs.
         using var starts = StartLedger.Open(
-            settings.StartsFile,
+            settings.StartLedgerPath,
             incarnation,
-            BootId.Current(clock, new BootClock()),
+            BootId.GetCurrent(clock, new BootClock()),
             system.Log,
-            fallback: settings.Fallback
+            fallback: settings.DiskFailureFallback
         );
         var rules = CreateRules(RunnerSettings.Read(system.Settings.Config));
-        var connectors = peers.AreLocal
+        var connectors = peers.IsLocalPlannerOnly
             ? []
-            : ConnectorFolder.Open(system.Settings.Config.GetString(ConnectorFolder.Key));
-        var runners = RunnerSet.All(
+            : ConnectorFolder.GetOrLoadConnectors(system.Settings.Config.GetString(ConnectorFolder.SettingKey));
+        var runners = RunnerSet.CreateWithAllRunners(
             rules,
             connectors,
-            settings.ShimProgram.IsEmpty ? null : OpenShims(system, settings, incarnation, clock)
+            settings.ShimCommandLine.IsEmpty ? null : OpenShims(system, settings, incarnation, clock)
         );
         starts.Dispose();
         ReloadedSettings
             .For(system)
             .Runners.Subscribe(reloaded => runners.Rules = reloaded is null ? rules : CreateRules(reloaded));
-        _ = Task.Run(() => LaunchWarmUp.RunAsync(runners, settings.NodeName, settings.OutputLimit, clock));
+        _ = Task.Run(() => LaunchWarmUp.RunAsync(runners, settings.NodeName, settings.OutputLimitBytes, clock));
         var executor = system.ActorOf(
             Props.Create(() =>
                 new ExecutorActor(settings, incarnation, peers, runners, clock, new BootClock(), traces, crontabs)
             ),
             ClusterPeers.ExecutorName
         );
-        Draining.Register(system, executor, settings, clock);
+        Draining.RegisterShutdownTask(system, executor, settings, clock);
         return executor;
 
         NodeRules CreateRules(RunnerOptions options) =>
@@ -324,14 +324,14 @@ public static class DcronHosting
     )
     {
         var options = new ShimOptions(
-            settings.ShimProgram,
+            settings.ShimCommandLine,
             settings.NodeName,
             incarnation,
             settings.ShimFolder,
             settings.IsAdoptionEnabled
         )
         {
-            Fallback = settings.Fallback,
+            FallbackSocketFolder = settings.DiskFailureFallback,
         };
         var shims = new Shims(options, clock, new BootClock(), text => system.Log.Warning("{0}", text));
         shims.OpenAsync().GetAwaiter().GetResult();

@@ -11,14 +11,14 @@ namespace Dcron.Actors;
 public static class ExecutorShutdown
 {
     private static readonly TimeSpan DrainGracePeriod = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan KillAfter = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan KillGracePeriod = TimeSpan.FromSeconds(10);
 
     /// <summary>
     /// For a node whose store is failing, where the drain would wait until its timeout for acknowledgements that cannot
     /// come. It shuts down without them, unless an attempt is running. The next process reports those results from the
     /// start ledger.
     /// </summary>
-    public static async Task SkipIdleDrainAsync(
+    public static async Task SkipDrainIfIdleAsync(
         ActorSystem system,
         NodeCrontabs? crontabs,
         bool isRestart,
@@ -31,7 +31,7 @@ public static class ExecutorShutdown
         var asked = executor.Ask<NodeAttempts>(new AskAttempts(int.MaxValue), TimeSpan.FromMinutes(1));
         await ((Task)asked).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         // Exclude per-node lines, which belong to another actor system.
-        var lines = (crontabs?.Attempts ?? []).Select(line => line.Id).ToHashSet();
+        var lines = (crontabs?.UnfinishedLocalAttempts ?? []).Select(line => line.Id).ToHashSet();
         if (
             !asked.IsCompletedSuccessfully
             || (await asked).Items.Any(one => one.State == AttemptState.Running && !lines.Contains(one.Id))
@@ -44,11 +44,20 @@ public static class ExecutorShutdown
     /// Shuts the system down, and terminates running attempts after <paramref name="timeout"/> if the drain timeout has
     /// not done so by then.
     /// </summary>
-    public static async Task RunAsync(ActorSystem system, bool isRestart, TimeSpan timeout, TimeProvider clock)
+    public static async Task ShutDownWithTimeoutAsync(
+        ActorSystem system,
+        bool isRestart,
+        TimeSpan timeout,
+        TimeProvider clock
+    )
     {
         Task ended = CoordinatedShutdown.Get(system).Run(GetShutdownReason(isRestart));
         foreach (
-            var (wait, order) in new (TimeSpan, object)[] { (timeout, EndAll.Instance), (KillAfter, KillAll.Instance) }
+            var (wait, order) in new (TimeSpan, object)[]
+            {
+                (timeout, EndAll.Instance),
+                (KillGracePeriod, KillAll.Instance),
+            }
         )
         {
             await ended.WaitAsync(wait, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

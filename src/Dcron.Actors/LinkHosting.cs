@@ -13,14 +13,14 @@ using Dcron.Actors.Telemetry;
 namespace Dcron.Actors;
 
 /// <summary>A linked executor's options in addition to its <see cref="DcronSettings"/>.</summary>
-/// <param name="Port">The liveness port, which the process keeps open until it exits.</param>
+/// <param name="LivenessEndpoint">The liveness port, which the process keeps open until it exits.</param>
 /// <param name="OnReady">Called whenever a scheduler connects.</param>
 /// <param name="ApplyTrust">Applies trust updates in a cluster with certificates.</param>
 public sealed record LinkedExecutor(
     ClusterContact Contact,
     ExecutionTraces? Traces,
     ImmutableSortedDictionary<string, string> Tags,
-    IPEndPoint Port,
+    IPEndPoint LivenessEndpoint,
     Action OnReady,
     Action<ClusterTrust> ApplyTrust,
     NodeCrontabs? Crontabs = null
@@ -32,7 +32,7 @@ public static class LinkHosting
     /// <summary>
     /// More than one, because a scheduler node that is starting or stopping also closes the connection once.
     /// </summary>
-    private const int MaxHangUps = 3;
+    private const int MaxConsecutiveDisconnects = 3;
 
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(300);
     private static readonly TimeSpan ProgressReportInterval = TimeSpan.FromSeconds(10);
@@ -45,14 +45,14 @@ public static class LinkHosting
     ) =>
         builder
             .AddHocon("akka { actor.provider = local, extensions = [] }", HoconAddMode.Prepend)
-            .AddHocon(Draining.Config(settings), HoconAddMode.Prepend)
+            .AddHocon(Draining.CreateShutdownConfig(settings), HoconAddMode.Prepend)
             .WithActors(
                 (system, registry) =>
                 {
-                    var self = NewProcess(settings, node.Tags);
+                    var self = CreateLinkedNodeIdentity(settings, node.Tags);
                     var peers = new LinkedPeers();
                     var shutdown = CoordinatedShutdown.Get(system);
-                    var port = new LivenessPort(node.Port, self.Process, clock);
+                    var port = new LivenessPort(node.LivenessEndpoint, self.Process, clock);
                     system.RegisterOnTermination(port.Dispose);
                     var executor = DcronHosting.StartExecutor(
                         system,
@@ -71,7 +71,7 @@ public static class LinkHosting
                         node.ApplyTrust
                     );
                     var uplink = system.ActorOf(
-                        Props.Create<UplinkActor>(node.Contact, new LinkCall(self, 0, port.Number), served, clock),
+                        Props.Create<UplinkActor>(node.Contact, new LinkCall(self, 0, port.PortNumber), served, clock),
                         "uplink"
                     );
                     Draining.RegisterStopTimeReport(system, executor, stoppedBy =>
@@ -87,7 +87,7 @@ public static class LinkHosting
     /// </summary>
     /// <param name="reportWaiting">Called periodically with the reason for the wait.</param>
     /// <returns>The reason that links are not accepted, as a clause, or null if they are.</returns>
-    public static async Task<string?> WhyNoLinkAsync(
+    public static async Task<string?> FindLinkRefusalReasonAsync(
         ClusterContact contact,
         Action<string> reportWaiting,
         TimeProvider clock,
@@ -96,19 +96,22 @@ public static class LinkHosting
     {
         for (var (hangUps, reportedAt) = (0, clock.GetTimestamp()); ; await Task.Delay(RetryInterval, clock, stop))
         {
-            List<Dial> answers = [];
+            List<GatewayConnectResult> answers = [];
             await foreach (var asked in Task.WhenEach(contact.FindSeeds().Select(AskAsync).ToList()))
             {
                 answers.Add(await asked);
-                if (answers[^1] is not Dial.Answered { View.Offer: not LinkOffer.Later and var offer })
+                if (
+                    answers[^1]
+                    is not GatewayConnectResult.Answered { GatewayView.Offer: not LinkOffer.Later and var offer }
+                )
                     continue;
                 return offer == LinkOffer.Open
                     ? null
                     : "a scheduler or api node does not support links (it may run an earlier release)";
             }
 
-            hangUps = answers.Exists(a => a is Dial.Failed { HungUp: true }) ? hangUps + 1 : 0;
-            if (hangUps == MaxHangUps)
+            hangUps = answers.Exists(a => a is GatewayConnectResult.Failed { WasClosedByPeer: true }) ? hangUps + 1 : 0;
+            if (hangUps == MaxConsecutiveDisconnects)
                 return "none of its seed nodes accepts links";
             if (clock.GetElapsedTime(reportedAt) < ProgressReportInterval)
                 continue;
@@ -116,26 +119,31 @@ public static class LinkHosting
             reportWaiting(
                 string.Join(
                     "; ",
-                    answers.Select(a => $"{a.Address}: {(a as Dial.Failed)?.Why ?? "it has not joined a cluster yet"}")
+                    answers.Select(a =>
+                        $"{a.Address}: {(a as GatewayConnectResult.Failed)?.Reason ?? "it has not joined a cluster yet"}"
+                    )
                 )
             );
         }
 
-        async Task<Dial> AskAsync(string seed)
+        async Task<GatewayConnectResult> AskAsync(string seed)
         {
-            var dial = await Dial.ConnectAsync(seed, contact.Trust, clock, stop);
-            (dial as Dial.Answered)?.Connection.Dispose();
+            var dial = await GatewayConnectResult.ConnectAsync(seed, contact.Trust, clock, stop);
+            (dial as GatewayConnectResult.Answered)?.Connection.Dispose();
             return dial;
         }
     }
 
-    internal static LinkedNode NewProcess(DcronSettings settings, ImmutableSortedDictionary<string, string> tags) =>
+    internal static LinkedNode CreateLinkedNodeIdentity(
+        DcronSettings settings,
+        ImmutableSortedDictionary<string, string> tags
+    ) =>
         new(
             new Incarnation(Random.Shared.NextInt64(LinkedNode.MinProcessId, long.MaxValue)),
             settings.NodeName,
             Address: "",
             tags,
             typeof(LinkHosting).Assembly.GetName().Version!.ToString(fieldCount: 3),
-            settings.Lease
+            settings.LeaseDuration
         );
 }

@@ -26,7 +26,7 @@ namespace Dcron.Actors;
 /// </summary>
 public static class SchedulerHosting
 {
-    internal const string ManagerName = "scheduler";
+    internal const string SingletonManagerName = "scheduler";
     internal const string ProxyName = "scheduler-proxy";
 
     public static AkkaConfigurationBuilder WithCalendars(this AkkaConfigurationBuilder builder) =>
@@ -35,7 +35,7 @@ public static class SchedulerHosting
     public static AkkaConfigurationBuilder WithPauses(this AkkaConfigurationBuilder builder) =>
         builder.WithFeature(PauseActor.Feature);
 
-    public static AkkaConfigurationBuilder WithChanges(this AkkaConfigurationBuilder builder) =>
+    public static AkkaConfigurationBuilder WithChangeLog(this AkkaConfigurationBuilder builder) =>
         builder.WithFeature(ChangeActor.Feature);
 
     public static AkkaConfigurationBuilder WithRetention(this AkkaConfigurationBuilder builder) =>
@@ -47,18 +47,20 @@ public static class SchedulerHosting
     public static AkkaConfigurationBuilder WithExecutorRegistry(
         this AkkaConfigurationBuilder builder,
         DcronSettings settings
-    ) => settings.AcceptsLinks ? builder.WithFeature(ExecutorRegistryActor.Feature) : builder;
+    ) => settings.AcceptsLinkedExecutors ? builder.WithFeature(ExecutorRegistryActor.Feature) : builder;
 
     /// <param name="trust">Null if the cluster has no certificates.</param>
     public static AkkaConfigurationBuilder WithTrust(this AkkaConfigurationBuilder builder, NodeTrust? trust) =>
-        trust is null ? builder : builder.WithFeature(TrustActor.Feature(trust));
+        trust is null ? builder : builder.WithFeature(TrustActor.CreateFeature(trust));
 
     public static AkkaConfigurationBuilder WithAlerts(
         this AkkaConfigurationBuilder builder,
         Alerting alerting,
         ChannelCopy channels
     ) =>
-        builder.WithFeature(ChannelActor.Feature).WithFeature(ChannelGate.Wrap(AlertActor.Feature(alerting), channels));
+        builder
+            .WithFeature(ChannelActor.Feature)
+            .WithFeature(ChannelGate.WrapAlertsFeature(AlertActor.CreateFeature(alerting), channels));
 
     public static AkkaConfigurationBuilder WithHealthMonitoring(this AkkaConfigurationBuilder builder) =>
         builder.WithFeature(SchedulerHeartbeat.Feature).WithFeature(StallMonitor.Feature);
@@ -75,15 +77,17 @@ public static class SchedulerHosting
             (system, registry) =>
             {
                 var options = new PartitionOptions(formats, traces);
-                var features = FeaturesOf(system).ToArray();
+                var features = GetFeatures(system).ToArray();
                 // The singleton manager does not replace a stopped singleton, so without a supervisor a failed journal
                 // write would end all scheduling.
-                var scheduler = Props.Create(() => new SchedulerActor(settings, options, features, clock)).Supervised();
+                var scheduler = Props
+                    .Create(() => new SchedulerActor(settings, options, features, clock))
+                    .WithBackoffSupervisor();
                 var singleton = ClusterSingletonManagerSettings.Create(system).WithRole(NodeRoles.Scheduler);
                 registry.Register<SchedulerActor>(
                     system.ActorOf(
                         ClusterSingletonManager.Props(scheduler, PoisonPill.Instance, singleton),
-                        ManagerName
+                        SingletonManagerName
                     )
                 );
             }
@@ -95,7 +99,7 @@ public static class SchedulerHosting
             (system, registry) =>
             {
                 var proxy = ClusterSingletonProxy.Props(
-                    $"/user/{ManagerName}",
+                    $"/user/{SingletonManagerName}",
                     ClusterSingletonProxySettings.Create(system).WithRole(NodeRoles.Scheduler)
                 );
                 registry.Register<SchedulerProxy>(system.ActorOf(proxy, ProxyName));
@@ -111,11 +115,11 @@ public static class SchedulerHosting
             {
                 if (registry.TryGet<SchedulerActor>(out _))
                     throw new InvalidOperationException($"Add the feature '{feature.Name}' before WithScheduler.");
-                FeaturesOf(system).Add(feature);
+                GetFeatures(system).Add(feature);
             }
         );
 
-    private static FeatureList FeaturesOf(ActorSystem system) => system.WithExtension<FeatureList, FeatureListId>();
+    private static FeatureList GetFeatures(ActorSystem system) => system.WithExtension<FeatureList, FeatureListId>();
 
     private sealed class FeatureList : List<SchedulerFeature>, IExtension;
 

@@ -24,7 +24,7 @@ public static class DcronApi
         services.TryAddSingleton(new UpdateRing(Guid.NewGuid().ToString("n")[..8]));
         services.AddDcronApplication();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupFilter, Proxies>());
-        services.AddSingleton<FailedAttempts>().AddSingleton<RequestAuthentication>();
+        services.AddSingleton<AuthenticationFailures>().AddSingleton<RequestAuthentication>();
         services.TryAddSingleton<LogRing>();
         services.AddScoped(OpsApi.CreateConsole);
         services.AddRouting();
@@ -45,7 +45,7 @@ public static class DcronApi
         app.Use(RouteGuard.AuthorizeAsync);
 
         var all = app.MapGroup("");
-        ((IEndpointConventionBuilder)all).Add(HeadRequests.Allow);
+        ((IEndpointConventionBuilder)all).Add(HeadRequests.AllowOnGetEndpoint);
         var api = all.MapGroup("/api");
         JobsApi.Map(api);
         RevisionsApi.Map(api);

@@ -23,14 +23,14 @@ public static class StandaloneApi
         {
             http.Response.Headers.XContentTypeOptions = "nosniff";
             http.Response.Headers.CacheControl = "no-store";
-            var hasDetails = tokens?.Accepts(RequestCredentials.FromHeaders(http.Request)) ?? true;
-            var report = status.Report(hasDetails);
+            var hasDetails = tokens?.IsValidToken(RequestCredentials.FromHeaders(http.Request)) ?? true;
+            var report = status.CreateHealthReport(hasDetails);
             var isRead = HttpMethods.IsGet(http.Request.Method) || HttpMethods.IsHead(http.Request.Method);
             IResult answer = (isRead ? http.Request.Path.Value : null) switch
             {
-                "/health/live" => JsonReply.Create(new HealthReport([]).ToReadiness(hasDetails: false)),
+                "/health/live" => JsonReply.Create(new HealthReport([]).ToReadinessResponse(hasDetails: false)),
                 "/health/ready" => JsonReply.Create(
-                    report.ToReadiness(hasDetails),
+                    report.ToReadinessResponse(hasDetails),
                     StatusCodes.Status503ServiceUnavailable
                 ),
                 "/api/findings" => JsonReply.Create(report.ToResponse()),

@@ -33,8 +33,8 @@ public static class ApplicationServices
             .AddScoped<GuardedClient>()
             .AddScoped<IDcronClient>(scope => scope.GetRequiredService<GuardedClient>())
             .AddScoped<IJobProjection, GuardedProjection>()
-            .AddScoped(scope => ResolveShared(scope, view => view.Timeline))
-            .AddScoped(scope => ResolveShared(scope, view => view.Warner))
+            .AddScoped(scope => ResolveFromCallerView(scope, view => view.Timeline))
+            .AddScoped(scope => ResolveFromCallerView(scope, view => view.WarningProvider))
             .AddScoped<ExecutionList>()
             .AddScoped<JobService>()
             .AddScoped<BackfillService>()
@@ -56,7 +56,7 @@ public static class ApplicationServices
             .AddScoped<DkronImporter>();
 
     // These services cache calendars and nodes, so they are shared across requests.
-    private static T ResolveShared<T>(IServiceProvider services, Func<CallerView, T> part) =>
+    private static T ResolveFromCallerView<T>(IServiceProvider services, Func<CallerView, T> part) =>
         services.GetRequiredService<CallerContext>().Caller is { } caller
             ? part(services.GetRequiredService<CallerViews>().GetView(caller))
             : ActivatorUtilities.CreateInstance<T>(services);

@@ -46,15 +46,15 @@ internal static class CommandLine
         {
             if (args is ["help", "all", ..])
             {
-                Help.PrintAll(Build(terminal), terminal.Out);
+                Help.PrintAllCommands(BuildRootCommand(terminal), terminal.Out);
                 return 0;
             }
 
             // 'dcron help job' means 'dcron job --help'.
             if (args is ["help", ..])
                 args = [.. args.Skip(1).TakeWhile(word => !word.StartsWith('-')), "--help"];
-            var parsed = Build(terminal).Parse(args, ParserSettings);
-            UsageErrors.Check(parsed);
+            var parsed = BuildRootCommand(terminal).Parse(args, ParserSettings);
+            UsageErrors.ThrowIfInvalid(parsed);
             var how = new InvocationConfiguration
             {
                 EnableDefaultExceptionHandler = false,
@@ -79,14 +79,14 @@ internal static class CommandLine
         {
             return ReportError(
                 terminal,
-                $"internal error ({e.GetType().Name}): {OneLine(e.Message)}",
+                $"internal error ({e.GetType().Name}): {CollapseWhitespace(e.Message)}",
                 [],
                 ExitCode.InternalError
             );
         }
     }
 
-    public static RootCommand Build(Terminal terminal)
+    public static RootCommand BuildRootCommand(Terminal terminal)
     {
         var options = new GlobalOptions(terminal);
         var root = new RootCommand(Description)
@@ -110,7 +110,7 @@ internal static class CommandLine
             NodeCommands.Build(options),
             ClusterCommands.Build(options),
             TokenCommands.Build(options),
-            TokenCommands.WhoAmI(options),
+            TokenCommands.BuildWhoAmIVerb(options),
             RunReportVerb.Build(options),
             QueueVerb.Build(options),
             SchedulePreview.Build(options),
@@ -124,8 +124,8 @@ internal static class CommandLine
             StoreCommands.Build(options),
             PbmVerb.Build(options),
             DoctorVerb.Build(options),
-            LoginCommands.Login(options),
-            LoginCommands.Logout(options),
+            LoginCommands.BuildLoginVerb(options),
+            LoginCommands.BuildLogoutVerb(options),
             ContextCommands.Build(options),
             CompletionVerb.Build(options),
             VersionVerb.Build(options),
@@ -157,6 +157,6 @@ internal static class CommandLine
         return exitCode;
     }
 
-    private static string OneLine(string text) =>
+    private static string CollapseWhitespace(string text) =>
         string.Join(' ', text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
 }

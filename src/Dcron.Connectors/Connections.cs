@@ -21,7 +21,7 @@ internal static class Connections
     {
         if (work.Flag("tls.skipVerify"))
             return (_, certificate, _, _) => certificate is not null;
-        if (LoadAuthorities(work) is not { } authorities)
+        if (LoadCaCertificates(work) is not { } authorities)
             return null;
         return (_, certificate, chain, errors) =>
         {
@@ -38,7 +38,7 @@ internal static class Connections
     }
 
     /// <summary>The certificates in <c>tls.caFile</c>, or null if the job does not set it.</summary>
-    public static X509Certificate2Collection? LoadAuthorities(ConnectorWork work)
+    public static X509Certificate2Collection? LoadCaCertificates(ConnectorWork work)
     {
         if (work.Text("tls.caFile") is not { } file)
             return null;

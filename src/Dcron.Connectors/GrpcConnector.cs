@@ -20,9 +20,9 @@ public sealed class GrpcConnector : IConnector
     {
         var url = work.Servers()[0];
         var body = work.Text("body") ?? "";
-        if (ConnectorRules.WrongJson(body) is { } wrong)
+        if (ConnectorRules.WhyInvalidJson(body) is { } wrong)
             throw new ConnectorException($"not sent: work.body {wrong}");
-        var requests = ConnectorRules.Requests(body);
+        var requests = ConnectorRules.ParseGrpcRequests(body);
 
         // A redirect would bypass dcron.executor.allow.urls.
         using var handler = new SocketsHttpHandler
@@ -40,7 +40,7 @@ public sealed class GrpcConnector : IConnector
             channel.CreateCallInvoker(),
             new CallOptions(CreateMetadata(work), cancellationToken: stop)
         );
-        var (method, types) = await new ServerSchema(calls).FindAsync(
+        var (method, types) = await new ServerSchema(calls).FindMethodAsync(
             url.Segments[1].TrimEnd('/'),
             url.Segments[2],
             requests.SelectMany(WellKnown.FindAnyTypeNames)
@@ -50,7 +50,7 @@ public sealed class GrpcConnector : IConnector
         var status = await calls.CallAsync(
             method.Service.FullName,
             method.Name,
-            Encode(requests, method, types),
+            EncodeRequests(requests, method, types),
             answer => writeLine(answers.Format(method.OutputType, answer))
         );
         var code = (int)status.StatusCode;
@@ -61,7 +61,11 @@ public sealed class GrpcConnector : IConnector
             : throw new ConnectorException($"status {code} ({status.StatusCode}), expected {expected}{detail}", code);
     }
 
-    private static List<byte[]> Encode(List<JsonElement> requests, MethodDescriptor method, TypeRegistry types) =>
+    private static List<byte[]> EncodeRequests(
+        List<JsonElement> requests,
+        MethodDescriptor method,
+        TypeRegistry types
+    ) =>
         requests.Count switch
         {
             0 when !method.IsClientStreaming =>

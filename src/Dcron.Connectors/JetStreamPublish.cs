@@ -9,12 +9,12 @@ namespace Dcron.Connectors;
 /// <summary>Message deduplication and acknowledgement for publishing to JetStream.</summary>
 internal static class JetStreamPublish
 {
-    public const string IdHeader = "Nats-Msg-Id";
+    public const string MessageIdHeader = "Nats-Msg-Id";
 
     /// <summary>The ID is the same for all attempts of an execution. Null if the job sets its own.</summary>
     public static string? CreateMessageId(ConnectorWork work)
     {
-        if (Header(IdHeader) is not null)
+        if (Header(MessageIdHeader) is not null)
             return null;
         // Clusters that share a stream can have equal execution IDs. The hash keeps their messages distinct.
         var hash = SHA256.HashData([.. Encoding.UTF8.GetBytes(work.Text("subject") + " "), .. work.Body()]);
@@ -43,20 +43,20 @@ internal static class JetStreamPublish
         }
         catch (TimeoutException)
         {
-            throw NatsConnector.NotConfirmed(
+            throw NatsConnector.CreateNotConfirmedError(
                 subject,
                 $"no stream acknowledged the message within {Connections.ConnectTimeout.TotalSeconds} s"
             );
         }
 
         if (reply.HasNoResponders)
-            throw NatsConnector.NotConfirmed(
+            throw NatsConnector.CreateNotConfirmedError(
                 subject,
                 "no stream listens on this subject; create one, or check that it is available"
             );
-        return Parse(reply.Data) switch
+        return ParseAcknowledgement(reply.Data) switch
         {
-            { Error: { } error } => throw NatsConnector.NotConfirmed(
+            { Error: { } error } => throw NatsConnector.CreateNotConfirmedError(
                 subject,
                 $"JetStream rejected the message: {error.Description}"
             ),
@@ -64,14 +64,14 @@ internal static class JetStreamPublish
                 $"The stream '{stream}' already has this message: sequence {ack.Seq}.",
             { Stream: { } stream, Seq: > 0 } ack =>
                 $"The stream '{stream}' has stored {bytes} bytes for the subject '{subject}': sequence {ack.Seq}.",
-            _ => throw NatsConnector.NotConfirmed(
+            _ => throw NatsConnector.CreateNotConfirmedError(
                 subject,
                 "the reply is not a JetStream acknowledgement; check whether another subscriber answers"
             ),
         };
     }
 
-    private static Acknowledgement? Parse(byte[]? reply)
+    private static Acknowledgement? ParseAcknowledgement(byte[]? reply)
     {
         try
         {

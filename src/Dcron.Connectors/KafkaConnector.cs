@@ -84,7 +84,7 @@ public sealed class KafkaConnector : IConnector
             "security.protocol",
             (user is null ? "" : "sasl_") + (ServerUrls.HasTls(servers[0]) ? "ssl" : "plaintext")
         );
-        if (Connections.LoadAuthorities(work) is { } authorities)
+        if (Connections.LoadCaCertificates(work) is { } authorities)
             config.SslCaPem = authorities.ExportCertificatePems();
         if (work.Flag("tls.skipVerify"))
             config.EnableSslCertificateVerification = false;

@@ -36,7 +36,7 @@ public sealed class NatsConnector : IConnector
             var publishing = PublishAsync();
             var first = await Task.WhenAny(publishing, lost.Task).WaitAsync(stop);
             if (errors.ServerError is not null || first == lost.Task || first.IsCanceled)
-                throw NotConfirmed(subject, errors.ServerError ?? "the connection was lost");
+                throw CreateNotConfirmedError(subject, errors.ServerError ?? "the connection was lost");
             writeLine(await publishing);
             return null;
         }
@@ -67,7 +67,7 @@ public sealed class NatsConnector : IConnector
             }
 
             if (JetStreamPublish.CreateMessageId(work) is { } id)
-                headers?[JetStreamPublish.IdHeader] = id;
+                headers?[JetStreamPublish.MessageIdHeader] = id;
             var inbox = connection.NewInbox();
             var replies = await connection.SubscribeCoreAsync<byte[]>(inbox, cancellationToken: stop);
             // Check the subscribe permission first. Without it, the message would be stored but never acknowledged.
@@ -81,11 +81,11 @@ public sealed class NatsConnector : IConnector
         {
             await connection.PingAsync(stop);
             if (errors.ServerError is { } error)
-                throw NotConfirmed(subject, error);
+                throw CreateNotConfirmedError(subject, error);
         }
     }
 
-    internal static ConnectorException NotConfirmed(string subject, string reason) =>
+    internal static ConnectorException CreateNotConfirmedError(string subject, string reason) =>
         new($"not confirmed for the subject '{subject}': {reason}");
 
     private static async Task CloseAsync(NatsConnection connection, Task connecting)

@@ -7,7 +7,7 @@ namespace Dcron.Connectors;
 /// <summary>The connection options of a NATS job: servers, TLS and authentication.</summary>
 internal static class NatsOptions
 {
-    private static readonly string[] CredentialsSections =
+    private static readonly string[] CredentialsSectionHeaders =
     [
         "-----BEGIN NATS USER JWT-----",
         "-----BEGIN USER NKEY SEED-----",
@@ -59,7 +59,7 @@ internal static class NatsOptions
                 Password = work.Text("password"),
                 Token = work.Text("token"),
             };
-        return CredentialsSections.All(section => credentials.Contains(section, StringComparison.Ordinal))
+        return CredentialsSectionHeaders.All(section => credentials.Contains(section, StringComparison.Ordinal))
             ? new NatsAuthOpts { Creds = credentials }
             : throw new ConnectorException(
                 "not sent: work.credentials must be the content of a .creds file, with the user's JWT and NKey seed"

@@ -9,7 +9,12 @@ namespace Dcron.Node;
 /// <summary>The parsed command line of dcrond.</summary>
 /// <param name="ExitCode">Set if the process should exit because a subcommand ran, or because help, the version or an
 /// error was printed.</param>
-internal sealed record NodeCommandLine(string[] Files, string[] Settings, bool PrintConfig, NodeExitCode? ExitCode)
+internal sealed record NodeCommandLine(
+    string[] ConfigFilePaths,
+    string[] SettingOverrides,
+    bool PrintConfig,
+    NodeExitCode? ExitCode
+)
 {
     /// <param name="console">Output for help, errors and subcommands.</param>
     public static async Task<NodeCommandLine> RunAsync(
@@ -22,13 +27,13 @@ internal sealed record NodeCommandLine(string[] Files, string[] Settings, bool P
         var syntax = new NodeSyntax(environment, clock);
         var root = syntax.Root;
         var options = syntax.Options;
-        var optional = syntax.OptionalConfig;
+        var optional = syntax.ConfigIfExistsOption;
         var result = root.Parse(args);
         List<string> errors = [.. result.Errors.Select(error => error.Message)];
         var verb = root.Subcommands.FirstOrDefault(command => result.GetResult(command) is not null) ?? root;
         if (verb != root && args[0] != verb.Name)
             errors.Add($"'{verb.Name}' must come before its options.");
-        if (errors.Count == 0 && result.GetValue(syntax.Crontab) is "")
+        if (errors.Count == 0 && result.GetValue(syntax.CrontabOption) is "")
             errors.Add("--crontab needs the path of a file.");
         if (errors.Count > 0)
         {
@@ -37,43 +42,43 @@ internal sealed record NodeCommandLine(string[] Files, string[] Settings, bool P
             await console.Error.WriteLineAsync(
                 verb == root ? "Run 'dcrond --help' for usage." : $"Run 'dcrond {verb.Name} --help' for usage."
             );
-            return new NodeCommandLine([], [], false, NodeExitCode.Usage);
+            return new NodeCommandLine([], [], false, NodeExitCode.UsageError);
         }
 
         if (result.Action != root.Action)
             return new NodeCommandLine([], [], false, (NodeExitCode)await result.InvokeAsync(console));
-        string[] first = result.GetValue(optional) is { } file && Exists(file) ? [file] : [];
+        string[] first = result.GetValue(optional) is { } file && ExistsOrIsInaccessible(file) ? [file] : [];
         if (
             result.GetValue(optional) is { } missing
             && first is []
-            && WhyConfigFileIsRequired(missing, options.GetSettings(result), environment) is { } unset
+            && GetMissingConfigFileError(missing, options.GetSettings(result), environment) is { } unset
         )
         {
             await console.Error.WriteLineAsync($"dcrond: {unset}");
-            return new NodeCommandLine([], [], false, NodeExitCode.Configuration);
+            return new NodeCommandLine([], [], false, NodeExitCode.ConfigurationError);
         }
 
-        var crontab = NodeOptions.AsSetting(CrontabKeys.FileKey, result.GetValue(syntax.Crontab));
+        var crontab = NodeOptions.ToSetArguments(CrontabKeys.FileKey, result.GetValue(syntax.CrontabOption));
         string[] settings =
         [
             .. options.GetSettings(result),
             .. crontab,
-            .. syntax.Webhooks.SelectMany(hook => hook.ToSettings(result)),
+            .. syntax.WebhookFlags.SelectMany(hook => hook.ToSettings(result)),
         ];
         return new NodeCommandLine(
             [.. first, .. options.GetConfigFiles(result)],
             settings,
-            result.GetValue(syntax.PrintConfig),
+            result.GetValue(syntax.PrintConfigOption),
             null
         );
     }
 
     // A service must not start empty and unauthenticated just because init was run in another directory.
-    private static string? WhyConfigFileIsRequired(string file, string[] settings, IDictionary environment)
+    private static string? GetMissingConfigFileError(string file, string[] settings, IDictionary environment)
     {
         try
         {
-            var dataDir = ConfigLayers.DataDirOf(NodeConfig.ReadOverlays(settings, environment));
+            var dataDir = ConfigLayers.ResolveDataDir(NodeConfig.ReadOverlays(settings, environment));
             return NodeFile.ExistsIn(dataDir)
                 ? null
                 : $"{file} does not exist, and no node is set up in {dataDir}. Run 'dcrond init' or 'dcrond join' "
@@ -87,7 +92,7 @@ internal sealed record NodeCommandLine(string[] Files, string[] Settings, bool P
     }
 
     // An inaccessible file counts as existing, so that its error is reported.
-    private static bool Exists(string file)
+    private static bool ExistsOrIsInaccessible(string file)
     {
         try
         {

@@ -25,26 +25,26 @@ namespace Dcron.Node;
 /// Runs a node until shutdown or a fatal error. It builds a new host whenever the node rejoins its cluster.
 /// </summary>
 /// <param name="isRestart">Whether a new process follows the stop.</param>
-/// <param name="started">Called when the ports and the store are open.</param>
+/// <param name="onStarted">Called when the ports and the store are open.</param>
 internal sealed class NodeLifecycle(
     Reloader reloader,
     ILogger log,
-    LogRing ring,
+    LogRing logBuffer,
     Func<bool> isRestart,
-    Action? started,
-    CancellationToken stop
+    Action? onStarted,
+    CancellationToken stopToken
 )
 {
-    private const int MaxRetrySeconds = 60;
+    private const int MaxRetryDelaySeconds = 60;
 
-    private static readonly TimeSpan HealthyAfter = TimeSpan.FromMinutes(1);
-    private static readonly TimeSpan DownedRequestTimeout = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan UptimeToResetBackoff = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan RequestDrainTimeoutWhenDowned = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan SlowStepThreshold = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan StoreProbeTimeout = TimeSpan.FromSeconds(2);
 
-    private Lazy<OutageState> outages = null!;
-    private StandaloneHost? standalone;
-    private ProbePort? probes;
+    private Lazy<OutageState> outageState = null!;
+    private StandaloneHost? standaloneHost;
+    private ProbePort? probePort;
 
     /// <summary>The services of the latest host.</summary>
     public IServiceProvider? Services { get; private set; }
@@ -53,17 +53,20 @@ internal sealed class NodeLifecycle(
     {
         try
         {
-            DataFolderFormat.Check(config.DataDir);
+            DataFolderFormat.EnsureSupported(config.DataDir);
             CreateDataDir(config.DataDir);
-            foreach (var exposure in Exposure.FindProblems(config, Environment.IsPrivilegedProcess))
+            foreach (var exposure in Exposure.FindSecurityProblems(config, Environment.IsPrivilegedProcess))
                 log.Warning("Security: {Warning:l}", exposure);
-            outages = new(() =>
-                new OutageState(config.Application, new SerilogLoggerFactory(log).CreateLogger<OutageState>())
+            outageState = new(() =>
+                new OutageState(
+                    config.ApplicationLayerOptions,
+                    new SerilogLoggerFactory(log).CreateLogger<OutageState>()
+                )
             );
             await using var local = await CrontabHost.StartAsync(config, reloader, log);
             if (!config.IsFallback)
                 reloader.SaveLastValidSettings(config);
-            if (config.NamedAfter is { } host && host.ResolveName(config.DataDir) != host.HostName)
+            if (config.NameSourceHost is { } host && host.ResolveHostName(config.DataDir) != host.HostName)
                 log.Information(
                     "The host is now named {Host:l}. This node keeps its name, unless you set dcron.node.name",
                     host.HostName
@@ -73,18 +76,18 @@ internal sealed class NodeLifecycle(
             await RunWithCrontabsAsync(config, local);
             return ReportStopped(log);
         }
-        catch (OperationCanceledException) when (stop.IsCancellationRequested)
+        catch (OperationCanceledException) when (stopToken.IsCancellationRequested)
         {
             return ReportStopped(log);
         }
         catch (Exception e)
         {
-            var start = Explain(e);
+            var start = ToStartException(e);
             if (start is null)
                 log.Fatal(e, "dcrond is exiting: {Reason}", e.Message);
             else
                 log.Fatal("dcrond cannot start: {Reason}", start.Message);
-            return start?.Code ?? NodeExitCode.Internal;
+            return start?.Code ?? NodeExitCode.InternalError;
         }
         finally
         {
@@ -105,18 +108,18 @@ internal sealed class NodeLifecycle(
         }
     }
 
-    private static StartException? Explain(Exception e) =>
-        e as StartException ?? PortCheck.Explain(e) ?? StoreCheck.FindStoreError(e);
+    private static StartException? ToStartException(Exception e) =>
+        e as StartException ?? PortCheck.ToBindFailureException(e) ?? StoreCheck.FindStoreError(e);
 
     private async Task RunWithCrontabsAsync(NodeConfig config, CrontabHost local)
     {
         var stopBegan = new Lazy<long>(TimeProvider.System.GetTimestamp);
-        await using var stopping = stop.Register(() => _ = stopBegan.Value);
-        await using var reportingStop = stop.Register(() => _ = Task.Run(local.Crontabs.ReportStop));
+        await using var stopping = stopToken.Register(() => _ = stopBegan.Value);
+        await using var reportingStop = stopToken.Register(() => _ = Task.Run(local.Crontabs.LogRunningJobsAtShutdown));
         try
         {
-            await using var reporting = standalone = new StandaloneHost(reloader, outages, log);
-            await RetryAsync(config, local.Crontabs, reporting);
+            await using var reporting = standaloneHost = new StandaloneHost(reloader, outageState, log);
+            await RunInClusterWithRetriesAsync(config, local.Crontabs, reporting);
         }
         finally
         {
@@ -128,7 +131,7 @@ internal sealed class NodeLifecycle(
     }
 
     // Per-node lines must survive any cluster failure, so a node with crontabs retries instead of exiting.
-    private async Task RetryAsync(NodeConfig config, NodeCrontabs crontabs, StandaloneHost reporting)
+    private async Task RunInClusterWithRetriesAsync(NodeConfig config, NodeCrontabs crontabs, StandaloneHost reporting)
     {
         for (var failures = 1; ; failures++)
         {
@@ -141,40 +144,40 @@ internal sealed class NodeLifecycle(
             try
             {
                 if (config.IsFallback)
-                    config = await RecoverAsync(config, reporting);
+                    config = await RecoverFromFallbackConfigAsync(config, reporting);
                 if (await RunInClusterAsync(config, crontabs) == NodeExitCode.Ok)
                     return;
             }
-            catch (Exception e) when (!stop.IsCancellationRequested)
+            catch (Exception e) when (!stopToken.IsCancellationRequested)
             {
-                var start = Explain(e);
-                failure = start ?? new StartException(NodeExitCode.Internal, e.Message);
+                var start = ToStartException(e);
+                failure = start ?? new StartException(NodeExitCode.InternalError, e.Message);
                 log.Error(start is null ? e : null, "This node cannot join its cluster: {Reason:l}", failure.Message);
             }
 
             // A revocation is intended, and its alert would never be resolved.
             if (TrustAgent.GetRevocationMessage(config) is null)
-                await reporting.ReportAsync(config, failure.Code, failure.Message);
-            if (TimeProvider.System.GetElapsedTime(began) > HealthyAfter)
+                await reporting.ReportClusterFailureAsync(config, failure.Code, failure.Message);
+            if (TimeProvider.System.GetElapsedTime(began) > UptimeToResetBackoff)
                 failures = 1;
-            var seconds = Math.Min(failures, MaxRetrySeconds);
+            var seconds = Math.Min(failures, MaxRetryDelaySeconds);
             log.Warning(
                 "Plain crontab lines keep running, and their history follows later. Trying to join again in {Seconds} s",
                 seconds
             );
             await reloaded
-                .WaitAsync(TimeSpan.FromSeconds(seconds), TimeProvider.System, stop)
+                .WaitAsync(TimeSpan.FromSeconds(seconds), TimeProvider.System, stopToken)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            stop.ThrowIfCancellationRequested();
+            stopToken.ThrowIfCancellationRequested();
         }
     }
 
-    private async Task<NodeConfig> RecoverAsync(NodeConfig fallback, StandaloneHost reporting)
+    private async Task<NodeConfig> RecoverFromFallbackConfigAsync(NodeConfig fallback, StandaloneHost reporting)
     {
         NodeConfig valid;
         try
         {
-            valid = reloader.Recover();
+            valid = reloader.RecoverFromFallbackConfig();
         }
         catch (StartException)
         {
@@ -192,43 +195,43 @@ internal sealed class NodeLifecycle(
     private async Task OpenProbesAsync(NodeConfig config)
     {
         if (config.Hocon.GetInt(NodePorts.ProbePortKey) > 0)
-            probes ??= await ProbePort.OpenAsync(config);
+            probePort ??= await ProbePort.OpenAsync(config);
     }
 
     private async Task CloseProbesAsync()
     {
-        if (probes is not null)
-            await probes.DisposeAsync();
-        probes = null;
+        if (probePort is not null)
+            await probePort.DisposeAsync();
+        probePort = null;
     }
 
     // Reports a step that has no timeout, and therefore never fails, once it takes unusually long.
     private async Task ReportIfSlowAsync(Task step, NodeConfig config, NodeExitCode code, string cause)
     {
-        if (standalone is null)
+        if (standaloneHost is null)
             return;
         await step.WaitAsync(SlowStepThreshold, TimeProvider.System)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!step.IsCompleted)
-            await standalone.ReportAsync(config, code, cause);
+            await standaloneHost.ReportClusterFailureAsync(config, code, cause);
     }
 
     private async Task<NodeExitCode> RunInClusterAsync(NodeConfig config, NodeCrontabs? crontabs)
     {
         await OpenProbesAsync(config);
         using var certificate = config.Trust is { } trust ? new CertificateMeter(trust, TimeProvider.System) : null;
-        NodePorts.Check(config, standalone is { HoldsHttpPort: true });
+        NodePorts.EnsureBindable(config, standaloneHost is { HoldsHttpPort: true });
         if (TrustAgent.GetRevocationMessage(config) is not null)
-            TerminateCommands(config);
-        var renewal = TrustAgent.PrepareAsync(config, log, stop);
+            TerminateRunningJobCommands(config);
+        var renewal = TrustAgent.EnsureValidCertificateAsync(config, log, stopToken);
         await ReportIfSlowAsync(
             renewal,
             config,
-            NodeExitCode.Configuration,
+            NodeExitCode.ConfigurationError,
             "It is waiting for a new certificate. Check that it can reach a scheduler node."
         );
         await renewal;
-        SqliteFolder.CheckStart(config.Storage);
+        SqliteFolder.EnsureMigrationStateMatchesConfig(config.Storage);
         SqliteFolder.MarkIfJournalLost(config.Storage);
         await using var etcd = await ManagedEtcd.StartAsync(
             config.Storage,
@@ -239,25 +242,31 @@ internal sealed class NodeLifecycle(
         config = config.WithStorage(PostgreSqlStart.WithNamedSessions(config.Storage));
         await using var abandoned = new AbandonedTransactions(config.Storage, log);
         var check = () => StoreCheck.RunAsync(config.Storage, CancellationToken.None);
-        var checking = etcd?.RunWhenAvailableAsync(check, stop) ?? check();
+        var checking = etcd?.RunWhenAvailableAsync(check, stopToken) ?? check();
         if (etcd is not null)
             await ReportIfSlowAsync(
                 checking,
                 config,
-                NodeExitCode.Store,
+                NodeExitCode.StoreUnavailable,
                 "It is waiting for the managed etcd. Run 'dcrond store status'."
             );
         foreach (var warning in await checking)
             log.Warning("{Warning}", warning);
-        config = config.WithStorage(await PostgreSqlStart.SkipExistingTableCreationAsync(config.Storage, stop));
+        config = config.WithStorage(await PostgreSqlStart.SkipExistingTableCreationAsync(config.Storage, stopToken));
         using var sqlite = SqliteFolder.HoldJournalOpen(config.Storage);
         await using var pods = config.DiscoversSeeds ? KubernetesPods.Open(config.Hocon) : null;
         if (pods is not null)
             config = config with
             {
-                SeedFinder = new SeedFinder(config.Seeds, config.Trust, pods.ListAsync, log, TimeProvider.System),
+                SeedFinder = new SeedFinder(
+                    config.Seeds,
+                    config.Trust,
+                    pods.ListSchedulerAddressesAsync,
+                    log,
+                    TimeProvider.System
+                ),
             };
-        started?.Invoke();
+        onStarted?.Invoke();
         while (true)
         {
             var (reason, cause, refusal) = await RunHostAsync(config, crontabs);
@@ -267,22 +276,22 @@ internal sealed class NodeLifecycle(
             if (revoked is not null)
             {
                 config.TrustFiles?.SaveRevocation();
-                TerminateCommands(config);
+                TerminateRunningJobCommands(config);
                 log.Error("{End:l}: {Reason:l}", DescribeExit(config), revoked);
-                return NodeExitCode.Configuration;
+                return NodeExitCode.ConfigurationError;
             }
 
-            if (reason is not Rejoining || stop.IsCancellationRequested)
+            if (reason is not Rejoining || stopToken.IsCancellationRequested)
                 return ReportExit(reason, cause, config, log);
             log.Information("Rejoining the cluster");
         }
     }
 
     private static string DescribeExit(NodeConfig config) =>
-        config.Crontabs.WatchesAny ? "This node has left its cluster" : "dcrond is exiting";
+        config.Crontabs.WatchesAnyCrontab ? "This node has left its cluster" : "dcrond is exiting";
 
     // A revoked node never returns to adopt its running commands.
-    private void TerminateCommands(NodeConfig config)
+    private void TerminateRunningJobCommands(NodeConfig config)
     {
         try
         {
@@ -307,15 +316,17 @@ internal sealed class NodeLifecycle(
     )
     {
         if (config.SeedFinder is { } finder)
-            await finder.WaitAsync(stop);
-        var isLinked = await LinkedHost.ShouldLinkAsync(config, log, stop);
-        if (standalone is not null)
-            await standalone.DisposeAsync();
-        using var host = reloader.Build(config, current =>
-            isLinked ? LinkedHost.Build(current, log, crontabs) : NodeHost.Build(current, log, ring, crontabs, outages)
+            await finder.WaitForFirstSeedAsync(stopToken);
+        var isLinked = await LinkedHost.ShouldLinkAsync(config, log, stopToken);
+        if (standaloneHost is not null)
+            await standaloneHost.DisposeAsync();
+        using var host = reloader.BuildHost(config, current =>
+            isLinked
+                ? LinkedHost.Build(current, log, crontabs)
+                : NodeHost.Build(current, log, logBuffer, crontabs, outageState)
         );
         Services = host.Services;
-        probes?.TrackHost(host);
+        probePort?.TrackHost(host);
         try
         {
             await host.StartAsync();
@@ -332,13 +343,13 @@ internal sealed class NodeLifecycle(
         var cause = ShutdownCause.For(system);
         var lifetime = host.Services.GetRequiredService<IHostApplicationLifetime>();
         var readiness = host.Services.GetRequiredService<Readiness>();
-        var revocation = RevocationNotice.WatchJoinAsync(
+        var revocation = RevocationNotice.WatchForRevocationUntilJoinedAsync(
             config,
             system,
             () => readiness.IsReady,
             lifetime.ApplicationStopping
         );
-        using var stopping = stop.Register(lifetime.StopApplication);
+        using var stopping = stopToken.Register(lifetime.StopApplication);
         await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, lifetime.ApplicationStopping)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
         if (
@@ -347,14 +358,14 @@ internal sealed class NodeLifecycle(
             && config.HasRole(NodeRoles.Executor)
             && await IsStoreFailingAsync(host)
         )
-            await ExecutorShutdown.SkipIdleDrainAsync(system, crontabs, isRestart(), TimeProvider.System);
+            await ExecutorShutdown.SkipDrainIfIdleAsync(system, crontabs, isRestart(), TimeProvider.System);
         if (isRestart())
             _ = shutdown.Run(Restarting.Instance);
         // On a downed node, open requests would wait for an unreachable scheduler while the cluster waits for the
         // node's restart.
         var isDowned = shutdown.ShutdownReason is CoordinatedShutdown.ClusterDowningReason;
         using var stopTimeout = new CancellationTokenSource(
-            isDowned ? DownedRequestTimeout : Timeout.InfiniteTimeSpan,
+            isDowned ? RequestDrainTimeoutWhenDowned : Timeout.InfiniteTimeSpan,
             TimeProvider.System
         );
         await host.StopAsync(stopTimeout.Token);
@@ -366,7 +377,7 @@ internal sealed class NodeLifecycle(
         using var timeout = new CancellationTokenSource(StoreProbeTimeout, TimeProvider.System);
         var looking = host.Services.GetRequiredService<OutageProbe>().CheckAsync(timeout.Token);
         await ((Task)looking).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return looking.IsCompletedSuccessfully && (await looking).Store is not null;
+        return looking.IsCompletedSuccessfully && (await looking).StoreError is not null;
     }
 
     internal static NodeExitCode ReportExit(
@@ -396,7 +407,7 @@ internal sealed class NodeLifecycle(
                 return NodeExitCode.Downed;
             default:
                 // The stop is logged later, after the crontab lines have stopped.
-                return config.Crontabs.WatchesAny ? NodeExitCode.Ok : ReportStopped(log);
+                return config.Crontabs.WatchesAnyCrontab ? NodeExitCode.Ok : ReportStopped(log);
         }
     }
 

@@ -51,10 +51,10 @@ internal static class NodeProcess
         // jobs.
         using var signals = new StopSignals(
             log,
-            () => new SystemdNotifier().IsEnabled || reloader.AllowsRestart(start),
-            service?.Stop ?? default
+            () => new SystemdNotifier().IsEnabled || reloader.ValidateConfigForRestart(start),
+            service?.StopToken ?? default
         );
-        hangUps?.Attach(reloader.Reload, log);
+        hangUps?.SetReloadHandler(reloader.Reload, log);
         if (!OperatingSystem.IsWindows())
             config = config with { ShimProgram = ShimProgram.CommandLine };
         return await new NodeLifecycle(
@@ -62,8 +62,8 @@ internal static class NodeProcess
             log,
             ring,
             () => signals.IsRestart,
-            service?.Started,
-            signals.Stopping
+            service?.OnStarted,
+            signals.StoppingToken
         ).RunAsync(config);
     }
 }

@@ -34,20 +34,20 @@ internal sealed class NodeSyntax
         var setup = new SetupCommands(Options, environment, clock);
         Root = new RootCommand(Description)
         {
-            Options.Config,
-            OptionalConfig,
-            Options.Set,
-            Options.DataDir,
-            Crontab,
-            PrintConfig,
-            setup.Init(),
-            setup.Join(),
-            setup.AdminToken(),
+            Options.ConfigOption,
+            ConfigIfExistsOption,
+            Options.SetOption,
+            Options.DataDirOption,
+            CrontabOption,
+            PrintConfigOption,
+            setup.CreateInitCommand(),
+            setup.CreateJoinCommand(),
+            setup.CreateAdminTokenCommand(),
             CertifyVerb.Create(clock),
             new StoreCommands(Options, environment, clock).Create(),
             new ServiceCommands(Options, clock).Create(),
         };
-        foreach (var flag in Webhooks.SelectMany(hook => hook.Options))
+        foreach (var flag in WebhookFlags.SelectMany(hook => hook.Options))
             Root.Add(flag);
         // Without its own action, the root command would require a subcommand.
         Root.SetAction(_ => { });
@@ -58,18 +58,19 @@ internal sealed class NodeSyntax
 
     public NodeOptions Options { get; } = new();
 
-    public Option<string?> Crontab { get; } =
+    public Option<string?> CrontabOption { get; } =
         new("--crontab")
         {
             Description = "Watch and run one user crontab, and log its jobs' output (dcron.crontabs.file)",
             HelpName = "FILE",
         };
 
-    public Option<bool> PrintConfig { get; } =
+    public Option<bool> PrintConfigOption { get; } =
         new("--print-config") { Description = "Print the effective configuration and exit" };
 
-    public Option<string?> OptionalConfig { get; } =
+    public Option<string?> ConfigIfExistsOption { get; } =
         new("--config-if-exists") { Description = "Like --config, but optional after init or join", HelpName = "FILE" };
 
-    public DkronFlags[] Webhooks { get; } = [new("webhook", "after each run"), new("pre-webhook", "when a run starts")];
+    public DkronFlags[] WebhookFlags { get; } =
+    [new("webhook", "after each run"), new("pre-webhook", "when a run starts")];
 }

@@ -15,7 +15,7 @@ using Serilog.Events;
 // The crontab command, a shim and a PAM wrapper load neither the settings nor Akka.
 if (OperatingSystem.IsLinux() && CrontabProgram.IsInvokedAsCrontab())
     return await CrontabProgram.RunAsync(args);
-if (OperatingSystem.IsLinux() && args is [PamProgram.Verb])
+if (OperatingSystem.IsLinux() && args is [PamProgram.SubcommandName])
     return PamProgram.Run();
 if (!OperatingSystem.IsWindows())
     return args is [ShimProgram.Verb] ? ShimProgram.Run() : await RunAsync(args, null);
@@ -26,7 +26,7 @@ if (Console.IsOutputRedirected)
 
 // The second condition covers a manually installed service.
 var isService = args is [NodeService.FolderOption, ..] || WindowsServiceHelpers.IsWindowsService();
-return isService ? new NodeService(args, RunAsync).RunToEnd() : await RunAsync(args, null);
+return isService ? new NodeService(args, RunAsync).RunUntilStopped() : await RunAsync(args, null);
 
 static async Task<int> RunAsync(string[] args, Supervision? service)
 {
@@ -39,8 +39,10 @@ static async Task<int> RunAsync(string[] args, Supervision? service)
     if (call.ExitCode is { } ended)
         return (int)ended;
 
-    var load = () => NodeConfig.Load(call.Files, call.Settings, Environment.GetEnvironmentVariables());
-    var start = () => NodeConfig.LoadOrFallBack(call.Files, call.Settings, Environment.GetEnvironmentVariables());
+    var load = () =>
+        NodeConfig.Load(call.ConfigFilePaths, call.SettingOverrides, Environment.GetEnvironmentVariables());
+    var start = () =>
+        NodeConfig.LoadOrFallBack(call.ConfigFilePaths, call.SettingOverrides, Environment.GetEnvironmentVariables());
     NodeConfig config;
     try
     {
@@ -48,13 +50,13 @@ static async Task<int> RunAsync(string[] args, Supervision? service)
     }
     catch (ConfigException e)
     {
-        var priority = JournalLines.IsConnected(JournalLines.StandardError)
-            ? JournalLines.Prefix(LogEventLevel.Fatal)
+        var priority = SystemdJournalFormatter.IsConnectedToJournal(SystemdJournalFormatter.StderrDescriptor)
+            ? SystemdJournalFormatter.GetPriorityPrefix(LogEventLevel.Fatal)
             : "";
         Console.Error.WriteLine($"{priority}dcrond: invalid configuration:");
         foreach (var problem in e.Problems)
             Console.Error.WriteLine($"{priority}  {problem}");
-        return (int)NodeExitCode.Configuration;
+        return (int)NodeExitCode.ConfigurationError;
     }
 
     if (call.PrintConfig)
@@ -68,7 +70,7 @@ static async Task<int> RunAsync(string[] args, Supervision? service)
     if (FirstProcess.IsCurrentProcess)
         return await FirstProcess.RunNodeAsync(
             args,
-            adopts: DcronSettings.From(config.Hocon).Orphans == OrphanPolicy.Adopt
+            adopts: DcronSettings.FromConfig(config.Hocon).OrphanedCommandPolicy == OrphanPolicy.Adopt
         );
     return (int)await NodeProcess.RunAsync(config, load, start, hangUps, service);
 }

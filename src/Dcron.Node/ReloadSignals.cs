@@ -14,8 +14,8 @@ internal sealed class ReloadSignals : IDisposable
 
     private readonly Lock gate = new();
     private readonly List<PosixSignalRegistration> registrations = [];
-    private (Action Reload, ILogger Log)? node;
-    private bool isPending;
+    private (Action Reload, ILogger Log)? reloadHandler;
+    private bool isReloadPending;
 
     public ReloadSignals()
     {
@@ -23,37 +23,37 @@ internal sealed class ReloadSignals : IDisposable
         if (OperatingSystem.IsWindows())
             return;
         if (OperatingSystem.IsLinux())
-            registrations.Add(PosixSignalRegistration.Create(LinuxSigUsr1, OnUserSignal));
-        IgnoredSignals.Reset(IgnoredSignals.SigHup);
-        registrations.Add(PosixSignalRegistration.Create(PosixSignal.SIGHUP, OnHangUp));
+            registrations.Add(PosixSignalRegistration.Create(LinuxSigUsr1, OnSigUsr1));
+        IgnoredSignals.RestoreDefaultAction(IgnoredSignals.SigHup);
+        registrations.Add(PosixSignalRegistration.Create(PosixSignal.SIGHUP, OnSigHup));
     }
 
-    public void Attach(Action reload, ILogger log)
+    public void SetReloadHandler(Action reload, ILogger log)
     {
         lock (gate)
         {
-            node = (reload, log);
-            if (isPending)
+            reloadHandler = (reload, log);
+            if (isReloadPending)
                 reload();
         }
     }
 
     public void Dispose() => registrations.ForEach(registration => registration.Dispose());
 
-    private void OnHangUp(PosixSignalContext signal)
+    private void OnSigHup(PosixSignalContext signal)
     {
         signal.Cancel = true;
         lock (gate)
         {
-            isPending = node is null;
-            node?.Reload();
+            isReloadPending = reloadHandler is null;
+            reloadHandler?.Reload();
         }
     }
 
-    private void OnUserSignal(PosixSignalContext signal)
+    private void OnSigUsr1(PosixSignalContext signal)
     {
         signal.Cancel = true;
         lock (gate)
-            node?.Log.Information("Ignoring SIGUSR1. Send SIGHUP to reload the configuration");
+            reloadHandler?.Log.Information("Ignoring SIGUSR1. Send SIGHUP to reload the configuration");
     }
 }

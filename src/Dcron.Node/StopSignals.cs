@@ -13,7 +13,7 @@ internal sealed class StopSignals : IDisposable
     private readonly PosixSignalRegistration[] registrations;
     private readonly ILogger log;
     private readonly Func<bool> mayRestart;
-    private int interrupts;
+    private int interruptCount;
 
     /// <param name="service">Cancelled when Windows stops the service, for which there is no signal.</param>
     public StopSignals(ILogger log, Func<bool> mayRestart, CancellationToken service)
@@ -35,7 +35,7 @@ internal sealed class StopSignals : IDisposable
     }
 
     /// <summary>Canceled when the process must stop.</summary>
-    public CancellationToken Stopping => stopSource.Token;
+    public CancellationToken StoppingToken => stopSource.Token;
 
     /// <summary>The stop came from SIGUSR2, so a new process is about to replace this one.</summary>
     public bool IsRestart { get; private set; }
@@ -65,7 +65,7 @@ internal sealed class StopSignals : IDisposable
     private void OnInterrupt(PosixSignalContext signal)
     {
         OnStopSignal(signal);
-        if (Interlocked.Increment(ref interrupts) < 2)
+        if (Interlocked.Increment(ref interruptCount) < 2)
             return;
         log.Warning("dcrond is exiting immediately: received a second interrupt");
         Environment.Exit((int)NodeExitCode.Interrupted);

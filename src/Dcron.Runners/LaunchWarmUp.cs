@@ -15,7 +15,7 @@ public static class LaunchWarmUp
     public static async Task<RunEnd> RunAsync(RunnerSet runners, string node, int outputLimit, TimeProvider clock)
     {
         var now = clock.Now();
-        var id = new AttemptId(new ExecutionId(JobId.Of("warm-up"), now, ""), node, 1);
+        var id = new AttemptId(new ExecutionId(JobId.Parse("warm-up"), now, ""), node, 1);
         var work = new ShellWork { Command = "exit 0" };
         var ledger = new ExecutorLedger();
         ledger.Arm(

@@ -20,19 +20,19 @@ namespace Dcron.Runners;
 /// </summary>
 public sealed class RunnerSet
 {
-    private readonly FrozenDictionary<string, IWorkRunner> byKind;
+    private readonly FrozenDictionary<string, IWorkRunner> runnersByKind;
 
     /// <exception cref="ArgumentException">Two runners claim one kind.</exception>
     public RunnerSet(params IReadOnlyCollection<IWorkRunner> runners) =>
-        byKind = runners.ToFrozenDictionary(r => r.Kind);
+        runnersByKind = runners.ToFrozenDictionary(r => r.Kind);
 
     /// <summary>Creates the runners for all work kinds that need no connector.</summary>
-    public static RunnerSet All() => All(NodeRules.Default);
+    public static RunnerSet CreateWithAllRunners() => CreateWithAllRunners(NodeRules.Default);
 
-    public static RunnerSet All(NodeRules rules, params IEnumerable<IConnector> connectors) =>
-        All(rules, connectors, shims: null);
+    public static RunnerSet CreateWithAllRunners(NodeRules rules, params IEnumerable<IConnector> connectors) =>
+        CreateWithAllRunners(rules, connectors, shims: null);
 
-    public static RunnerSet All(NodeRules rules, IEnumerable<IConnector> connectors, Shims? shims) =>
+    public static RunnerSet CreateWithAllRunners(NodeRules rules, IEnumerable<IConnector> connectors, Shims? shims) =>
         new([
             new NoopRunner(),
             new ShellRunner(shims),
@@ -43,7 +43,7 @@ public sealed class RunnerSet
         {
             Rules = rules,
             Shims = shims,
-            MeasureOpenFiles = needed => FileDescriptors.MeasureWith(shims?.OwnPid, needed),
+            MeasureOpenFiles = needed => FileDescriptors.MeasureNodeAndShim(shims?.CurrentShimPid, needed),
         };
 
     /// <summary>A reload replaces the rules. A running attempt keeps those from its start.</summary>
@@ -56,34 +56,37 @@ public sealed class RunnerSet
     /// Runs an attempt's set-up. Tests that advance a fake clock replace it, since that clock would not wait for
     /// another thread.
     /// </summary>
-    internal Func<Run, Func<WorkSpec>, CancellationToken, Task<WorkSpec>> SetUp { get; init; } = SetUpStep.RunAsync;
+    internal Func<Run, Func<WorkSpec>, CancellationToken, Task<WorkSpec>> RunSetUpStep { get; init; } =
+        SetUpStep.RunAsync;
 
     /// <summary>
     /// Given the descriptors that a fully loaded executor needs, returns the open file usage, or null if the limit is
     /// not at risk.
     /// </summary>
-    public Func<long, OpenFiles?> MeasureOpenFiles { get; init; } = FileDescriptors.Measure;
+    public Func<long, OpenFiles?> MeasureOpenFiles { get; init; } = FileDescriptors.MeasureIfNearLimit;
 
-    public IEnumerable<string> Kinds => byKind.Keys.Order(StringComparer.Ordinal);
+    public IEnumerable<string> Kinds => runnersByKind.Keys.Order(StringComparer.Ordinal);
 
     /// <summary>Never throws. An unknown work kind or a runner's exception fails the attempt.</summary>
     public ValueTask<RunEnd> RunAsync(Run run, CancellationToken stop)
     {
         var kind = run.Attempt.Work.Kind;
-        if (!byKind.TryGetValue(kind, out var runner))
+        if (!runnersByKind.TryGetValue(kind, out var runner))
             return new(RunEnd.Failed(WhyNoRunner(run, kind)));
 
         try
         {
             var rules = Rules;
-            rules.Allow.CheckJob(run.Attempt);
+            rules.Policy.CheckJob(run.Attempt);
             // A no-op runs on the actor's thread and needs no further checks.
             if (run.Attempt.Work is NoopWork)
-                return Guard(runner.RunAsync(run, stop), run);
+                return CatchAsFailure(runner.RunAsync(run, stop), run);
 
             var ruled = run with { Rules = rules };
-            return GuardAsync(
-                NeedsSetUp(run.Attempt) ? SetUpAndRunAsync(runner, ruled, stop) : RunPlainAsync(runner, ruled, stop),
+            return CatchAsFailureAsync(
+                NeedsSetUp(run.Attempt)
+                    ? SetUpAndRunAsync(runner, ruled, stop)
+                    : RunWithoutSetUpAsync(runner, ruled, stop),
                 run
             );
         }
@@ -109,9 +112,9 @@ public sealed class RunnerSet
             }
         || SecretReferences.MayContainReference(http);
 
-    private static ValueTask<RunEnd> RunPlainAsync(IWorkRunner runner, Run run, CancellationToken stop)
+    private static ValueTask<RunEnd> RunWithoutSetUpAsync(IWorkRunner runner, Run run, CancellationToken stop)
     {
-        run.Rules.Allow.CheckWork(run.Attempt);
+        run.Rules.Policy.CheckWork(run.Attempt);
         return runner.RunAsync(run, stop);
     }
 
@@ -121,28 +124,28 @@ public sealed class RunnerSet
     {
         var secrets = new Dictionary<string, string>();
         IReadOnlyList<OutputFile> files = [];
-        var work = await SetUp(run, CheckAndResolve, stop);
+        var work = await RunSetUpStep(run, CheckAndResolve, stop);
         var resolved = run with
         {
             Attempt = run.Attempt with { Work = work },
             UnresolvedWork = run.Attempt.Work,
             OutputFiles = files,
         };
-        foreach (var (name, value) in SecretInputs(run.Attempt))
+        foreach (var (name, value) in GetSecretInputs(run.Attempt))
             secrets[name] = value;
-        var forms = SecretForms.Generate(secrets.Values.Concat(LiteralSecrets(work)));
+        var forms = SecretForms.Generate(secrets.Values.Concat(GetLiteralSecrets(work)));
         if (runner is ShellRunner shell)
-            forms = [.. forms, .. shell.InheritedSecrets(run)];
+            forms = [.. forms, .. shell.GetInheritedSecrets(run)];
         if (secrets.Count == 0 && forms.Length == 0)
             return await runner.RunAsync(resolved, stop);
         return await RunMaskedAsync(runner, resolved, Masking.Create(forms, secrets), stop);
 
         WorkSpec CheckAndResolve()
         {
-            run.Rules.Allow.CheckWork(run.Attempt);
+            run.Rules.Policy.CheckWork(run.Attempt);
             if (!run.Attempt.CopyOutput.IsEmpty)
-                files = OutputFile.AllForAttempt(run.Attempt, run.Rules.Allow);
-            if (run.Cron is { MayUseSecrets: false })
+                files = OutputFile.AllForAttempt(run.Attempt, run.Rules.Policy);
+            if (run.CronLaunch is { MayUseSecrets: false })
                 return run.Attempt.Work;
             return SecretReferences.Resolve(run.Attempt.Work, name =>
                 secrets.GetValueOrDefault(name) ?? (secrets[name] = run.Rules.Secrets.Read(name, run.Attempt, run.Node))
@@ -151,7 +154,7 @@ public sealed class RunnerSet
     }
 
     // The request has the input names and the work has their values. The prefix separates them from the node's secrets.
-    private static IEnumerable<(string Name, string Value)> SecretInputs(ArmedAttempt attempt) =>
+    private static IEnumerable<(string Name, string Value)> GetSecretInputs(ArmedAttempt attempt) =>
         from variable in attempt.Request?.Overrides.SecretInputs ?? []
         let value = (attempt.Work as ShellWork)?.Environment.GetValueOrDefault(variable) ?? ""
         where value.Length > 0
@@ -159,7 +162,7 @@ public sealed class RunnerSet
 
     // Literal passwords in the job or the run's inputs. Viewers must not see them, but a shell or a server may echo
     // them.
-    private static IEnumerable<string> LiteralSecrets(WorkSpec work) =>
+    private static IEnumerable<string> GetLiteralSecrets(WorkSpec work) =>
         work switch
         {
             ShellWork shell => SecretForms.GetSensitiveValues(shell.Environment),
@@ -176,22 +179,22 @@ public sealed class RunnerSet
         CancellationToken stop
     )
     {
-        run.Output.BeginMasking(new SecretMask(masking.Forms));
-        var end = await GuardAsync(StartAsync(), run);
+        run.Output.BeginMasking(new SecretMask(masking.EncodedSecrets));
+        var end = await CatchAsFailureAsync(StartAsync(), run);
         run.Output.EndMasking();
         // For shell work the supervisor appends the notice, because this process may exit before the command does.
         if (runner is not ShellRunner)
-            run.Output.Append(masking.Notice);
-        return end with { Reason = SecretMask.Hide(masking.Forms, end.Reason) };
+            run.Output.Append(masking.UnmaskedSecretsNotice);
+        return end with { Reason = SecretMask.MaskText(masking.EncodedSecrets, end.Reason) };
 
         // Async, so that a synchronous exception from the runner is masked too.
         async ValueTask<RunEnd> StartAsync() => await runner.RunAsync(run with { Masking = masking }, stop);
     }
 
-    private static ValueTask<RunEnd> Guard(ValueTask<RunEnd> running, Run run) =>
-        running.IsCompletedSuccessfully ? running : GuardAsync(running, run);
+    private static ValueTask<RunEnd> CatchAsFailure(ValueTask<RunEnd> running, Run run) =>
+        running.IsCompletedSuccessfully ? running : CatchAsFailureAsync(running, run);
 
-    private static async ValueTask<RunEnd> GuardAsync(ValueTask<RunEnd> running, Run run)
+    private static async ValueTask<RunEnd> CatchAsFailureAsync(ValueTask<RunEnd> running, Run run)
     {
         try
         {

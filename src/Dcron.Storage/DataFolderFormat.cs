@@ -9,7 +9,7 @@ public static class DataFolderFormat
     private const int SupportedFormat = 1;
 
     /// <exception cref="StartException">The directory was written by a newer release.</exception>
-    public static void Check(string dataDir)
+    public static void EnsureSupported(string dataDir)
     {
         var path = Path.Combine(dataDir, "format");
         try
@@ -21,14 +21,14 @@ public static class DataFolderFormat
             )
                 return;
             throw new StartException(
-                NodeExitCode.Store,
+                NodeExitCode.StoreUnavailable,
                 $"The data directory {dataDir} has format {found}, written by a newer dcrond. This release supports format {SupportedFormat} and has changed nothing. "
                     + "Run the newer release, or use a different dcron.data-dir."
             );
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new StartException(NodeExitCode.Store, $"{path} cannot be read: {e.Message}", e);
+            throw new StartException(NodeExitCode.StoreUnavailable, $"{path} cannot be read: {e.Message}", e);
         }
     }
 }

@@ -41,9 +41,9 @@ public static class StoreCheck
     {
         var warnings = new HashSet<string>(StringComparer.Ordinal);
         if (config.Journal is { IsSqlite: true } || config.History is { IsSqlite: true })
-            CreateFolder(config.DataDir);
+            CreateDataDirectory(config.DataDir);
         // Skip a managed etcd: startup has already waited for it, and it can be repaired only while the node runs.
-        if (config.Etcd is { Managed: null } etcd)
+        if (config.Etcd is { ManagedSettings: null } etcd)
             await CheckEtcdAsync(etcd, cancel);
         if (config.Journal is { } journal && await CheckDatabaseAsync(journal, "journal", cancel) is { } ofJournal)
             warnings.Add(ofJournal);
@@ -57,7 +57,7 @@ public static class StoreCheck
     {
         for (var cause = fault; cause is not null; cause = cause.InnerException)
             if (cause is StartLedgerException)
-                return new StartException(NodeExitCode.Store, cause.Message, fault);
+                return new StartException(NodeExitCode.StoreUnavailable, cause.Message, fault);
         return null;
     }
 
@@ -67,16 +67,16 @@ public static class StoreCheck
         {
             foreach (var target in CopyTarget.ForStorage(config, withHistory: true))
             {
-                if (await target.ReadMarkAsync(cancel) is { } source)
+                if (await target.ReadCopyMarkerAsync(cancel) is { } source)
                     throw new StartException(
-                        NodeExitCode.Store,
+                        NodeExitCode.StoreUnavailable,
                         $"{target.Location} contains an incomplete copy of {source}. Run 'dcron store copy' on that node again."
                     );
             }
         }
         catch (Exception e) when (e is StoreUnavailableException or EtcdException)
         {
-            throw new StartException(NodeExitCode.Store, e.Message, e);
+            throw new StartException(NodeExitCode.StoreUnavailable, e.Message, e);
         }
     }
 
@@ -89,18 +89,18 @@ public static class StoreCheck
         {
             var own = config.Hocon.GetString("dcron.cluster.name");
             if (
-                (await store.HeartbeatAndReadAsync(own: null, cancel)).List is { Members.IsEmpty: false } found
+                (await store.HeartbeatAndReadAsync(own: null, cancel)).Table is { Members.IsEmpty: false } found
                 && found.Name != own
             )
                 throw new StartException(
-                    NodeExitCode.Store,
+                    NodeExitCode.StoreUnavailable,
                     $"{store.Description}: {MemberList.DescribeClusterMismatch(found.Name, own)}."
                 );
         }
         catch (Exception e) when (e is DbException or EtcdException or TimeoutException)
         {
             throw new StartException(
-                NodeExitCode.Store,
+                NodeExitCode.StoreUnavailable,
                 $"Cannot read the membership table ({store.Description}): {e.Message}",
                 e
             );
@@ -123,7 +123,7 @@ public static class StoreCheck
         }
         catch (StoreUnavailableException e)
         {
-            throw new StartException(NodeExitCode.Store, e.Message, e);
+            throw new StartException(NodeExitCode.StoreUnavailable, e.Message, e);
         }
     }
 
@@ -134,7 +134,7 @@ public static class StoreCheck
         var health = await EtcdHealth.CheckAsync(etcd.Settings, cancel);
         if (health.Condition == EtcdCondition.Unhealthy)
             throw new StartException(
-                NodeExitCode.Store,
+                NodeExitCode.StoreUnavailable,
                 $"The {(etcd.HasJournal ? "journal" : "history")} in etcd cannot be used. {health.Description}"
             );
     }
@@ -158,7 +158,7 @@ public static class StoreCheck
         }
     }
 
-    private static void CreateFolder(string folder)
+    private static void CreateDataDirectory(string folder)
     {
         try
         {
@@ -167,7 +167,7 @@ public static class StoreCheck
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             throw new StartException(
-                NodeExitCode.Store,
+                NodeExitCode.StoreUnavailable,
                 $"Cannot create the data directory {folder}: {e.Message.TrimEnd('.')}. Set dcron.data-dir to a directory that this user can write to.",
                 e
             );
@@ -179,7 +179,7 @@ public static class StoreCheck
         try
         {
             if (store.IsSqlite)
-                SqliteFiles.Prepare(GetSqlitePath(store));
+                SqliteFiles.PrepareDatabaseFile(GetSqlitePath(store));
             // Without pooling, so that the next attempt sees a file that was replaced or made writable.
             await using DbConnection connection = store.IsSqlite
                 ? new SqliteConnection(
@@ -198,7 +198,7 @@ public static class StoreCheck
             if (what == "history")
                 return null;
             throw new StartException(
-                NodeExitCode.Store,
+                NodeExitCode.StoreUnavailable,
                 $"The journal cannot be opened: {GetSqlitePath(store)} is corrupt. Stop the node, and move that file away with its -wal and -shm files. "
                     + "Then copy in a backup of it and run 'dcrond store mark-restored', or start without jobs and tokens and run 'dcron backup restore'.",
                 e
@@ -208,7 +208,7 @@ public static class StoreCheck
             when (e.SqliteErrorCode is SQLitePCL.raw.SQLITE_READONLY or SQLitePCL.raw.SQLITE_CANTOPEN)
         {
             throw new StartException(
-                NodeExitCode.Store,
+                NodeExitCode.StoreUnavailable,
                 $"The {what} cannot be opened: {GetSqlitePath(store)} is not writable. Check that its file system is mounted read-write, "
                     + $"and that user '{Environment.UserName}' owns the file and its directory. {e.Message}",
                 e
@@ -219,7 +219,7 @@ public static class StoreCheck
             when (e.SqliteExtendedErrorCode is SQLitePCL.raw.SQLITE_FULL or SQLitePCL.raw.SQLITE_IOERR_SHMSIZE)
         {
             throw new StartException(
-                NodeExitCode.Store,
+                NodeExitCode.StoreUnavailable,
                 $"The {what} cannot be opened: the disk of {GetSqlitePath(store)} is full. Free up space and start the node again.",
                 e
             );
@@ -227,8 +227,8 @@ public static class StoreCheck
         catch (Exception e) when (e is DbException or ArgumentException or IOException or TimeoutException)
         {
             throw new StartException(
-                NodeExitCode.Store,
-                $"The {what} cannot be opened ({store.Provider}, {Redaction.HideInConnectionString(store.ConnectionString)}): {e.Message}",
+                NodeExitCode.StoreUnavailable,
+                $"The {what} cannot be opened ({store.Provider}, {Redaction.RedactConnectionString(store.ConnectionString)}): {e.Message}",
                 e
             );
         }

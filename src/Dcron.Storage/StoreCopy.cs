@@ -20,9 +20,9 @@ public sealed class StoreCopy(StorageOptions config, TextWriter output)
 {
     private static readonly TimeSpan EtcdStartupTimeout = TimeSpan.FromMinutes(1);
 
-    private readonly SqliteFolder folder = new(config.DataDir);
+    private readonly SqliteFolder sqliteFolder = new(config.DataDir);
 
-    private string Source => $"{config.DataDir} of node {config.Name}";
+    private string SourceDescription => $"{config.DataDir} of node {config.NodeName}";
 
     /// <exception cref="StartException">The migration failed. The message gives the remedy.</exception>
     public async Task RunAsync(CancellationToken cancel)
@@ -30,7 +30,7 @@ public sealed class StoreCopy(StorageOptions config, TextWriter output)
         CheckPreconditions();
         try
         {
-            await using var journal = folder.OpenExclusive();
+            await using var journal = sqliteFolder.OpenExclusive();
             var withHistory = HistoryCopy.IsNeeded(config);
             if (withHistory)
                 await HistoryCopy.PrepareAsync(config, cancel);
@@ -41,22 +41,22 @@ public sealed class StoreCopy(StorageOptions config, TextWriter output)
                 output.WriteLine(warning);
 
             var targets = CopyTarget.ForStorage(config, withHistory);
-            if (folder.MovedTo is null)
+            if (sqliteFolder.MigrationTarget is null)
             {
                 await ClaimTargetsAsync(targets, cancel);
                 await CopyAsync(journal, withHistory, cancel);
-                folder.MarkMigrated(targets[0].Location);
+                sqliteFolder.MarkMigrated(targets[0].Location);
             }
-            else if (folder.MovedTo != targets[0].Location || await targets[0].IsEmptyAsync(cancel))
+            else if (sqliteFolder.MigrationTarget != targets[0].Location || await targets[0].IsEmptyAsync(cancel))
             {
-                throw StoreError(
-                    $"This node was already migrated to {folder.MovedTo}. To copy its old SQLite data again, delete {folder.MovedMarker}."
+                throw CreateStoreError(
+                    $"This node was already migrated to {sqliteFolder.MigrationTarget}. To copy its old SQLite data again, delete {sqliteFolder.MigratedMarkerFile}."
                 );
             }
 
             foreach (var target in targets.Reverse())
-                await target.UnmarkAsync(CancellationToken.None);
-            output.WriteLine($"{config.Name} was migrated to {folder.MovedTo}.");
+                await target.DeleteCopyMarkerAsync(CancellationToken.None);
+            output.WriteLine($"{config.NodeName} was migrated to {sqliteFolder.MigrationTarget}.");
             output.WriteLine(
                 $"Start dcrond with these settings. The original data remains in {config.DataDir} but is no longer used."
             );
@@ -71,21 +71,21 @@ public sealed class StoreCopy(StorageOptions config, TextWriter output)
             )
         {
             throw new StartException(
-                NodeExitCode.Store,
+                NodeExitCode.StoreUnavailable,
                 $"{e.Message}\nThe copy is incomplete, and the SQLite data is intact. Fix the error and run the copy again.",
                 e
             );
         }
     }
 
-    private static StartException StoreError(string message) => new(NodeExitCode.Store, message);
+    private static StartException CreateStoreError(string message) => new(NodeExitCode.StoreUnavailable, message);
 
     private void CheckPreconditions()
     {
         if (!config.IsScheduler || config.Journal is { IsSqlite: true })
         {
             throw new StartException(
-                NodeExitCode.Configuration,
+                NodeExitCode.ConfigurationError,
                 $"""
                 These settings do not specify a target store. Give the node the scheduler role and one of the following, then run the copy again:
                   managed etcd    {ManagedEtcdKeys.RunKey} = on
@@ -95,20 +95,20 @@ public sealed class StoreCopy(StorageOptions config, TextWriter output)
             );
         }
 
-        if (!File.Exists(folder.Journal))
+        if (!File.Exists(sqliteFolder.JournalFile))
             throw new StartException(
-                NodeExitCode.Configuration,
-                $"{folder.Journal} does not exist or is not readable by this user. Specify the node's data directory with --data-dir."
+                NodeExitCode.ConfigurationError,
+                $"{sqliteFolder.JournalFile} does not exist or is not readable by this user. Specify the node's data directory with --data-dir."
             );
     }
 
     private async Task<ManagedEtcd?> StartEtcdAsync()
     {
-        if (config.Etcd?.Managed is { } managed && !File.Exists(managed.Folder.Members))
+        if (config.Etcd?.ManagedSettings is { } managed && !File.Exists(managed.Folder.MembersFile))
         {
             var grant = StoreSetup.CreateInitialGrant();
-            await StoreSetup.CheckAsync(config, grant);
-            StoreSetup.Write(config, grant);
+            await StoreSetup.EnsureMemberCanRunAsync(config, grant);
+            StoreSetup.SaveGrant(config, grant);
         }
 
         return await ManagedEtcd.StartAsync(config, Revocations.From(config), Logger.None, TimeProvider.System);
@@ -124,8 +124,8 @@ public sealed class StoreCopy(StorageOptions config, TextWriter output)
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
-            throw StoreError(
-                $"Nothing was copied. {config.Etcd!.Managed!.Known.Report?.Text} See the etcd log in {config.Etcd.Managed.Folder.Log}."
+            throw CreateStoreError(
+                $"Nothing was copied. {config.Etcd!.ManagedSettings!.KnownEtcdMembers.LatestReport?.Text} See the etcd log in {config.Etcd.ManagedSettings.Folder.LogFile}."
             );
         }
     }
@@ -134,20 +134,22 @@ public sealed class StoreCopy(StorageOptions config, TextWriter output)
     {
         foreach (var target in targets)
         {
-            var mark = await target.ReadMarkAsync(cancel);
+            var mark = await target.ReadCopyMarkerAsync(cancel);
             if (mark is null && !await target.IsEmptyAsync(cancel))
-                throw StoreError(
-                    $"{target.Location} is not empty, and stores cannot be merged. {target.HowToEmpty}, and run the copy before any node starts on it."
+                throw CreateStoreError(
+                    $"{target.Location} is not empty, and stores cannot be merged. {target.RemedyIfNotEmpty}, and run the copy before any node starts on it."
                 );
-            if (mark == Source)
+            if (mark == SourceDescription)
                 output.WriteLine($"An earlier copy to {target.Location} was incomplete; starting over.");
         }
 
         foreach (var target in targets)
         {
-            await target.MarkAsync(Source, cancel);
-            if (await target.ReadMarkAsync(cancel) is var mark && mark != Source)
-                throw StoreError($"{target.Location} contains an incomplete copy of {mark}. {target.HowToEmpty}.");
+            await target.WriteCopyMarkerAsync(SourceDescription, cancel);
+            if (await target.ReadCopyMarkerAsync(cancel) is var mark && mark != SourceDescription)
+                throw CreateStoreError(
+                    $"{target.Location} contains an incomplete copy of {mark}. {target.RemedyIfNotEmpty}."
+                );
             // The node may have run since an earlier copy, so discard all of that copy's data.
             await target.ClearAsync(cancel);
         }
@@ -164,10 +166,10 @@ public sealed class StoreCopy(StorageOptions config, TextWriter output)
         foreach (var part in parts)
         {
             output.WriteLine($"Copying the {part.Name}");
-            await part.WriteAsync(cancel);
+            await part.CopyAsync(cancel);
         }
 
         foreach (var part in parts)
-            output.WriteLine($"Verified the {part.Name}: {await part.CheckAsync(cancel)}");
+            output.WriteLine($"Verified the {part.Name}: {await part.VerifyAsync(cancel)}");
     }
 }

@@ -6,7 +6,7 @@ namespace Dcron.Ui;
 /// <summary>The root HTML document of the web UI.</summary>
 public sealed partial class App
 {
-    private Viewer viewer = Viewer.Unknown;
+    private Viewer viewer = Viewer.Default;
 
     [CascadingParameter]
     private HttpContext? Http { get; set; }

@@ -21,7 +21,7 @@ public static class DcronUi
     /// It is created with owner-only access.</param>
     public static IServiceCollection AddDcronUi(this IServiceCollection services, string keys)
     {
-        services.AddDataProtection().SetApplicationName("dcron").PersistKeysToFileSystem(PrivateFolder(keys));
+        services.AddDataProtection().SetApplicationName("dcron").PersistKeysToFileSystem(CreatePrivateDirectory(keys));
         // A pasted crontab or script arrives as a single SignalR message.
         services
             .AddRazorComponents()
@@ -96,7 +96,7 @@ public static class DcronUi
         return app;
     }
 
-    private static DirectoryInfo PrivateFolder(string path)
+    private static DirectoryInfo CreatePrivateDirectory(string path)
     {
         PrivateFile.CreateFolder(path);
         return new DirectoryInfo(path);

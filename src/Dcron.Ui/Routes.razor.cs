@@ -18,7 +18,7 @@ public sealed partial class Routes : IDisposable
     private bool hasSessionEnded;
 
     [Parameter, EditorRequired]
-    public Viewer Viewer { get; set; } = Viewer.Unknown;
+    public Viewer Viewer { get; set; } = Viewer.Default;
 
     private Viewer ViewerWithCallerName =>
         CallerContext.Caller is { Kind: not CallerKind.Anonymous, Name: var name }
@@ -46,7 +46,7 @@ public sealed partial class Routes : IDisposable
             ?? throw new InvalidOperationException($"{page.Name} names no right.");
         try
         {
-            CallerContext.Demand(
+            CallerContext.RequirePermission(
                 right,
                 new Change("request", $"page/{page.Name[..^"Page".Length].ToLowerInvariant()}")
             );

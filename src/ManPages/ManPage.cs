@@ -7,8 +7,8 @@ namespace Dcron.ManPages;
 /// <summary>
 /// Implements the <c>[man]</c> directive, which prints a man page generated from the same commands as the help.
 /// </summary>
-/// <param name="exampleOf">Returns a command's example, or null if it has none.</param>
-internal sealed class ManPage(string program, int section, string summary, Func<Command, string?> exampleOf)
+/// <param name="getExample">Returns a command's example, or null if it has none.</param>
+internal sealed class ManPage(string programName, int section, string summary, Func<Command, string?> getExample)
     : SynchronousCommandLineAction
 {
     public override bool ClearsParseErrors => true;
@@ -21,15 +21,15 @@ internal sealed class ManPage(string program, int section, string summary, Func<
         var page = parseResult.InvocationConfiguration.Output;
         page.WriteLine(
             $"""
-            .TH {program.ToUpperInvariant()} {section} "" "Dcron {typeof(ManPage).Assembly.GetName().Version!.ToString(
+            .TH {programName.ToUpperInvariant()} {section} "" "Dcron {typeof(ManPage).Assembly.GetName().Version!.ToString(
                 fieldCount: 3
             )}"
             .nh
             .ad l
             .SH NAME
-            {program} \- {summary}
+            {programName} \- {summary}
             .SH SYNOPSIS
-            .B {program}
+            .B {programName}
             [COMMAND] [OPTIONS]
             .SH DESCRIPTION
             {EscapeRoff(root.Description)}
@@ -38,7 +38,7 @@ internal sealed class ManPage(string program, int section, string summary, Func<
         );
         WriteParameters(page, root);
         page.WriteLine(".SH COMMANDS");
-        WriteCommands(page, root, program);
+        WriteCommands(page, root, programName);
         page.WriteLine(".SH SEE ALSO\ndcron(1), dcrond(8), crontab(5), and the manual in /usr/share/doc/dcron");
         return 0;
     }
@@ -47,10 +47,10 @@ internal sealed class ManPage(string program, int section, string summary, Func<
     {
         foreach (var command in parent.Subcommands.Where(command => !command.Hidden))
         {
-            string[] call = [path, command.Name, .. command.Arguments.Select(Usage)];
+            string[] call = [path, command.Name, .. command.Arguments.Select(FormatArgumentUsage)];
             page.WriteLine($".SS {EscapeRoff(string.Join(' ', call))}\n{EscapeRoff(command.Description)}");
             WriteParameters(page, command);
-            if (exampleOf(command) is { } example)
+            if (getExample(command) is { } example)
                 page.WriteLine($".TP\nExample:\n{EscapeRoff(example)}");
             WriteCommands(page, command, $"{path} {command.Name}");
         }
@@ -75,7 +75,7 @@ internal sealed class ManPage(string program, int section, string summary, Func<
         }
     }
 
-    private static string Usage(Argument argument)
+    private static string FormatArgumentUsage(Argument argument)
     {
         var name = argument.Arity.MaximumNumberOfValues > 1 ? argument.Name + "..." : argument.Name;
         return argument.Arity.MinimumNumberOfValues == 0 ? $"[{name}]" : name;

@@ -46,13 +46,13 @@ public sealed class AlertsApiSpec : ApiSpec
     public async Task Hides_other_teams_jobs_from_a_caller_with_a_label_scope()
     {
         using var access = new CallerContext(
-            new AccessSettings(Required: true),
+            new AccessSettings(IsAuthenticationRequired: true),
             Host.Client.Tokens.Copy,
             Host.Client.Tokens.Clock
         );
         access.SetCaller(new Caller(CallerKind.Person, "web", Role.Viewer, [new("team", "web")]), "127.0.0.1", "ui");
 
-        var shown = await new AlertService(access, new FakeAlerts(), TimeProvider.System).ShowAsync(
+        var shown = await new AlertService(access, new FakeAlerts(), TimeProvider.System).GetAlertsAsync(
             null,
             null,
             10,
@@ -70,7 +70,7 @@ public sealed class AlertsApiSpec : ApiSpec
     public async Task A_caller_with_a_label_scope_silences_and_acknowledges_only_their_own_jobs()
     {
         using var access = new CallerContext(
-            new AccessSettings(Required: true),
+            new AccessSettings(IsAuthenticationRequired: true),
             Host.Client.Tokens.Copy,
             Host.Client.Tokens.Clock
         );

@@ -27,7 +27,7 @@ public sealed class BackfillApiSpec : ApiSpec
             )
         );
         var command = Assert.IsType<JobCommand.Backfill>(Client.Commands.Last());
-        Assert.Equal((3, 4L, 2), (command.MaxParallel, command.Revision, command.Due.Length));
+        Assert.Equal((3, 4L, 2), (command.MaxParallel, command.Revision, command.DueTimes.Length));
         Assert.Matches("^b[0-9a-f]{8}$", command.Id);
     }
 
@@ -136,10 +136,10 @@ public sealed class BackfillApiSpec : ApiSpec
     {
         await Host.PutJobAsync("backup", Backup);
         Client.SetJob(
-            (await Client.FindJobAsync(JobId.Of("backup"), CancellationToken.None))! with
+            (await Client.FindJobAsync(JobId.Parse("backup"), CancellationToken.None))! with
             {
                 Revision = 4,
-                Cursor = FakeClient.Now.AddHours(1),
+                ScheduleCursor = FakeClient.Now.AddHours(1),
             }
         );
         Client.Plan = new BackfillPlan(

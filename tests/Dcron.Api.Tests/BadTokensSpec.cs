@@ -25,10 +25,12 @@ public sealed class BadTokensSpec : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        host = await ApiHost.StartWithClientAsync(new FakeClient { Access = new AccessSettings(Required: true) });
+        host = await ApiHost.StartWithClientAsync(
+            new FakeClient { Access = new AccessSettings(IsAuthenticationRequired: true) }
+        );
         var request = new TokenRequest("ci", Role.Viewer, [], TimeSpan.FromHours(1));
         await Tokens.SendAsync(
-            new TokenCommand.Create(Caller.Anonymous, validToken.Id, validToken.Hash, request),
+            new TokenCommand.Create(Caller.Anonymous, validToken.Id, validToken.SecretHash, request),
             default
         );
     }
@@ -62,9 +64,9 @@ public sealed class BadTokensSpec : IAsyncLifetime
             "mistyped" => validToken.Text.Replace(validToken.Id, "000000000000"),
             "foreign" => Token.New("api", null).Text,
             "guessed" => (Token.New("api", null) with { Id = validToken.Id }).Text,
-            "hash" => (validToken with { Secret = validToken.Hash[..32] }).Text,
+            "hash" => (validToken with { Secret = validToken.SecretHash[..32] }).Text,
             "other kind" => (validToken with { Kind = "web" }).Text,
-            "invitation" => Token.New(Token.Join, null).Text,
+            "invitation" => Token.New(Token.JoinKind, null).Text,
             _ => validToken.Text,
         };
 
@@ -147,7 +149,7 @@ public sealed class BadTokensSpec : IAsyncLifetime
         Tokens.Clock.Advance(TimeSpan.FromMinutes(1));
 
         Assert.True(access.CredentialsExpired.IsCancellationRequested);
-        Assert.True(Assert.Throws<RefusalException>(() => access.Demand(Right.See)).IsUnauthenticated);
+        Assert.True(Assert.Throws<RefusalException>(() => access.RequirePermission(Right.See)).IsUnauthenticated);
     }
 
     [Fact]

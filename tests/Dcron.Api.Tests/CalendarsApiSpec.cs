@@ -145,7 +145,7 @@ public sealed class CalendarsApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Never_empties_a_calendar_by_an_import()
+    public async Task Rejects_an_import_that_would_leave_the_calendar_without_dates()
     {
         await PutAsync("holidays", Holidays);
         var sent = Client.CalendarCommands.Count;
@@ -183,12 +183,12 @@ public sealed class CalendarsApiSpec : ApiSpec
     [Fact]
     public async Task Shows_the_next_due_times_with_jitter_and_marks_excluded_ones()
     {
-        var calendar = new CalendarDefinition { Name = CalendarId.Of("c"), Weekly = [DayOfWeek.Wednesday] };
+        var calendar = new CalendarDefinition { Name = CalendarId.Parse("c"), Weekly = [DayOfWeek.Wednesday] };
         await Host.PutJobAsync(
             "a",
             """{"schedule": "@daily", "work": {"kind": "noop"}, "calendars": ["c"], "jitter": "5m"}"""
         );
-        var view = (await Client.FindJobAsync(JobId.Of("a"), default))!;
+        var view = (await Client.FindJobAsync(JobId.Parse("a"), default))!;
         Client.SetJob(
             view with
             {

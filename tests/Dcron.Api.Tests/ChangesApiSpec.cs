@@ -74,7 +74,7 @@ public sealed class ChangesApiSpec : ApiSpec
         Client.LosesNextReply = true;
 
         Assert.Equal("not done", await PostAndGetStateAsync("changes", DeleteRequest));
-        Assert.True(Client.Deleted.Remove(JobId.Of("j")));
+        Assert.True(Client.Deleted.Remove(JobId.Parse("j")));
         Assert.Equal("undone", await PostAndGetStateAsync("changes/latest/undo"));
         Assert.Equal(before, SnapshotState());
     }

@@ -16,7 +16,7 @@ public sealed class ChannelsApiSpec : ApiSpec
 
     private FakeChannels Channels => Host.Services.GetRequiredService<FakeChannels>();
 
-    private AlertSettings Effective => Channels.Directory.Effective;
+    private AlertSettings Effective => Channels.Directory.EffectiveSettings;
 
     [Fact]
     public async Task A_managed_channel_is_equivalent_to_the_same_channel_in_a_file()
@@ -46,15 +46,15 @@ public sealed class ChannelsApiSpec : ApiSpec
         Assert.Equal(DescribeChannel(loading.Load().Alerts), DescribeChannel(Effective));
         Assert.Equal(
             (7, TimeSpan.FromHours(2)),
-            (Effective.Policy.Find("a")!.PerHour, Effective.Policy.Find("a")!.Repeat)
+            (Effective.Policy.FindChannel("a")!.MaxMessagesPerHour, Effective.Policy.FindChannel("a")!.ReminderInterval)
         );
 
         static string DescribeChannel(AlertSettings all)
         {
-            var route = all.Policy.Find("a")!;
-            var to = all.Targets["a"];
-            return $"{route.Describe()} {route.GroupsAlerts} {route.PerHour} {route.Repeat} {all.Zones["a"].Id} {to.Url} {to.Method} {to.Secret} {to.MaxSize} "
-                + $"{to.Headers.Single()} {to.Body!.Render(name => name)}";
+            var route = all.Policy.FindChannel("a")!;
+            var to = all.HttpTargetsByChannel["a"];
+            return $"{route.DescribeFilters()} {route.GroupsAlerts} {route.MaxMessagesPerHour} {route.ReminderInterval} {all.TimeZonesByChannel["a"].Id} {to.Url} {to.Method} {to.SigningSecret} {to.MaxBodyBytes} "
+                + $"{to.Headers.Single()} {to.BodyTemplate!.Render(name => name)}";
         }
     }
 
@@ -100,7 +100,7 @@ public sealed class ChannelsApiSpec : ApiSpec
     [InlineData("Action", "", false)]
     [InlineData("Action", ", \"group\": true", true)]
     [InlineData("Text", "", true)]
-    public async Task A_template_that_resolves_incidents_is_not_grouped_unless_asked(
+    public async Task A_channel_whose_template_resolves_incidents_does_not_group_alerts_by_default(
         string value,
         string more,
         bool groups
@@ -108,7 +108,7 @@ public sealed class ChannelsApiSpec : ApiSpec
     {
         await PutAsync("a", $$$"""{"type": "http", "url": "{{{Url}}}", "body": "\"{{ .{{{value}}} }}\""{{{more}}} }""");
 
-        Assert.Equal(groups, Effective.Policy.Find("a")!.GroupsAlerts);
+        Assert.Equal(groups, Effective.Policy.FindChannel("a")!.GroupsAlerts);
     }
 
     [Fact]
@@ -133,9 +133,9 @@ public sealed class ChannelsApiSpec : ApiSpec
         Assert.Equal(
             (Url, "hush", 0),
             (
-                Effective.Targets["a"].Url.ToString(),
-                Effective.Targets["a"].Secret,
-                Effective.Targets["a"].Headers.Length
+                Effective.HttpTargetsByChannel["a"].Url.ToString(),
+                Effective.HttpTargetsByChannel["a"].SigningSecret,
+                Effective.HttpTargetsByChannel["a"].Headers.Length
             )
         );
         var repeated = await PutAsync("a", $$"""{"type": "webhook", "labels": ["a=b"], "url": "{{Url}}"}""");
@@ -168,7 +168,7 @@ public sealed class ChannelsApiSpec : ApiSpec
         );
         Assert.Equal(
             ("a.example.org", "a.example.org"),
-            (Effective.Targets["a"].Url.Host, Effective.MailServers["m"].Host)
+            (Effective.HttpTargetsByChannel["a"].Url.Host, Effective.MailServers["m"].Host)
         );
     }
 
@@ -229,17 +229,19 @@ public sealed class ChannelsApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task A_channel_with_a_missing_key_stays_routed_but_needs_all_credentials_again()
+    public async Task A_channel_without_its_encryption_key_keeps_its_routing_but_needs_all_credentials_again()
     {
-        var foreign = new ManagedChannel("a", ChannelField.NoValues.Add("type", "webhook").Add("jobs", "pay"));
+        var foreign = new ManagedChannel("a", ChannelField.EmptyValues.Add("type", "webhook").Add("jobs", "pay"));
         Channels.Apply(
             new ChannelCommand.Restore([
-                ChannelKey.Create().Seal(foreign, ChannelField.NoValues.Add("url", Url).Add("secret", "hush")),
+                ChannelKey
+                    .Create()
+                    .EncryptCredentials(foreign, ChannelField.EmptyValues.Add("url", Url).Add("secret", "hush")),
             ])
         );
 
         Assert.Equal("broken", await GetStatusAsync("a"));
-        Assert.Equal("pay", Assert.Single(Effective.Policy.Find("a")!.Jobs));
+        Assert.Equal("pay", Assert.Single(Effective.Policy.FindChannel("a")!.JobNamePatterns));
         Assert.Equal("secret", InvalidFields(await PutAsync("a", $$"""{"type": "webhook", "url": "{{Url}}"}""")));
         await PutAsync("a", $$"""{"type": "webhook", "url": "{{Url}}", "secret": ""}""");
         Assert.Equal("ok", await GetStatusAsync("a"));
@@ -264,7 +266,7 @@ public sealed class ChannelsApiSpec : ApiSpec
             "(?s)Settings +group=off\\s+jobs=x\\s+jobs=y\\s+labels=team=web\nCredentials +url",
             (await RunCliAsync("show a")).Out
         );
-        Assert.Equal(Url, Effective.Targets["a"].Url.ToString());
+        Assert.Equal(Url, Effective.HttpTargetsByChannel["a"].Url.ToString());
         Assert.Matches("(?s)a +slack +managed +ok.*webhook +webhook +file +ok", (await RunCliAsync("list")).Out);
         Assert.Equal(
             (0, 1),

@@ -7,7 +7,11 @@ namespace Dcron.Api.Tests;
 
 public sealed class ClientLimitSpec : ApiSpec
 {
-    private protected override ApiSettings? Settings => ApiSettings.Loopback with { RequestsPerClient = 1 };
+    private protected override ApiSettings? Settings =>
+        ApiSettings.Loopback with
+        {
+            MaxConcurrentRequestsPerClient = 1,
+        };
 
     [Fact]
     public async Task Limits_concurrent_requests_per_client_without_counting_event_streams()

@@ -28,7 +28,7 @@ public sealed class ClusterApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Shows_the_cluster()
+    public async Task Returns_the_cluster_status()
     {
         var answer = await Host.GetAsync("/api/cluster");
 
@@ -39,7 +39,7 @@ public sealed class ClusterApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Shows_which_node_was_downed_by_which_and_why()
+    public async Task Shows_each_downed_node_with_the_node_that_downed_it_and_the_reason()
     {
         ListedNode a = new(new Incarnation(1), "a", "10.0.0.1:4053"),
             b = new(new Incarnation(2), "b", "10.0.0.2:4053");
@@ -49,7 +49,7 @@ public sealed class ClusterApiSpec : ApiSpec
                 "dcron",
                 new ListChange("1", ListChangeKind.Founded, "a", "the store is new", FakeClient.Now, [a, b])
             )
-            .With(
+            .WithChange(
                 new ListChange("2", ListChangeKind.TakenOut, "a", "it has crashed", FakeClient.Now.AddSeconds(1), [b])
             );
 

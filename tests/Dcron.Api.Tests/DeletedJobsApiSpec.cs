@@ -6,7 +6,7 @@ namespace Dcron.Api.Tests;
 public sealed class DeletedJobsApiSpec : ApiSpec
 {
     [Fact]
-    public async Task Restores_a_deleted_job_with_its_pause()
+    public async Task Restores_a_deleted_job_with_its_paused_state()
     {
         await Host.PutJobAsync("backup", Backup);
         await Host.SendAsync(HttpMethod.Post, "/api/jobs/backup/pause", """{"reason":"it deletes too much"}""");
@@ -49,7 +49,7 @@ public sealed class DeletedJobsApiSpec : ApiSpec
         (await Host.SendAsync(HttpMethod.Post, "/api/jobs/backup/restore")).AssertProblem(409, "refused");
         Assert.Equal(
             "0 4 * * *",
-            (await Client.FindJobAsync(JobId.Of("backup"), CancellationToken.None))!.Definition.Schedule.Text
+            (await Client.FindJobAsync(JobId.Parse("backup"), CancellationToken.None))!.Definition.Schedule.Text
         );
     }
 

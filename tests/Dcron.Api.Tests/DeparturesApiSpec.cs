@@ -53,19 +53,19 @@ public sealed class DeparturesApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Shows_an_awaited_attempt_and_downs_its_node_although_it_left_the_cluster()
+    public async Task Shows_an_attempt_waiting_for_a_departed_node_and_allows_downing_that_node()
     {
         await Host.PutJobAsync("backup", """{"schedule": "0 2 * * *", "work": {"kind": "noop"}}""");
-        var id = ExecutionId.Scheduled(JobId.Of("backup"), FakeClient.Now);
+        var id = ExecutionId.Scheduled(JobId.Parse("backup"), FakeClient.Now);
         var attempt = new AttemptView(new AttemptId(id, "gone", 1), AttemptState.Running, id.Due, id.Due, null)
         {
-            AwaitedUntil = id.Due.AddMinutes(1),
+            NodeRestartDeadline = id.Due.AddMinutes(1),
         };
         (await PostAsync("down", """{"node": "gone"}""")).AssertProblem(404, "node-not-found");
         Client.SetJob(
             (await Client.FindJobAsync(id.Job, CancellationToken.None))! with
             {
-                Open = [new ExecutionView(id, Trigger.Schedule, 1, [attempt])],
+                OpenExecutions = [new ExecutionView(id, Trigger.Schedule, 1, [attempt])],
             }
         );
 
@@ -75,16 +75,16 @@ public sealed class DeparturesApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Names_an_awaited_node_in_the_cluster_status_kill_replies_and_errors()
+    public async Task Cluster_status_kill_replies_and_errors_name_a_node_whose_restart_is_awaited()
     {
         await Host.PutJobAsync("backup", """{"schedule": "0 2 * * *", "work": {"kind": "noop"}}""");
-        var id = ExecutionId.Scheduled(JobId.Of("backup"), FakeClient.Now);
+        var id = ExecutionId.Scheduled(JobId.Parse("backup"), FakeClient.Now);
         var attempt = new AttemptView(new AttemptId(id, "n2", 1), AttemptState.Running, id.Due, id.Due, null)
         {
-            AwaitedUntil = id.Due.AddMinutes(1),
+            NodeRestartDeadline = id.Due.AddMinutes(1),
         };
         var open = Client.Executions[id] = new ExecutionView(id, Trigger.Schedule, 1, [attempt]);
-        Client.SetJob((await Client.FindJobAsync(id.Job, CancellationToken.None))! with { Open = [open] });
+        Client.SetJob((await Client.FindJobAsync(id.Job, CancellationToken.None))! with { OpenExecutions = [open] });
         const string away = "it is away, and its attempts are awaited until 2026-11-24T07:01:00Z";
 
         Assert.Contains(

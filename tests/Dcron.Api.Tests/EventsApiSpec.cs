@@ -11,7 +11,7 @@ namespace Dcron.Api.Tests;
 
 public sealed class EventsApiSpec : ApiSpec
 {
-    private static readonly JobId BackupJobId = JobId.Of("backup");
+    private static readonly JobId BackupJobId = JobId.Parse("backup");
     private static readonly AttemptId Attempt = new(ExecutionId.Scheduled(BackupJobId, FakeClient.Now), "n1", 1);
 
     private UpdateRing Ring => Host.Services.GetRequiredService<UpdateRing>();
@@ -47,7 +47,7 @@ public sealed class EventsApiSpec : ApiSpec
         for (var i = 0; i < expected.Length; i++)
         {
             var told = await watch.ReadEventAsync();
-            Assert.Equal((UpdateJson.Types[i], $"{Ring.Generation}-{i + 1}", expected[i]), told);
+            Assert.Equal((UpdateJson.EventTypeNames[i], $"{Ring.Generation}-{i + 1}", expected[i]), told);
         }
     }
 
@@ -59,7 +59,7 @@ public sealed class EventsApiSpec : ApiSpec
         Publish(
             new Update.AttemptStarted(FakeClient.Now, Attempt),
             new Update.TermBegan(FakeClient.Now, 4, "n2"),
-            new Update.JobChanged(FakeClient.Now, JobId.Of("other"), 1, JobChange.Created)
+            new Update.JobChanged(FakeClient.Now, JobId.Parse("other"), 1, JobChange.Created)
         );
 
         Assert.Equal("term-began", (await types.ReadEventAsync()).Event);
@@ -81,7 +81,7 @@ public sealed class EventsApiSpec : ApiSpec
     [InlineData("elsewhere-3")]
     [InlineData("nonsense")]
     [InlineData("{0}-99")]
-    public async Task Sends_a_missed_event_for_an_unknown_Last_Event_ID(string last)
+    public async Task Reports_missed_events_for_an_unknown_Last_Event_ID(string last)
     {
         Publish(CreateTermBegan(1), CreateTermBegan(2), CreateTermBegan(3));
         using var watch = await WatchAsync("/api/events", string.Format(last, Ring.Generation));
@@ -92,7 +92,7 @@ public sealed class EventsApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Sends_a_missed_event_when_the_ring_buffer_has_overflowed()
+    public async Task Reports_missed_events_when_the_ring_buffer_has_overflowed()
     {
         for (var i = 0; i <= UpdateRing.DefaultCapacity + 1; i++)
             Publish(CreateTermBegan(i));

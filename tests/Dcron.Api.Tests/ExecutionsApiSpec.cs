@@ -7,7 +7,7 @@ namespace Dcron.Api.Tests;
 
 public sealed class ExecutionsApiSpec : ApiSpec
 {
-    private static readonly JobId Job = JobId.Of("backup");
+    private static readonly JobId Job = JobId.Parse("backup");
 
     [Fact]
     public async Task Shows_an_execution_with_its_output()
@@ -207,7 +207,7 @@ public sealed class ExecutionsApiSpec : ApiSpec
                 State = AttemptState.Ended,
                 Result = new AttemptResult(end, 3, "Exit code 3", attempt.StartedAt, due.AddSeconds(1)),
                 Output = "no <space> left & \"gone\"\n",
-                OutputCut = 17,
+                TruncatedOutputBytes = 17,
             };
         }
 

@@ -138,7 +138,7 @@ public sealed class FindingsApiSpec : ApiSpec
     private static Target GpuTarget => Target.AnyOneNode with { Tags = Target.AnyOneNode.Tags.Add("gpu", "a100") };
 
     [Theory, MemberData(nameof(CaseNames))]
-    public async Task Doctor_shows_the_finding_and_status_agrees(string name)
+    public async Task The_doctor_and_status_commands_show_the_same_finding_and_exit_code(string name)
     {
         Client.Nodes = [CreateNode("a"), CreateNode("b")];
         Client.Stalls = [];
@@ -174,7 +174,7 @@ public sealed class FindingsApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task A_cluster_warning_shows_on_the_badge_of_all_jobs_and_a_stall_on_every_badge()
+    public async Task A_cluster_warning_shows_only_on_the_unfiltered_badge_and_a_stall_on_every_badge()
     {
         WithJobs(CreateJob("j"))(Client);
         Assert.Equal(("degraded", "no jobs"), (await BadgeAsync(""), await BadgeAsync("?label=team=a")));
@@ -195,15 +195,15 @@ public sealed class FindingsApiSpec : ApiSpec
     private static JobDefinition CreateJob(string name, string schedule = "@daily") =>
         new()
         {
-            Name = JobId.Of(name),
-            Schedule = ScheduleParser.Parse(schedule, null, JobId.Of(name)),
+            Name = JobId.Parse(name),
+            Schedule = ScheduleParser.Parse(schedule, null, JobId.Parse(name)),
             Work = new NoopWork(),
         };
 
     private static JobDefinition CreateDependentJob(string name, AfterJoin join, params string[] parents) =>
         CreateJob(name) with
         {
-            Schedule = new AfterSchedule([.. parents.Select(parent => JobId.Of(parent))], default, join),
+            Schedule = new AfterSchedule([.. parents.Select(parent => JobId.Parse(parent))], default, join),
         };
 
     private static JobView CreateView(JobDefinition job) => new(job, 1, Now, Now, null, Now, [], [], []);
@@ -237,7 +237,7 @@ public sealed class FindingsApiSpec : ApiSpec
             );
 
     private static void ArrangeStall(FakeClient client) =>
-        client.Stalls = [new Stall("a", StallCauses.SlotsFull, Now, "2 of 2 in use", [JobId.Of("x")])];
+        client.Stalls = [new Stall("a", StallCauses.SlotsFull, Now, "2 of 2 in use", [JobId.Parse("x")])];
 
     private static void ArrangeQuorumLoss(FakeClient client)
     {
@@ -247,15 +247,15 @@ public sealed class FindingsApiSpec : ApiSpec
 
     private static void ArrangeAwaitedAttempt(FakeClient client)
     {
-        var id = ExecutionId.Scheduled(JobId.Of("j"), Now);
+        var id = ExecutionId.Scheduled(JobId.Parse("j"), Now);
         var attempt = new AttemptView(new AttemptId(id, "c", 1), AttemptState.Running, Now, Now, null)
         {
-            AwaitedUntil = Now.AddMinutes(1),
+            NodeRestartDeadline = Now.AddMinutes(1),
         };
         client.SetJob(
             CreateView(CreateJob("j")) with
             {
-                Open = [new ExecutionView(id, Trigger.Schedule, 1, [attempt])],
+                OpenExecutions = [new ExecutionView(id, Trigger.Schedule, 1, [attempt])],
             }
         );
     }

@@ -67,17 +67,17 @@ public sealed class FollowsApiSpec : ApiSpec
     public async Task Shows_the_upstream_jobs_that_a_job_is_waiting_for()
     {
         await Host.PutJobAsync("report", DependentJobJson);
-        var view = (await Client.FindJobAsync(JobId.Of("report"), CancellationToken.None))!;
+        var view = (await Client.FindJobAsync(JobId.Parse("report"), CancellationToken.None))!;
         Client.SetJob(
             view with
             {
-                Waiting =
+                WaitingJoins =
                 [
                     new WaitingJoin(
                         FakeClient.Now,
                         "m1",
-                        [new ParentEnd(JobId.Of("backup"), Outcome.Failed)],
-                        [JobId.Of("other")]
+                        [new ParentEnd(JobId.Parse("backup"), Outcome.Failed)],
+                        [JobId.Parse("other")]
                     ),
                 ],
             }

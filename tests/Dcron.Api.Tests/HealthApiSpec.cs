@@ -132,7 +132,7 @@ public sealed class HealthApiSpec : ApiSpec
     [Fact]
     public async Task Warns_of_a_stall_without_naming_jobs_and_stays_ready()
     {
-        Client.Stalls = [new Stall("a", StallCauses.SlotsFull, FakeClient.Now, "2 of 2 in use", [JobId.Of("hung")])];
+        Client.Stalls = [new Stall("a", StallCauses.SlotsFull, FakeClient.Now, "2 of 2 in use", [JobId.Parse("hung")])];
 
         var ready = await Host.GetAsync("/health/ready");
 

@@ -83,9 +83,9 @@ public sealed class HistoryApiSpec : ApiSpec
     {
         await CreateRunningJobAsync("backup", 1);
         Client.Projection.OrphanedExecutions = (
-            await Client.FindJobAsync(JobId.Of("backup"), CancellationToken.None)
-        )!.Open;
-        Client.RemoveJob(JobId.Of("backup"));
+            await Client.FindJobAsync(JobId.Parse("backup"), CancellationToken.None)
+        )!.OpenExecutions;
+        Client.RemoveJob(JobId.Parse("backup"));
 
         Assert.Equal(
             ["backup.20261124T070100Z"],
@@ -133,7 +133,7 @@ public sealed class HistoryApiSpec : ApiSpec
         Assert.Equal(
             new ExecutionQuery
             {
-                Job = JobId.Of("backup"),
+                Job = JobId.Parse("backup"),
                 Node = "a",
                 Trigger = Trigger.CatchUp,
                 From = Now.AddHours(-1),
@@ -251,7 +251,7 @@ public sealed class HistoryApiSpec : ApiSpec
     private async Task CreateRunningJobAsync(string job, int count)
     {
         await PutAsync(job, "@manually");
-        var name = JobId.Of(job);
+        var name = JobId.Parse(job);
         var open = Enumerable
             .Range(1, count)
             .Select(i => ExecutionId.Scheduled(name, Now.AddMinutes(i)))
@@ -261,12 +261,12 @@ public sealed class HistoryApiSpec : ApiSpec
                 1,
                 [new AttemptView(new AttemptId(id, "a", 1), AttemptState.Running, id.Due, id.Due, null)]
             ));
-        Client.SetJob((await Client.FindJobAsync(name, CancellationToken.None))! with { Open = [.. open] });
+        Client.SetJob((await Client.FindJobAsync(name, CancellationToken.None))! with { OpenExecutions = [.. open] });
     }
 
     private void StoreExecution(string job, DateTimeOffset due, Outcome outcome)
     {
-        var id = ExecutionId.Scheduled(JobId.Of(job), due);
+        var id = ExecutionId.Scheduled(JobId.Parse(job), due);
         Client.Executions[id] = new ExecutionView(
             id,
             Trigger.Schedule,

@@ -204,7 +204,7 @@ public sealed class HostileInputSpec : ApiSpec
                 $"/api/jobs/{name}{rest}",
                 method == "PUT" ? Backup : null
             );
-            Assert.Contains(JobId.Rule, answer.AssertField("name", "invalid-name"));
+            Assert.Contains(JobId.NamingRule, answer.AssertField("name", "invalid-name"));
         }
 
         Assert.Empty(Client.Commands);

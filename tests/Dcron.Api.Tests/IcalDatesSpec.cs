@@ -90,7 +90,7 @@ public sealed class IcalDatesSpec
             )
         );
 
-        Assert.Equal((0, 1, 1), (read.Dates.Count, read.Timed, read.Cancelled));
+        Assert.Equal((0, 1, 1), (read.Dates.Count, read.TimedEventCount, read.CancelledEventCount));
     }
 
     [Theory]

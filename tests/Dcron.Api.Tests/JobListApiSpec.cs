@@ -49,7 +49,7 @@ public sealed class JobListApiSpec : ApiSpec
             Assert.Equal(expected.Length - names.Count, page.GetProperty("total").GetInt32());
             names.Add(page.GetProperty("items")[0].GetProperty("name").GetString()!);
             // Delete each job after reading it, so the cursor points to a job that is gone.
-            Client.RemoveJob(JobId.Of(names[^1]));
+            Client.RemoveJob(JobId.Parse(names[^1]));
             cursor = page.GetProperty("next").GetString();
         }
 
@@ -143,7 +143,7 @@ public sealed class JobListApiSpec : ApiSpec
         Client.SetJob(
             WithLastOutcome(bravo, Outcome.Failed, 2) with
             {
-                Open =
+                OpenExecutions =
                 [
                     new ExecutionView(
                         execution,
@@ -166,7 +166,7 @@ public sealed class JobListApiSpec : ApiSpec
             WithLastOutcome(charlie, Outcome.Failed, 1) with
             {
                 Pause = new Pause(FakeClient.Now, ""),
-                Next = [],
+                NextDueTimes = [],
             }
         );
     }
@@ -174,7 +174,7 @@ public sealed class JobListApiSpec : ApiSpec
     private static JobView WithLastOutcome(JobView job, Outcome outcome, int minutesAgo) =>
         job with
         {
-            Last =
+            LastOutcomes =
             [
                 new LastOutcome(
                     ExecutionId.Scheduled(job.Definition.Name, FakeClient.Now),
@@ -188,7 +188,7 @@ public sealed class JobListApiSpec : ApiSpec
     private async Task<JobView> PutAsync(string name, string json)
     {
         Assert.Equal(201, (await Host.PutJobAsync(name, json)).Status);
-        return (await Client.FindJobAsync(JobId.Of(name), CancellationToken.None))!;
+        return (await Client.FindJobAsync(JobId.Parse(name), CancellationToken.None))!;
     }
 
     private async Task<string> ListJobNamesAsync(string query)

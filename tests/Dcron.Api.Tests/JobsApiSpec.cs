@@ -8,7 +8,7 @@ namespace Dcron.Api.Tests;
 
 public sealed class JobsApiSpec : ApiSpec
 {
-    private static readonly JobId Job = JobId.Of("backup");
+    private static readonly JobId Job = JobId.Parse("backup");
 
     [Fact]
     public async Task Creates_a_job_and_returns_its_location()
@@ -67,8 +67,8 @@ public sealed class JobsApiSpec : ApiSpec
         Client.SetJob(
             view with
             {
-                Open = [new ExecutionView(execution, Trigger.CatchUp, 1, [attempt])],
-                Last =
+                OpenExecutions = [new ExecutionView(execution, Trigger.CatchUp, 1, [attempt])],
+                LastOutcomes =
                 [
                     new LastOutcome(
                         ExecutionId.Scheduled(Job, FakeClient.Now.AddDays(-1)),
@@ -77,7 +77,7 @@ public sealed class JobsApiSpec : ApiSpec
                         FakeClient.Now.AddDays(-1).AddSeconds(2)
                     ),
                 ],
-                Recent = RecentOutcomes.FromOutcomes([Outcome.Failed, Outcome.Succeeded]),
+                RecentOutcomes = RecentOutcomes.FromOutcomes([Outcome.Failed, Outcome.Succeeded]),
             }
         );
 
@@ -243,7 +243,7 @@ public sealed class JobsApiSpec : ApiSpec
                 new JobView(
                     definition with
                     {
-                        Name = JobId.Of($"job-{i:0000}"),
+                        Name = JobId.Parse($"job-{i:0000}"),
                     },
                     1,
                     FakeClient.Now,

@@ -34,7 +34,7 @@ public sealed class JobsBulkApiSpec : ApiSpec
         Assert.Equal(["is an array, but a job document must be an object"], GetProblems(answer, 4));
         Assert.Equal(["name: duplicates the name of item 1"], GetProblems(answer, 5));
         Assert.Equal(2, GetProblems(answer, 3).Count); // An invalid schedule, and missing work.
-        Assert.Equal("@hourly", (await Client.FindJobAsync(JobId.Of("other"), default))!.Definition.Schedule.Text);
+        Assert.Equal("@hourly", (await Client.FindJobAsync(JobId.Parse("other"), default))!.Definition.Schedule.Text);
     }
 
     [Fact]
@@ -76,7 +76,7 @@ public sealed class JobsBulkApiSpec : ApiSpec
         var answer = await ApplyAsync(JobJson("new"), query: "?owner=a&prune=true");
 
         Assert.Equal(["1 new created", " mine deleted"], GetResults(answer));
-        Assert.Equal("a", (await Client.FindJobAsync(JobId.Of("new"), default))!.Definition.Labels["owner"]);
+        Assert.Equal("a", (await Client.FindJobAsync(JobId.Parse("new"), default))!.Definition.Labels["owner"]);
         Assert.Equal(
             ["new", "nobodys", "theirs"],
             (await ExportAsync("")).Select(j => j.GetProperty("name").GetString())
@@ -147,7 +147,7 @@ public sealed class JobsBulkApiSpec : ApiSpec
         var answer = await ApplyAsync($"{JobJson("new")}\n{{}}", query: "?owner=a&prune=true");
 
         Assert.Equal(["1 new created", "2  refused"], GetResults(answer));
-        Assert.NotNull(await Client.FindJobAsync(JobId.Of("mine"), default));
+        Assert.NotNull(await Client.FindJobAsync(JobId.Parse("mine"), default));
     }
 
     [Fact]
@@ -235,7 +235,7 @@ public sealed class JobsBulkApiSpec : ApiSpec
         var answer = await AdvanceClockUntilDoneAsync(ApplyAsync(JobJson("new"), query: "?owner=a"), clock);
 
         Assert.Equal(["1 new unchanged"], GetResults(answer));
-        Assert.Equal("a", (await Client.FindJobAsync(JobId.Of("new"), default))!.Definition.Labels["owner"]);
+        Assert.Equal("a", (await Client.FindJobAsync(JobId.Parse("new"), default))!.Definition.Labels["owner"]);
     }
 
     [Fact]
@@ -292,10 +292,10 @@ public sealed class JobsBulkApiSpec : ApiSpec
                 .EnumerateArray()
                 .Select(d => d.GetString()!)
         );
-        Assert.Null((await Client.FindJobAsync(JobId.Of("a"), default))!.Pause);
+        Assert.Null((await Client.FindJobAsync(JobId.Parse("a"), default))!.Pause);
         Assert.Equal(
             new Pause(FakeClient.Now, "it deletes too much") { By = "ada" },
-            (await Client.FindJobAsync(JobId.Of("b"), default))!.Pause
+            (await Client.FindJobAsync(JobId.Parse("b"), default))!.Pause
         );
     }
 
@@ -303,7 +303,7 @@ public sealed class JobsBulkApiSpec : ApiSpec
     public async Task A_pause_reason_from_an_earlier_release_survives_an_export_and_an_undo()
     {
         await Host.PutJobAsync("old", JobJson("old"));
-        var job = (await Client.FindJobAsync(JobId.Of("old"), default))!;
+        var job = (await Client.FindJobAsync(JobId.Parse("old"), default))!;
         Client.SetJob(job with { Pause = new Pause(FakeClient.Now, "a\u001b" + new string('x', 5000)) });
 
         var applied = await ApplyAsync((await Host.GetAsync("/api/jobs:export?full=true")).Text, query: "?dryRun=true");
@@ -314,7 +314,7 @@ public sealed class JobsBulkApiSpec : ApiSpec
         Assert.Equal("undone", undone.Json.GetProperty("state").GetString());
         Assert.Equal(
             "a " + new string('x', 497) + "…",
-            (await Client.FindJobAsync(JobId.Of("old"), default))!.Pause!.Reason
+            (await Client.FindJobAsync(JobId.Parse("old"), default))!.Pause!.Reason
         );
     }
 

@@ -8,7 +8,11 @@ namespace Dcron.Api.Tests;
 
 public sealed class NodesApiSpec : ApiSpec
 {
-    private static readonly AttemptId Attempt = new(ExecutionId.Scheduled(JobId.Of("backup"), FakeClient.Now), "a", 1);
+    private static readonly AttemptId Attempt = new(
+        ExecutionId.Scheduled(JobId.Parse("backup"), FakeClient.Now),
+        "a",
+        1
+    );
     private static readonly AttemptView Running = new(
         Attempt,
         AttemptState.Running,

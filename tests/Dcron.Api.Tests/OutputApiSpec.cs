@@ -13,7 +13,7 @@ public sealed class OutputApiSpec : ApiSpec
 {
     private const string Path = "/api/executions/backup.20261124T070000Z/output";
 
-    private static readonly ExecutionId Id = ExecutionId.Scheduled(JobId.Of("backup"), FakeClient.Now);
+    private static readonly ExecutionId Id = ExecutionId.Scheduled(JobId.Parse("backup"), FakeClient.Now);
 
     [Fact]
     public async Task Returns_the_output_written_so_far()

@@ -5,7 +5,7 @@ namespace Dcron.Api.Tests;
 
 public sealed class PreconditionsApiSpec : ApiSpec
 {
-    private static readonly JobId Job = JobId.Of("backup");
+    private static readonly JobId Job = JobId.Parse("backup");
 
     [Fact]
     public async Task Job_responses_have_an_ETag_that_changes_only_with_the_definition()

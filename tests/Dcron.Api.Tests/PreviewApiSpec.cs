@@ -7,9 +7,9 @@ public sealed class PreviewApiSpec : ApiSpec
     [Fact]
     public async Task Previews_the_due_times_and_candidate_nodes_of_a_job()
     {
-        Client.Calendars[CalendarId.Of("wednesdays")] = new CalendarDefinition
+        Client.Calendars[CalendarId.Parse("wednesdays")] = new CalendarDefinition
         {
-            Name = CalendarId.Of("wednesdays"),
+            Name = CalendarId.Parse("wednesdays"),
             Weekly = [DayOfWeek.Wednesday],
         };
 

@@ -9,7 +9,7 @@ public sealed class QueueApiSpec : ApiSpec
     [Fact]
     public async Task Shows_concurrency_limits_and_queued_executions()
     {
-        var id = ExecutionId.Scheduled(JobId.Of("backup"), FakeClient.Now);
+        var id = ExecutionId.Scheduled(JobId.Parse("backup"), FakeClient.Now);
         Client.Queue = new QueueShown(
             [new LimitView("pool=db", 4, 4, 2)],
             [new QueuedView(1, id, 5, FakeClient.Now, "it waits"), new QueuedView(2, id, 0, FakeClient.Now, "")]

@@ -11,7 +11,7 @@ public sealed class RerunApiSpec : ApiSpec
          "inputs": [{"name": "dry_run", "kind": "boolean", "default": false}, {"name": "token", "default": ""}]}
         """;
 
-    private static readonly ExecutionId Failed = new(JobId.Of("purge"), FakeClient.Now.AddHours(-1), "m1");
+    private static readonly ExecutionId Failed = new(JobId.Parse("purge"), FakeClient.Now.AddHours(-1), "m1");
 
     [Fact]
     public async Task A_rerun_inherits_inputs_variables_and_arguments()

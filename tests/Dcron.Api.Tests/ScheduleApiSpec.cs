@@ -33,7 +33,7 @@ public sealed class ScheduleApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Derives_the_value_of_H_from_the_job_name()
+    public async Task Derives_the_hashed_cron_field_H_from_the_job_name()
     {
         var slots = new HashSet<string>();
         foreach (var name in new[] { "a", "b", "c", "d" })

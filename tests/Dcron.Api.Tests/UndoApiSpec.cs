@@ -50,7 +50,7 @@ public sealed class UndoApiSpec : ApiSpec
     [InlineData("Change held", "POST /v1/jobs", "{'name': 'held', " + DkronJobFields + "}")]
     [InlineData("Resume held", "POST /v1/jobs/held/toggle", null)]
     [InlineData("Delete j", "DELETE /v1/jobs/j", null)]
-    public async Task A_request_is_one_change_and_its_undo_restores_everything(
+    public async Task A_request_is_recorded_as_one_change_whose_undo_restores_the_previous_state(
         string title,
         string request,
         string? body
@@ -141,7 +141,7 @@ public sealed class UndoApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task One_command_line_is_one_change()
+    public async Task A_CLI_command_that_affects_many_jobs_is_undone_as_one_change()
     {
         await RunCliAsync(
             "job apply -f -",
@@ -180,7 +180,7 @@ public sealed class UndoApiSpec : ApiSpec
     }
 
     [Fact]
-    public void Parallel_requests_of_a_command_share_the_connection_that_groups_them()
+    public void Parallel_requests_of_one_CLI_command_share_one_API_client()
     {
         const int Threads = 4;
         using var together = new Barrier(Threads);

@@ -15,7 +15,7 @@ public sealed class UpdateRingSpec
     {
         AddTermUpdates(1, 2, 3);
 
-        Assert.Equal(3, ring.LastNumber);
+        Assert.Equal(3, ring.LastSequenceNumber);
         Assert.Equal([1L, 2, 3], GetTerms(ring.ReadAfter(0, 10, out var missed, out _)));
         Assert.False(missed);
         Assert.Equal([3L], GetTerms(ring.ReadAfter(2, 10, out _, out _)));
@@ -59,7 +59,7 @@ public sealed class UpdateRingSpec
     [InlineData("g-99999999999999999999", null)]
     [InlineData("", null)]
     public void Parses_only_valid_event_ids_of_its_own_generation(string text, long? place) =>
-        Assert.Equal(place, EventPosition.Read("g", text));
+        Assert.Equal(place, EventPosition.ParseOrNull("g", text));
 
     private void AddTermUpdates(params long[] terms) =>
         ring.Add(new UpdateBatch([.. terms.Select(t => new Update.TermBegan(Noon, t, "n1"))]));

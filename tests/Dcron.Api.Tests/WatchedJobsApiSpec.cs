@@ -61,7 +61,7 @@ public sealed class WatchedJobsApiSpec : DkronSpec
     }
 
     [Fact]
-    public async Task A_dry_run_rejects_an_edit_and_a_copy()
+    public async Task A_dry_run_rejects_editing_or_copying_a_watched_job()
     {
         var document = JobDocument.ToJson(StoreWatchedJob().Definition);
         var copy = document.Replace("\"php\"", "\"copy\"", StringComparison.Ordinal);
@@ -75,7 +75,7 @@ public sealed class WatchedJobsApiSpec : DkronSpec
     }
 
     [Fact]
-    public async Task A_job_can_depend_only_on_a_once_line()
+    public async Task A_job_can_depend_on_a_watched_line_only_if_it_is_marked_once()
     {
         const string Dependent = """{"after":{"jobs":["php"]},"work":{"kind":"noop"}}""";
         StoreWatchedJob();
@@ -89,7 +89,7 @@ public sealed class WatchedJobsApiSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Dkron_clients_can_toggle_but_neither_save_nor_copy()
+    public async Task Dkron_clients_can_toggle_a_watched_job_but_not_save_or_copy_it()
     {
         StoreWatchedJob();
         var copy = (await GetAsync("/v1/jobs/php")).Text.Replace("\"php\"", "\"copy\"", StringComparison.Ordinal);
@@ -109,7 +109,7 @@ public sealed class WatchedJobsApiSpec : DkronSpec
     }
 
     [Fact]
-    public async Task A_Dkron_restore_creates_only_the_other_jobs()
+    public async Task A_Dkron_restore_rejects_watched_jobs_and_creates_ordinary_ones()
     {
         StoreWatchedJob();
         StoreNativeJob("ordinary");
@@ -130,7 +130,13 @@ public sealed class WatchedJobsApiSpec : DkronSpec
         Assert.DoesNotContain("not reported", (await RunCliAsync("doctor")).Out);
         Assert.DoesNotContain("not reported", (await RunCliAsync("status")).Out);
 
-        Client.SetJob(job with { Cursor = job.Cursor.AddDays(-1), UpdatedAt = job.Cursor.AddDays(-1) });
+        Client.SetJob(
+            job with
+            {
+                ScheduleCursor = job.ScheduleCursor.AddDays(-1),
+                UpdatedAt = job.ScheduleCursor.AddDays(-1),
+            }
+        );
 
         Assert.Matches("reports +warning +php.*: not reported yet by node a", (await RunCliAsync("doctor")).Out);
         Assert.Contains("reports: php", (await RunCliAsync("status")).Out);
@@ -192,7 +198,7 @@ public sealed class WatchedJobsApiSpec : DkronSpec
     }
 
     [Fact]
-    public async Task The_blocked_jobs_are_the_enabled_ones_that_cannot_run_or_are_unreported()
+    public async Task The_blocked_filter_lists_enabled_jobs_that_cannot_run_or_whose_node_does_not_report()
     {
         var line = StoreWatchedJob();
         Client.SetJob(
@@ -205,7 +211,7 @@ public sealed class WatchedJobsApiSpec : DkronSpec
         StoreNativeJob("orphan", job =>
             job with
             {
-                Schedule = new AfterSchedule([JobId.Of("missing")], AfterOn.Success, AfterJoin.All),
+                Schedule = new AfterSchedule([JobId.Parse("missing")], AfterOn.Success, AfterJoin.All),
             }
         );
         var homeless = StoreNativeJob("homeless", job =>
@@ -217,8 +223,8 @@ public sealed class WatchedJobsApiSpec : DkronSpec
         Client.SetJob(
             homeless with
             {
-                Definition = homeless.Definition with { Name = JobId.Of("paused") },
-                Pause = new Pause(line.Cursor, ""),
+                Definition = homeless.Definition with { Name = JobId.Parse("paused") },
+                Pause = new Pause(line.ScheduleCursor, ""),
             }
         );
 
@@ -238,7 +244,7 @@ public sealed class WatchedJobsApiSpec : DkronSpec
             ),
         ];
         using var access = new CallerContext(
-            new AccessSettings(Required: true),
+            new AccessSettings(IsAuthenticationRequired: true),
             Client.Tokens.Copy,
             Client.Tokens.Clock
         );
@@ -256,7 +262,7 @@ public sealed class WatchedJobsApiSpec : DkronSpec
         );
         Assert.Contains("/etc/cron.d/a:7", (await RunCliAsync("node show a")).Out);
         Assert.Empty((await limited.ListNodesAsync(cancel))[0].Problems);
-        Assert.Empty((await limited.ShowClusterAsync(cancel)).Members[0].Problems);
+        Assert.Empty((await limited.GetClusterStatusAsync(cancel)).Members[0].Problems);
     }
 
     private Task<CliRun> RunCliAsync(string command) =>

@@ -35,8 +35,8 @@ public sealed class WhyApiSpec : ApiSpec
         await Host.PutJobAsync("backup", Nightly);
         Client.CreateWhyAnswer = job => new WhyAnswer(job, null, [], [])
         {
-            At = FakeClient.Now,
-            NothingDue = ["It did not exist."],
+            RequestedInstant = FakeClient.Now,
+            NothingDueReasons = ["It did not exist."],
         };
 
         var answer = await Host.GetAsync("/api/jobs/backup/why?at=2026-11-24T08:00:00%2B01:00");

@@ -6,7 +6,7 @@ public sealed class AlertTestVerbSpec
     [InlineData("alert test", true)]
     [InlineData("alert test ops", false)]
     [InlineData("alert test --job backup", false)]
-    public async Task Testing_all_channels_lists_the_untested_owner_only_channels(string call, bool isNamed)
+    public async Task Testing_all_channels_lists_as_untested_those_that_email_only_job_owners(string call, bool isNamed)
     {
         await using var server = await FakeServer.StartAsync(request =>
             request[0] == 'P'

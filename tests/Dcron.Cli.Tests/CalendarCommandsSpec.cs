@@ -59,7 +59,7 @@ public sealed class CalendarCommandsSpec
     }
 
     [Fact]
-    public async Task Lists_shows_previews_and_deletes()
+    public async Task Lists_shows_previews_and_deletes_calendars()
     {
         await using var server = await FakeServer.StartAsync(request =>
             (

@@ -5,7 +5,7 @@ public sealed class ChangePreviewSpec : ApiSpec
     private const string Yearly = """{"schedule": "@yearly", "work": {"kind": "noop"}}""";
 
     [Fact]
-    public async Task Names_every_job_that_would_be_deleted_even_if_it_is_not_due_soon()
+    public async Task A_delete_preview_lists_every_matching_job_even_if_it_is_not_due_soon()
     {
         await Host.PutJobAsync("yearly", Yearly);
         await Host.PutJobAsync("daily", Backup);
@@ -20,7 +20,7 @@ public sealed class ChangePreviewSpec : ApiSpec
         Assert.Equal("a\n", (await RunAsync("drain a --dry-run -o name")).Out);
 
     [Fact]
-    public async Task Omits_a_job_that_an_undo_would_not_revert()
+    public async Task An_undo_preview_omits_a_job_that_was_edited_after_the_change()
     {
         foreach (var name in new[] { "j", "k" })
             await Host.PutJobAsync(name, Backup);
@@ -31,7 +31,7 @@ public sealed class ChangePreviewSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Fails_instead_of_printing_no_names_when_the_server_is_older()
+    public async Task Name_output_fails_when_an_older_server_omits_job_names_from_the_preview()
     {
         await using var server = await FakeServer.StartAsync(_ =>
             (200, """{"title":"Delete j","steps":1,"impacts":[],"leftOut":[]}""")

@@ -37,7 +37,7 @@ public sealed class CompletionSpec
         Assert.Contains(line, (await CliRun.RunAsync(["completion", shell])).Out);
 
     [Fact]
-    public async Task Completes_in_a_real_bash()
+    public async Task Tab_completion_works_in_a_real_bash_shell()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "needs bash");
         var script = (await CliRun.RunAsync(["completion", "bash"])).Out;

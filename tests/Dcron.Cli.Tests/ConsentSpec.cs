@@ -26,7 +26,7 @@ public sealed class ConsentSpec
     [InlineData("job delete a")]
     [InlineData("calendar delete a")]
     [InlineData("execution kill a.20261124T030000Z")]
-    public async Task Skips_the_prompt_with_yes_or_when_a_script_names_the_target(string call)
+    public async Task Skips_confirmation_with_the_yes_option_or_when_a_script_names_the_target(string call)
     {
         await using var server = await FakeServer.StartAsync(_ => (200, "{}"));
 

@@ -104,7 +104,7 @@ public sealed class ContextEndpointsSpec : IDisposable
                 new NodeIdentity("c1", "n2", ["api"]),
                 [],
                 now,
-                CertificateAuthority.Lifetime
+                CertificateAuthority.DefaultNodeCertificateLifetime
             )
         );
         var builder = WebApplication.CreateEmptyBuilder(new());

@@ -64,7 +64,7 @@ public sealed class CrontabCommandsSpec
     }
 
     [Fact]
-    public async Task Keep_going_imports_the_valid_lines()
+    public async Task The_keep_going_option_imports_the_valid_lines_despite_invalid_ones()
     {
         await using var server = await StartEmptyServerAsync();
 
@@ -226,7 +226,7 @@ public sealed class CrontabCommandsSpec
     }
 
     [Fact]
-    public async Task Exports_representable_jobs_and_reports_the_others()
+    public async Task Exports_the_jobs_that_a_crontab_can_express_and_reports_the_others()
     {
         await using var server = await FakeServer.StartAsync(_ =>
             (
@@ -251,7 +251,7 @@ public sealed class CrontabCommandsSpec
     }
 
     [Fact]
-    public async Task Sends_thousands_of_jobs()
+    public async Task Imports_3000_crontab_lines_with_one_write_request_each()
     {
         await using var server = await StartEmptyServerAsync();
         var crontab = string.Concat(Enumerable.Range(0, 3000).Select(i => $"{i % 60} {i % 24} * * * echo {i}\n"));
@@ -264,7 +264,7 @@ public sealed class CrontabCommandsSpec
     }
 
     [Fact]
-    public async Task Merges_again_when_the_job_changes_between_reading_and_writing()
+    public async Task Import_retries_the_merge_when_the_job_is_edited_concurrently()
     {
         var puts = 0;
         await using var server = await FakeServer.StartAsync(request =>

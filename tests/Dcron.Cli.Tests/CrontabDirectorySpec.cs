@@ -42,7 +42,7 @@ public sealed class CrontabDirectorySpec : IDisposable
     }
 
     [Fact]
-    public async Task A_file_yields_the_same_job_by_path_by_directory_or_both()
+    public async Task A_file_yields_the_same_job_whether_imported_by_path_by_directory_or_both()
     {
         var file = WriteFile("php", "@hourly www-data clean\n");
 

@@ -8,7 +8,7 @@ namespace Dcron.Cli.Tests;
 /// <summary>Checks that apply to every CLI command.</summary>
 public sealed class EveryCommandSpec
 {
-    private static readonly RootCommand Root = Dcron.Cli.CommandLine.Build(
+    private static readonly RootCommand Root = Dcron.Cli.CommandLine.BuildRootCommand(
         new Terminal(() => Stream.Null, TextWriter.Null, TextWriter.Null, false, false, _ => null, TimeProvider.System)
     );
 

@@ -78,7 +78,7 @@ public sealed class ExportImportSpec
     }
 
     [Fact]
-    public async Task Export_notes_omitted_state_on_standard_error()
+    public async Task Export_reports_on_standard_error_which_state_it_omits()
     {
         await using var server = await FakeServer.StartAsync(_ => (200, JobLines));
         server.Notes =

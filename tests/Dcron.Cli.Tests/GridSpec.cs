@@ -53,7 +53,7 @@ public sealed class GridSpec
     public void A_detail_view_keeps_the_legacy_labels_only_in_piped_output(bool isTerminal, string expected)
     {
         var output = CliRun.CreateWriter();
-        var facts = new Facts();
+        var facts = new KeyValueList();
         facts.Add("node", "n1");
         facts.Add("downed", piped: "taken out", "n2");
 
@@ -68,7 +68,7 @@ public sealed class GridSpec
         var output = CliRun.CreateWriter();
         var grid = new Grid("Name", "Status");
         grid.Add("a", "up");
-        grid.Print(Terminal(output, 80) with { HasColours = true });
+        grid.Print(Terminal(output, 80) with { UsesColours = true });
 
         Assert.Equal(
             "\u001b[1mName\u001b[0m  \u001b[1mStatus\u001b[0m\na     \u001b[32mup\u001b[0m\n",
@@ -97,6 +97,6 @@ public sealed class GridSpec
             TimeProvider.System
         )
         {
-            Size = () => (width, 24),
+            GetWindowSize = () => (width, 24),
         };
 }

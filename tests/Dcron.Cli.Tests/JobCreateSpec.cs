@@ -41,7 +41,7 @@ public sealed class JobCreateSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Never_overwrites_a_job()
+    public async Task Create_never_overwrites_an_existing_job()
     {
         await RunAsync("job create a --schedule @daily -- true");
 
@@ -104,7 +104,7 @@ public sealed class JobCreateSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Shows_a_label_without_a_value()
+    public async Task Job_get_shows_an_empty_label_value_as_empty_quotes()
     {
         await RunAsync("job create a --schedule @daily --label critical= -- true");
 
@@ -154,7 +154,7 @@ public sealed class JobCreateSpec : ApiSpec
     )]
     [InlineData("job ls -l dc=eu,us", null)]
     [InlineData("job ls -l pool=web", null)]
-    public async Task Warns_that_a_label_is_not_a_Kubernetes_selector(string call, string? meaning)
+    public async Task Warns_when_the_label_option_uses_Kubernetes_selector_syntax(string call, string? meaning)
     {
         const string warning = "Warning: --label takes one exact NAME=VALUE and does not support lists, == or !=. ";
         await RunAsync("job create a --schedule @daily -l pool=db -l team=x -l dc=eu,us -- true");
@@ -186,7 +186,7 @@ public sealed class JobCreateSpec : ApiSpec
     [Theory]
     [InlineData("extrct", "  Did you mean 'extract'? Use 'dcron job edit load2' to correct it.\n")]
     [InlineData("load1", "")]
-    public async Task Suggests_another_job_for_a_missing_upstream_job(string upstream, string hint)
+    public async Task Suggests_a_similar_name_when_the_upstream_job_does_not_exist(string upstream, string hint)
     {
         await RunAsync("job create extract --schedule @daily -- true");
 

@@ -57,7 +57,7 @@ public sealed class JobFileSpec
         var documents = JobFile.Parse(text, name);
 
         Assert.Equal(["a", "b"], documents.Select(d => d.Json.GetProperty("name").GetString()));
-        Assert.Equal([$"{name}, document 1", $"{name}, document 2"], documents.Select(d => d.Place));
+        Assert.Equal([$"{name}, document 1", $"{name}, document 2"], documents.Select(d => d.Location));
     }
 
     [Theory]
@@ -169,7 +169,7 @@ public sealed class JobFileSpec
     [InlineData("{default: 1e3, kind: number}", "1000")]
     [InlineData("{default: 0x10, kind: *kind}", "16")]
     [InlineData("{kind: boolean, default: True}", "true")]
-    public void Keeps_the_default_of_an_input_as_written(string input, string json)
+    public void Preserves_the_literal_YAML_text_of_an_input_default_value(string input, string json)
     {
         var yaml = $"x: [&version 2.50, &kind number, &shared {{default: 3.0}}]\ninputs: [{input}]";
 

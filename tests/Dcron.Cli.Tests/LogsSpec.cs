@@ -31,7 +31,7 @@ public sealed class LogsSpec
     }
 
     [Fact]
-    public async Task Says_that_a_job_has_not_run()
+    public async Task Prints_a_message_when_the_job_has_never_run()
     {
         await using var server = await FakeServer.StartAsync(_ => (200, $$"""{"items":[{{Armed}}]}"""));
 
@@ -45,7 +45,7 @@ public sealed class LogsSpec
     [InlineData("queued")]
     [InlineData("unplaced")]
     [InlineData("waiting")]
-    public async Task Names_an_execution_that_is_waiting_to_start(string state)
+    public async Task Suggests_the_why_command_for_an_execution_that_has_not_started(string state)
     {
         await using var server = await FakeServer.StartAsync(_ =>
             (200, $$"""{"items":[{{Armed.Replace("armed", state, StringComparison.Ordinal)}}]}""")

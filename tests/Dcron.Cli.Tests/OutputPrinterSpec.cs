@@ -20,7 +20,7 @@ public sealed class OutputPrinterSpec
     [InlineData("␛[32mok", true, "\e[32mok\e[0m")]
     [InlineData("a␛|[1;3|1mb", true, "a\e[1;31mb\e[0m")]
     [InlineData("␛[2J␛]0;title␇␛[", true, "␛[2J␛]0;title␇␛[")]
-    public void Restores_only_colour_escape_sequences_and_only_on_a_terminal(
+    public void Prints_stored_colour_codes_as_colours_only_on_a_terminal_and_no_other_escapes(
         string parts,
         bool hasColours,
         string expected
@@ -39,12 +39,12 @@ public sealed class OutputPrinterSpec
             TimeProvider.System
         )
         {
-            HasColours = hasColours,
+            UsesColours = hasColours,
         };
         using (
             var printer = new OutputPrinter(
                 terminal,
-                OutputPrinter.LinesBefore(parts.Replace("|", "", StringComparison.Ordinal), tail)
+                OutputPrinter.CountLinesBeforeTail(parts.Replace("|", "", StringComparison.Ordinal), tail)
             )
         )
             foreach (var part in parts.Split('|'))

@@ -135,7 +135,10 @@ public sealed class RunCommandsSpec
     [Theory]
     [InlineData("", "  node n1 is away\n")]
     [InlineData("killed by ada", "  killed by ada (pending: node n1 is away)\n")]
-    public async Task Lists_an_execution_with_the_reason_of_its_awaited_attempt(string reason, string shown)
+    public async Task Lists_an_execution_with_the_reason_when_its_attempt_waits_for_a_node_restart(
+        string reason,
+        string shown
+    )
     {
         await using var server = await FakeServer.StartAsync(_ =>
             (
@@ -152,7 +155,7 @@ public sealed class RunCommandsSpec
     }
 
     [Fact]
-    public async Task Follow_prints_the_reason_of_a_run_that_was_never_placed()
+    public async Task Follow_prints_why_a_run_was_never_assigned_to_a_node()
     {
         await using var server = await FakeServer.StartAsync(request =>
             request.StartsWith("POST", StringComparison.Ordinal)

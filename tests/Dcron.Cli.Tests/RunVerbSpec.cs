@@ -60,7 +60,7 @@ public sealed class RunVerbSpec
     [InlineData("Cancelled", 1)]
     [InlineData("Skipped", 1)]
     [InlineData("Lost", 1)]
-    public async Task Waits_for_the_execution_outcome_beyond_a_failed_first_attempt(string outcome, int exitCode)
+    public async Task Waits_for_the_final_outcome_when_the_first_attempt_fails(string outcome, int exitCode)
     {
         var answers = new Queue<(int, string)>([(202, Started), (200, Execution(null)), (200, Execution(outcome))]);
         await using var server = await FakeServer.StartAsync(_ => answers.Dequeue());
@@ -117,7 +117,7 @@ public sealed class RunVerbSpec
     }
 
     [Fact]
-    public async Task Waits_through_a_failover_and_repeats_the_request_with_the_same_key()
+    public async Task Retries_the_request_with_the_same_idempotency_key_during_a_failover()
     {
         var answers = new Queue<(int, string)>([
             (503, NoScheduler),

@@ -45,7 +45,7 @@ public sealed class ScheduleWarningsSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Preview_describes_a_hashed_range_by_its_resolved_time()
+    public async Task Preview_describes_an_H_range_schedule_by_the_time_that_it_resolves_to()
     {
         var run = await RunAsync("preview 'H(0-59) H(0-23) * * *' -n 1", isTerminal: true);
 

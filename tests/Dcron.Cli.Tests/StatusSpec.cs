@@ -42,7 +42,7 @@ public sealed class StatusSpec
     }
 
     [Fact]
-    public async Task Counts_restarting_nodes_and_their_awaited_attempts()
+    public async Task Counts_restarting_nodes_and_the_attempts_that_wait_for_them()
     {
         const string Awaited =
             """[{"node":"b","until":"2026-11-24T07:01:00Z","attempts":5},{"node":"c","until":"2026-11-24T07:02:00Z","attempts":1}]""";

@@ -16,7 +16,10 @@ public sealed class StoredReasonsSpec
     [InlineData("execution show a.20261124T030000Z", Execution)]
     [InlineData("alert list", $$"""{"items":[{{Alert}}]}""")]
     [InlineData("alert status", $$"""{"channels":[{"name":"ops"}],"open":[{{Alert}}],"openCount":1}""")]
-    public async Task Tables_reword_a_reason_on_a_terminal_only(string call, string answer)
+    public async Task Tables_show_the_display_text_of_a_reason_on_a_terminal_and_the_stored_text_when_piped(
+        string call,
+        string answer
+    )
     {
         await using var server = await FakeServer.StartAsync(_ => (200, answer));
         var args = call.Split(' ');
@@ -25,11 +28,11 @@ public sealed class StoredReasonsSpec
             terminal with
             {
                 OutIsTerminal = true,
-                Size = () => (300, 24),
+                GetWindowSize = () => (300, 24),
             }
         );
 
-        Assert.Contains(StoredReason.Display(RawReason), shown.Out);
+        Assert.Contains(StoredReason.ToDisplayText(RawReason), shown.Out);
         Assert.DoesNotContain(RawReason, shown.Out);
         Assert.Contains(RawReason, (await server.RunAsync(args)).Out);
         Assert.Contains(RawReason, (await server.RunAsync([.. args, "-o", "json"])).Out);

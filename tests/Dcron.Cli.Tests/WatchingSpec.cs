@@ -83,7 +83,7 @@ public sealed class WatchingSpec
             {
                 Clock = new NoDelayClock(),
                 OutIsTerminal = true,
-                Size = () => (80, 6),
+                GetWindowSize = () => (80, 6),
             }
         );
 

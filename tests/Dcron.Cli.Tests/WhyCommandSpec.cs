@@ -83,7 +83,7 @@ public sealed class WhyCommandSpec
     [Theory]
     [InlineData("job why backup", "The job has no recent due times. Run 'dcron job history backup'")]
     [InlineData("job why backup --from 2h", "The job was not due in this range.")]
-    public async Task Mentions_a_range_only_if_one_was_given(string call, string note)
+    public async Task The_empty_result_message_mentions_a_time_range_only_if_one_was_given(string call, string note)
     {
         await using var server = await FakeServer.StartAsync(_ => (200, """{"job":"backup","items":[]}"""));
 

@@ -27,13 +27,13 @@ internal sealed class Attempt
         Assert.Equal("", ParseJob(JsonSerializer.Serialize(work), out var job));
         var config = ConfigurationFactory
             .ParseString($"dcron.executor {{ {settings} }}")
-            .WithFallback(DcronSettings.Reference);
+            .WithFallback(DcronSettings.ReferenceConfig);
         var rules = NodeRules.Create(
             RunnerSettings.Read(config),
             name => name == "DCRON_SECRET_BUS" ? Password : null,
             Assert.Fail
         );
-        var runners = RunnerSet.All(
+        var runners = RunnerSet.CreateWithAllRunners(
             rules,
             new GrpcConnector(),
             new NatsConnector(),
@@ -75,7 +75,7 @@ internal sealed class Attempt
     {
         JobDocument.TryRead(
             JsonElement.Parse($$"""{"schedule": "@daily", "work": {{work}} }"""),
-            JobId.Of("löhne"),
+            JobId.Parse("löhne"),
             out job,
             out var problems
         );

@@ -12,7 +12,7 @@ public sealed class BrokenServersSpec(GrpcServer grpc, NatsServer nats, RabbitMq
     public static TheoryData<string> Kinds => ["grpc", "nats", "rabbitmq"];
 
     [Theory, MemberData(nameof(Kinds))]
-    public async Task Names_the_server_that_is_down(string kind)
+    public async Task The_error_names_the_unreachable_server(string kind)
     {
         using var down = Ports.Reserve();
         Assert.Matches(

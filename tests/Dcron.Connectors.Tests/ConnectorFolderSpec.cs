@@ -8,7 +8,7 @@ public sealed class ConnectorFolderSpec
 {
     [Theory, InlineData("auto"), InlineData("off")]
     public void Loads_no_connectors_when_none_are_installed_or_they_are_disabled(string setting) =>
-        Assert.Empty(ConnectorFolder.Open(setting));
+        Assert.Empty(ConnectorFolder.GetOrLoadConnectors(setting));
 
     [Theory]
     [InlineData(null, "has no Dcron.Connectors.dll")]
@@ -24,7 +24,7 @@ public sealed class ConnectorFolderSpec
                 Path.Combine(folder.Root, "Dcron.Connectors.dll")
             );
 
-        var fault = Assert.Throws<ConnectorException>(() => ConnectorFolder.Open(folder.Root));
+        var fault = Assert.Throws<ConnectorException>(() => ConnectorFolder.GetOrLoadConnectors(folder.Root));
 
         Assert.Matches(
             $@"' {problem}.*; install dcron-connectors [\d.]+ for \S+ there, or set this to off$",

@@ -103,7 +103,7 @@ public sealed class ConnectorWorkSpec
     [Theory]
     [InlineData("dcron-connector:nats/3")]
     [InlineData("dcron-connector:kafka/2")]
-    public void Work_of_a_later_revision_stays_foreign(string executor) =>
+    public void Work_with_a_newer_connector_version_is_kept_as_unsupported_foreign_work(string executor) =>
         Assert.IsType<ForeignWork>(
             ConnectorWork.From(((ConnectorWork)Job(Nats).Work).ToForeign() with { Executor = executor })
         );
@@ -125,7 +125,7 @@ public sealed class ConnectorWorkSpec
     {
         var config = ConfigurationFactory
             .ParseString($"dcron.executor.allow.urls = {urls}")
-            .WithFallback(DcronSettings.Reference);
+            .WithFallback(DcronSettings.ReferenceConfig);
         var policy = new ExecutionPolicy(RunnerSettings.Read(config), []);
 
         Assert.Equal(
@@ -137,7 +137,9 @@ public sealed class ConnectorWorkSpec
     [Fact]
     public async Task Fails_with_a_remedy_on_a_node_without_connectors()
     {
-        var end = await RunnerSet.All().RunAsync(Attempt.CreateRun(Job(Nats), new OutputBuffer()), default);
+        var end = await RunnerSet
+            .CreateWithAllRunners()
+            .RunAsync(Attempt.CreateRun(Job(Nats), new OutputBuffer()), default);
 
         Assert.Equal($"not allowed on node n1: nats work needs the connectors; {ConnectorTag.Remedy}", end.Reason);
     }

@@ -146,7 +146,7 @@ public sealed class GrpcSpec(GrpcServer server)
     }
 
     [Fact]
-    public Task Says_that_the_server_needs_reflection() =>
+    public Task Fails_with_an_explanation_when_the_server_lacks_gRPC_reflection() =>
         Attempt.AssertFailsAsync(
             new
             {

@@ -60,7 +60,7 @@ public sealed class JetStreamSpec(NatsServer server)
         Attempt.AssertFailsAsync(PublishWork(subject), reason);
 
     [Fact]
-    public async Task Publishes_nothing_when_it_could_not_receive_the_acknowledgement()
+    public async Task Publishes_nothing_when_it_cannot_subscribe_to_the_acknowledgement()
     {
         await CreateStreamAsync("deaf");
 

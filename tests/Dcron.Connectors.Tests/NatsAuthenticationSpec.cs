@@ -122,7 +122,7 @@ public sealed class NatsAuthenticationSpec(NatsServer server) : IDisposable
 
     // Debian 12's nats-server predates handshake_first, so a TLS-terminating proxy simulates it: TLS first, then INFO.
     [Fact]
-    public async Task Can_begin_with_the_TLS_handshake()
+    public async Task Connects_to_a_server_that_expects_the_TLS_handshake_first()
     {
         using var listener = Ports.Reserve();
         listener.Listen();

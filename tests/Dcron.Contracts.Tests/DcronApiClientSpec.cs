@@ -60,7 +60,7 @@ public sealed class DcronApiClientSpec
     }
 
     [Fact]
-    public async Task Keeps_a_name_within_its_path_segment()
+    public async Task Escapes_or_rejects_job_names_that_would_change_the_URL_path()
     {
         await using var server = await FakeServer.StartAsync(_ => (200, "{}"));
         using var client = new DcronApiClient(new Uri(server.Url));

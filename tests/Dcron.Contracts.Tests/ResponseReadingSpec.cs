@@ -49,7 +49,7 @@ public sealed class ResponseReadingSpec
     }
 
     [Fact]
-    public void A_node_with_attempts_has_its_inherited_members()
+    public void Deserializes_the_inherited_properties_of_a_node_response_with_attempts()
     {
         var node = Read<NodeWithAttemptsResponse>(
             """{"name": "a", "linked": true, "attempts": [{"job": "backup", "startAt": "2026-11-24T07:00:00.004Z"}]}"""

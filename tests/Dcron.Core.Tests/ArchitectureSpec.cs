@@ -122,7 +122,7 @@ public sealed class ArchitectureSpec
         Assert.Empty(FindFilesImporting(what, folder));
 
     [Fact]
-    public void Downs_nodes_in_one_place() =>
+    public void Only_one_place_in_the_source_downs_cluster_nodes() =>
         Assert.Equal(["Dcron.Actors/Nodes/NodeRemoval.cs"], FindInAkkaCode(@"(?<!Status)\.Down\b"));
 
     /// <summary>Searches the files that use Akka, and returns each match's file path relative to src.</summary>

@@ -36,10 +36,10 @@ public sealed class EqualitySpec
         Target.AnyOneNode,
         RunOverrides.None,
         new JobInput("region", InputKind.Text),
-        new CalendarDefinition { Name = CalendarId.Of("holidays") },
+        new CalendarDefinition { Name = CalendarId.Parse("holidays") },
         Blackout.AllJobs,
         new NodeIdentity("c1", "n1", []),
-        new JobSlots(JobId.Of("j"), [], 0, 0, []),
+        new JobSlots(JobId.Parse("j"), [], 0, 0, []),
         new Candidates([], 0, [], 0),
         new CrontabSource
         {
@@ -60,8 +60,8 @@ public sealed class EqualitySpec
         [typeof(long)] = () => 7L,
         [typeof(TimeSpan)] = () => TimeSpan.FromSeconds(7),
         [typeof(DateTimeOffset)] = () => Story.Noon,
-        [typeof(JobId)] = () => JobId.Of("other"),
-        [typeof(CalendarId)] = () => CalendarId.Of("other"),
+        [typeof(JobId)] = () => JobId.Parse("other"),
+        [typeof(CalendarId)] = () => CalendarId.Parse("other"),
         [typeof(Owner)] = () => new Owner("other", ""),
         [typeof(CrontabSource)] = () =>
             new CrontabSource
@@ -72,9 +72,9 @@ public sealed class EqualitySpec
                 Digest = "",
                 Nodes = ["n1"],
             },
-        [typeof(Expectations)] = () => new Expectations { RunsAtMost = RunLength.Usual },
+        [typeof(Expectations)] = () => new Expectations { RunsAtMost = RunLength.HistoryBased },
         [typeof(AlertOptions)] = () => new AlertOptions { AfterFailures = 3 },
-        [typeof(Schedule)] = () => ScheduleParser.Parse("@hourly", null, JobId.Of("j")),
+        [typeof(Schedule)] = () => ScheduleParser.Parse("@hourly", null, JobId.Parse("j")),
         [typeof(WorkSpec)] = () => new NoopWork(),
         [typeof(HttpTls)] = () => HttpTls.Default with { SkipVerify = true },
         [typeof(Target)] = () => Target.AnyOneNode with { Nodes = 7 },
@@ -88,10 +88,10 @@ public sealed class EqualitySpec
         [typeof(ImmutableSortedSet<DayOfWeek>)] = () => ImmutableSortedSet.Create(DayOfWeek.Monday),
         [typeof(ImmutableArray<string>)] = () => ImmutableArray.Create("other"),
         [typeof(ImmutableArray<int>)] = () => ImmutableArray.Create(7),
-        [typeof(ImmutableArray<CalendarId>)] = () => ImmutableArray.Create(CalendarId.Of("other")),
+        [typeof(ImmutableArray<CalendarId>)] = () => ImmutableArray.Create(CalendarId.Parse("other")),
         [typeof(ImmutableArray<CalendarWindow>)] = () =>
             ImmutableArray.Create(
-                new CalendarWindow(ScheduleParser.Parse("@hourly", null, JobId.Of("j")), TimeSpan.FromMinutes(7))
+                new CalendarWindow(ScheduleParser.Parse("@hourly", null, JobId.Parse("j")), TimeSpan.FromMinutes(7))
             ),
         [typeof(ImmutableArray<JobInput>)] = () => ImmutableArray.Create(new JobInput("region", InputKind.Text)),
         [typeof(ImmutableArray<OutputCopy>)] = () => ImmutableArray.Create(new OutputCopy(OutputPlace.Log)),
@@ -99,7 +99,11 @@ public sealed class EqualitySpec
             ImmutableArray.Create(new RejectedCandidate("n1", "it was being drained")),
         [typeof(ImmutableArray<SlotRequest>)] = () =>
             ImmutableArray.Create(
-                new SlotRequest(new AttemptId(ExecutionId.Scheduled(JobId.Of("j"), Story.Noon), "n1", 1), Story.Noon, 1)
+                new SlotRequest(
+                    new AttemptId(ExecutionId.Scheduled(JobId.Parse("j"), Story.Noon), "n1", 1),
+                    Story.Noon,
+                    1
+                )
             ),
     };
 

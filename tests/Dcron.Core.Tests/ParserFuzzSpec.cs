@@ -85,10 +85,10 @@ public sealed class ParserFuzzSpec
     {
         // An expression with a suggested translation counts as parsed, so that the fuzzer also covers other cron
         // dialects.
-        if (!ScheduleParser.TryParse(text, "Europe/Berlin", JobId.Of("a"), out var schedule, out var problems))
+        if (!ScheduleParser.TryParse(text, "Europe/Berlin", JobId.Parse("a"), out var schedule, out var problems))
             return problems.Any(problem => problem.Message.Contains("; in Dcron, write", StringComparison.Ordinal));
-        Assert.False(schedule.Next(Now) <= Now);
-        Assert.NotEmpty(ScheduleWords.Describe(schedule));
+        Assert.False(schedule.GetNextDueTime(Now) <= Now);
+        Assert.NotEmpty(ScheduleDescriber.Describe(schedule));
         Assert.All(ScheduleWarnings.Collect(schedule), warning => Assert.NotEmpty(warning));
         return true;
     }

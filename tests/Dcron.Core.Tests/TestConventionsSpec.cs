@@ -34,7 +34,7 @@ public sealed class TestConventionsSpec
     }
 
     [Fact]
-    public void A_test_has_a_timeout() =>
+    public void Tests_run_with_a_timeout() =>
         Assert.Equal(!TestDepth.IsExploring, ((IXunitTest)TestContext.Current.Test!).Timeout > 0);
 
     [Fact]

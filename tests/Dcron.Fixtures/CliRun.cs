@@ -45,8 +45,8 @@ internal sealed record CliRun(int ExitCode, string Out, string Error)
         terminal =>
             terminal with
             {
-                Variable = name =>
+                GetEnvironmentVariable = name =>
                     variables.Where(v => v.Name == name).Select(v => v.Value).FirstOrDefault()
-                    ?? terminal.Variable(name),
+                    ?? terminal.GetEnvironmentVariable(name),
             };
 }

@@ -19,7 +19,9 @@ public sealed class CompanyCertificateAuthority
 
     public X509Certificate2 Issue(string subject, byte serial = 3, int days = 700, bool allowServerAuth = false)
     {
-        OidCollection uses = allowServerAuth ? [Chains.ClientAuthOid, Chains.ServerAuthOid] : [Chains.ClientAuthOid];
+        OidCollection uses = allowServerAuth
+            ? [CertificateChains.ClientAuthOid, CertificateChains.ServerAuthOid]
+            : [CertificateChains.ClientAuthOid];
         return CreateCertificate(
             subject,
             new X509EnhancedKeyUsageExtension(uses, critical: false),

@@ -17,7 +17,7 @@ internal sealed record Container(string[] Args, Dictionary<string, string> Varia
     {
         var call = await NodeCommandLine.RunAsync(Args, Variables, new(), TimeProvider.System);
         Assert.Null(call.ExitCode);
-        return NodeConfig.Load(call.Files, [.. call.Settings, .. settings], Variables);
+        return NodeConfig.Load(call.ConfigFilePaths, [.. call.SettingOverrides, .. settings], Variables);
     }
 }
 

@@ -49,14 +49,14 @@ internal sealed class StoreNode : TimeProvider, ILogEventSink, IAsyncDisposable
 
     public NodeConfig Config { get; private set; }
 
-    public ManagedEtcdSettings Settings => Config.Etcd!.Managed!;
+    public ManagedEtcdSettings Settings => Config.Etcd!.ManagedSettings!;
 
     public StoreFolder Folder => Settings.Folder;
 
     public EtcdConnection Client =>
         client ??= new EtcdConnection(Config.Etcd!.Settings with { Deadline = Patience }, System);
 
-    public int? Pid => SidecarProcess.Find(Folder.Pid)?.Pid;
+    public int? Pid => SidecarProcess.Find(Folder.PidFile)?.Pid;
 
     public string Log => string.Join('\n', log);
 
@@ -88,8 +88,8 @@ internal sealed class StoreNode : TimeProvider, ILogEventSink, IAsyncDisposable
     public async Task<string> JoinAsync(StoreNode? other)
     {
         var grant = other is null ? StoreSetup.CreateInitialGrant() : StoreSetup.CreateJoinGrant(other.Config.Storage)!;
-        await StoreSetup.CheckAsync(Config.Storage, grant);
-        var output = StoreSetup.Write(Config.Storage, grant);
+        await StoreSetup.EnsureMemberCanRunAsync(Config.Storage, grant);
+        var output = StoreSetup.SaveGrant(Config.Storage, grant);
         await StartAsync();
         return output;
     }
@@ -125,7 +125,9 @@ internal sealed class StoreNode : TimeProvider, ILogEventSink, IAsyncDisposable
         Until.TrueAsync($"{Config.Name}: {what}", condition, () => Log);
 
     public Task UntilReportContainsAsync(string words) =>
-        UntilAsync(words, () => Settings.Known.Report?.Text.Contains(words, StringComparison.Ordinal) == true);
+        UntilAsync(words, () =>
+            Settings.KnownEtcdMembers.LatestReport?.Text.Contains(words, StringComparison.Ordinal) == true
+        );
 
     /// <summary>
     /// Waits until every member responds and has registered its node's key, which revocation requires.
@@ -134,7 +136,7 @@ internal sealed class StoreNode : TimeProvider, ILogEventSink, IAsyncDisposable
     {
         using var admin = new EtcdAdmin(Settings);
         await Until.TrueAsync("all are noted", async () =>
-            (await admin.ListMembersAsync(default))?.All(m => m is { Key: not "", IsHealthy: true }) == true
+            (await admin.ListMembersAsync(default))?.All(m => m is { KeyFingerprint: not "", IsHealthy: true }) == true
         );
     }
 

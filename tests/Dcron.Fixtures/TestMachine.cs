@@ -103,7 +103,7 @@ internal sealed class TestMachine(string name) : IAsyncDisposable
             new(),
             Clock
         );
-        return Config = NodeConfig.Load(call.Files, call.Settings, new Hashtable());
+        return Config = NodeConfig.Load(call.ConfigFilePaths, call.SettingOverrides, new Hashtable());
     }
 
     /// <inheritdoc cref="LoadAsync"/>

@@ -20,15 +20,15 @@ public sealed class BlockedSetUpSpec : IDisposable
 
     private readonly TaskCompletionSource released = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly FakeTimeProvider clock = new();
-    private readonly JobId job = JobId.Of($"blocked-{Guid.NewGuid():N}");
+    private readonly JobId job = JobId.Parse($"blocked-{Guid.NewGuid():N}");
     private readonly RunnerSet runners;
 
     public BlockedSetUpSpec()
     {
         var config = ConfigurationFactory
             .ParseString("dcron.executor.limits.cgroup = off")
-            .WithFallback(DcronSettings.Reference);
-        runners = RunnerSet.All(
+            .WithFallback(DcronSettings.ReferenceConfig);
+        runners = RunnerSet.CreateWithAllRunners(
             NodeRules.Create(RunnerSettings.Read(config), Lookup, Assert.Fail),
             new UncancellableConnector(released.Task)
         );
@@ -40,7 +40,7 @@ public sealed class BlockedSetUpSpec : IDisposable
     [InlineData("shell")]
     [InlineData("http")]
     [InlineData("nats")]
-    public async Task A_stopped_attempt_ends_although_its_set_up_is_blocked(string kind)
+    public async Task A_stopped_attempt_ends_even_if_its_setup_is_blocked_on_a_lookup(string kind)
     {
         var run = CreateRun(CreateBlockingWork(kind));
 
@@ -56,9 +56,9 @@ public sealed class BlockedSetUpSpec : IDisposable
         Assert.Equal(RunEnd.Failed("stopped before the server had confirmed"), await RunAndStopAsync(CreateRun(Nats)));
 
     [Fact]
-    public async Task A_job_leaves_a_bounded_number_of_threads_blocked_and_delays_no_other_job()
+    public async Task A_job_whose_setup_hangs_blocks_a_limited_number_of_threads_and_delays_no_other_job()
     {
-        for (var i = 0; i < BlockingCalls.MaxAbandoned; i++)
+        for (var i = 0; i < BlockingCalls.MaxAbandonedCallsPerJob; i++)
             await RunAndStopAsync(CreateRun(CreateBlockingWork("http")));
         var foreign = new ForeignWork { Executor = "x", Reason = "reached its runner" };
 
@@ -115,7 +115,7 @@ public sealed class BlockedSetUpSpec : IDisposable
         var ending = runners.RunAsync(run, stop.Token).AsTask();
         // Without a secret the setup does not block, so wait for it before advancing the clock.
         if (Equals(run.Attempt.Work, Nats))
-            await Runs.Until(() => run.Output.Written > 0, "the connector has started");
+            await Runs.Until(() => run.Output.BytesWritten > 0, "the connector has started");
         await stop.CancelAsync();
         await Runs.Until(AdvanceUntilEnded, "the attempt ends");
         return await ending;

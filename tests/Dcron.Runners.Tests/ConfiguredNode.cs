@@ -44,7 +44,9 @@ internal sealed class ConfiguredNode : IDisposable
             Data,
             StringComparison.Ordinal
         );
-        var options = RunnerSettings.Read(ConfigurationFactory.ParseString(own).WithFallback(DcronSettings.Reference));
+        var options = RunnerSettings.Read(
+            ConfigurationFactory.ParseString(own).WithFallback(DcronSettings.ReferenceConfig)
+        );
         return NodeRules.Create(options, Variables.GetValueOrDefault, Warnings.Add);
     }
 
@@ -58,7 +60,7 @@ internal sealed class ConfiguredNode : IDisposable
     public async Task<(string Reason, string Output)> RunAsync(NodeRules rules, Run run)
     {
         var end = await RunnerSet
-            .All(rules)
+            .CreateWithAllRunners(rules)
             .RunAsync(run, CancellationToken.None)
             .AsTask()
             .WaitAsync(Patience, TimeProvider.System);

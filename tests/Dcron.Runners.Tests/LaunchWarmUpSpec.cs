@@ -10,12 +10,12 @@ public sealed class LaunchWarmUpSpec
     public async Task Starts_a_shell_only_if_the_node_allows_shell_jobs(string rule, int? exitCode)
     {
         using var node = new ConfiguredNode();
-        var settings = DcronSettings.From(DcronSettings.Reference) with { NodeName = "n1" };
+        var settings = DcronSettings.FromConfig(DcronSettings.ReferenceConfig) with { NodeName = "n1" };
 
         var end = await LaunchWarmUp.RunAsync(
-            RunnerSet.All(node.CreateRules(rule)),
+            RunnerSet.CreateWithAllRunners(node.CreateRules(rule)),
             settings.NodeName,
-            settings.OutputLimit,
+            settings.OutputLimitBytes,
             TimeProvider.System
         );
 

@@ -9,7 +9,7 @@ public sealed class RunnerSetSpec
     [Fact]
     public async Task Picks_the_runner_by_kind()
     {
-        var runners = RunnerSet.All();
+        var runners = RunnerSet.CreateWithAllRunners();
         Assert.Equal(["foreign", "http", "noop", "shell"], runners.Kinds);
         Assert.Equal(RunEnd.Succeeded(), await runners.RunAsync(Runs.Create(new NoopWork()), default));
     }
@@ -29,10 +29,13 @@ public sealed class RunnerSetSpec
     [Theory]
     [InlineData("", "executor 'kafka' is not present: Dcron runs shell and http")]
     [InlineData("the command has an open quote", "the command has an open quote")]
-    public async Task Fails_foreign_work_with_a_reason(string reason, string expectedReason)
+    public async Task Fails_the_work_of_an_unsupported_Dkron_executor_with_a_reason(
+        string reason,
+        string expectedReason
+    )
     {
         var end = await RunnerSet
-            .All()
+            .CreateWithAllRunners()
             .RunAsync(Runs.Create(new ForeignWork { Executor = "kafka", Reason = reason }), default);
         Assert.Equal(RunEnd.Failed(expectedReason), end);
     }
@@ -52,7 +55,7 @@ public sealed class RunnerSetSpec
     [Fact]
     public void Runs_no_op_work_synchronously_without_allocating()
     {
-        var runners = RunnerSet.All();
+        var runners = RunnerSet.CreateWithAllRunners();
         var run = Runs.Create(new NoopWork());
         Assert.True(runners.RunAsync(run, default).IsCompletedSuccessfully);
         var before = GC.GetAllocatedBytesForCurrentThread();

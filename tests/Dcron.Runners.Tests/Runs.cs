@@ -19,7 +19,7 @@ internal static class Runs
     )
     {
         var execution = ExecutionId.Scheduled(
-            JobId.Of("backup"),
+            JobId.Parse("backup"),
             new DateTimeOffset(2026, 11, 24, 7, 0, 0, TimeSpan.Zero)
         );
         var attempt = new ArmedAttempt(

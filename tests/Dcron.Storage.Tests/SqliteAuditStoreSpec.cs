@@ -10,5 +10,5 @@ public sealed class SqliteAuditStoreSpec : AuditStoreSpec, IDisposable
     public void Dispose() => folder.Delete(recursive: true);
 
     protected override Task<Func<IAuditStore>> CreateStoreAsync() =>
-        Task.FromResult<Func<IAuditStore>>(() => SqlAuditStore.OnSqlite(folder.FullName));
+        Task.FromResult<Func<IAuditStore>>(() => SqlAuditStore.CreateForSqlite(folder.FullName));
 }

@@ -13,7 +13,7 @@ public sealed class SqliteFilesSpec : IDisposable
     public void A_connection_that_a_library_opens_uses_fullfsync()
     {
         var file = Path.Combine(folder.FullName, "journal.db");
-        SqliteFiles.Prepare(file);
+        SqliteFiles.PrepareDatabaseFile(file);
 
         using var connection = new SqliteConnection($"Data Source={file};Pooling=false");
         connection.Open();

@@ -10,7 +10,7 @@ namespace Dcron.Storage.Tests;
 public sealed class SqliteSpaceSpec : IDisposable
 {
     private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
-    private static readonly JobId Job = JobId.Of("noisy");
+    private static readonly JobId Job = JobId.Parse("noisy");
 
     private readonly string folder = Directory.CreateTempSubdirectory("dcron-space-").FullName;
 
@@ -58,7 +58,7 @@ public sealed class SqliteSpaceSpec : IDisposable
     [InlineData(1100, 100_000, false)]
     [InlineData(150, 2000, true)]
     [InlineData(250, 2000, false)]
-    public void Warns_when_less_than_a_tenth_and_less_than_a_gibibyte_is_free(
+    public void Warns_when_free_disk_space_is_below_both_10_percent_and_1_GiB(
         long freeMiB,
         long totalMiB,
         bool warns

@@ -20,15 +20,15 @@ public sealed class StoredListSpec
     [Fact]
     public void Round_trips_the_format_of_the_first_version()
     {
-        var list = StoredList.Read(MembershipTableJson);
+        var list = StoredList.Deserialize(MembershipTableJson);
 
         Assert.Equal(
             (2, "a", ListChangeKind.TakenOut),
             (list.Number, Assert.Single(list.Members).Name, list.Changes[1].Kind)
         );
         Assert.Equal((true, false), (list.Changes[0].Free, list.Changes[1].Free));
-        Assert.Equal(MembershipTableJson.ReplaceLineEndings(""), StoredList.Write(list));
-        Assert.Equal(HeartbeatJson, StoredList.WriteHeartbeat(StoredList.ReadHeartbeat(HeartbeatJson)));
+        Assert.Equal(MembershipTableJson.ReplaceLineEndings(""), StoredList.Serialize(list));
+        Assert.Equal(HeartbeatJson, StoredList.SerializeHeartbeat(StoredList.DeserializeHeartbeat(HeartbeatJson)));
     }
 
     [Fact]
@@ -36,7 +36,7 @@ public sealed class StoredListSpec
         Assert.Equal(
             2,
             StoredList
-                .Read(
+                .Deserialize(
                     MembershipTableJson.Replace(
                         "{\"cluster\"",
                         "{\"region\":{\"eu\":[1]},\"cluster\"",

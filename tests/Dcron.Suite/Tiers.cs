@@ -101,7 +101,7 @@ internal sealed class Tiers(Report report)
                 "-explicit",
                 "only",
                 "-method",
-                "*whatever_happens",
+                "*with_new_seeds",
                 "-method",
                 "*Survives_fuzzing_for_longer"
             )

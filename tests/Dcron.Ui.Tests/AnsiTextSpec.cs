@@ -20,7 +20,7 @@ public sealed class AnsiTextSpec
     [InlineData("<b>&amp;</b>", "<b>&amp;</b>")]
     [InlineData("\u241b[31mred\u241b[0m", "<ansi-red>red")]
     [InlineData("bell\a and \0 zero", "bell and  zero")]
-    public void Shows_a_line_as_a_terminal_does(string written, string shown) =>
+    public void Renders_escape_sequences_and_control_characters_as_a_terminal_does(string written, string shown) =>
         Assert.Equal(shown, Render(written).Single());
 
     [Fact]
@@ -43,7 +43,7 @@ public sealed class AnsiTextSpec
             text.Add($"line {i}\n");
 
         Assert.InRange(text.Lines.Count, AnsiText.MaxLines / 2, AnsiText.MaxLines);
-        Assert.Equal($"line {text.Dropped}", text.Lines[0].Spans[0].Text);
+        Assert.Equal($"line {text.DroppedLineCount}", text.Lines[0].Spans[0].Text);
         for (var i = 0; i < 2000; i++)
             text.Add(new string('x', AnsiText.MaxLineLength) + "\n");
         Assert.InRange(text.Lines.Sum(line => line.Length), AnsiText.MaxCharacters / 2, AnsiText.MaxCharacters);
@@ -58,7 +58,7 @@ public sealed class AnsiTextSpec
             string.Join(
                 '|',
                 line.Spans.Select(s =>
-                    s.Classes.Length > 0 ? $"<{s.Classes}>{s.Text}"
+                    s.CssClasses.Length > 0 ? $"<{s.CssClasses}>{s.Text}"
                     : line.Spans.Count > 1 ? "plain:" + s.Text
                     : s.Text
                 )

@@ -8,7 +8,7 @@ internal interface ICaller : IAsyncDisposable
     int ProcessId { get; }
 
     /// <summary>Resource usage so far, including the store's server.</summary>
-    Spent Usage { get; }
+    ProcessResourceUsage CumulativeUsage { get; }
 
     /// <summary>
     /// Starts the scheduler and loads all jobs. Returns false if that exceeds <see cref="PeerCaller.GetLoadTimeout"/>.
@@ -16,7 +16,7 @@ internal interface ICaller : IAsyncDisposable
     Task<bool> StartAsync(Workload work, string receiverUrl);
 
     /// <summary>Waits for the window to end, and reports the figures specific to this scheduler.</summary>
-    Task ObserveAsync(Window window, long fires, Report report);
+    Task MeasureWindowAsync(Window window, long fires, Report report);
 
     /// <summary>
     /// Reports API response times under load. Runs after the window, because the requests would distort it.
@@ -25,7 +25,7 @@ internal interface ICaller : IAsyncDisposable
 }
 
 /// <summary>One scheduler's CPU cost and p99 lateness for a workload.</summary>
-internal sealed record CallCost(double Cpu, double P99)
+internal sealed record CallCost(double CpuMillisPerFire, double LatenessP99Millis)
 {
     /// <summary>
     /// Returns null, and adds a note to the report, if the scheduler could not load the jobs or keep up.
@@ -38,39 +38,41 @@ internal sealed record CallCost(double Cpu, double P99)
         if (!await caller.StartAsync(work, receiver.Url))
         {
             report.AddNote(
-                $"{caller.Name} DID NOT KEEP UP: it had not loaded {work.Jobs:#,0} jobs after {PeerCaller.GetLoadTimeout(work).TotalSeconds} s"
+                $"{caller.Name} DID NOT KEEP UP: it had not loaded {work.JobCount:#,0} jobs after {PeerCaller.GetLoadTimeout(work).TotalSeconds} s"
             );
             return null;
         }
 
-        var window = timing.NextWindow();
+        var window = timing.CreateNextWindow();
         var fires = work.CountDueTimesIn(window);
         if (fires == 0)
-            throw new BenchException($"nothing is due in a window of {timing.Seconds} s; use --seconds {work.Period}");
+            throw new BenchException(
+                $"nothing is due in a window of {timing.MeasurementSeconds} s; use --seconds {work.PeriodSeconds}"
+            );
 
         await window.WaitForStartAsync();
-        var before = caller.Usage;
-        await caller.ObserveAsync(window, fires, report);
-        var after = caller.Usage;
-        var resident = Measures.ResidentMiB(caller.ProcessId);
+        var before = caller.CumulativeUsage;
+        await caller.MeasureWindowAsync(window, fires, report);
+        var after = caller.CumulativeUsage;
+        var resident = ProcessStats.ReadResidentMiB(caller.ProcessId);
 
         var arrivals = await receiver.WaitForArrivalsAsync(work, window);
-        var keptUp = double.IsFinite(arrivals.Percentile(0.99));
+        var keptUp = double.IsFinite(arrivals.GetLatenessPercentile(0.99));
         if (!keptUp)
             report.AddNote(
-                $"{caller.Name} DID NOT KEEP UP: {arrivals.Lateness.Count:#,0} of {fires:#,0} calls arrived before they were due again"
+                $"{caller.Name} DID NOT KEEP UP: {arrivals.SortedLatenessMillis.Count:#,0} of {fires:#,0} calls arrived before they were due again"
             );
 
         // Calls that were never made must not lower the cost of a call.
-        var spent = after.PerFireSince(before, keptUp ? fires : Math.Max(1, receiver.CountArrivalsIn(window)));
-        report.Add($"{caller.Name}: calls missing", arrivals.Missing, exactly: 0);
-        report.Add($"{caller.Name}: calls repeated", arrivals.Repeats, exactly: 0);
-        report.Add($"{caller.Name}: lateness p50", arrivals.Percentile(0.5), "ms");
-        report.Add($"{caller.Name}: lateness p99", arrivals.Percentile(0.99), "ms");
-        report.Add($"{caller.Name}: CPU per fire, store included", spent.CpuSeconds * 1000, "ms");
-        report.Add($"{caller.Name}: written per fire", spent.BytesWritten, "B");
-        report.Add($"{caller.Name}: RSS", resident, "MiB");
+        var spent = after.GetUsagePerFireSince(before, keptUp ? fires : Math.Max(1, receiver.CountArrivalsIn(window)));
+        report.AddFigure($"{caller.Name}: calls missing", arrivals.MissingCount, exactly: 0);
+        report.AddFigure($"{caller.Name}: calls repeated", arrivals.DuplicateCount, exactly: 0);
+        report.AddFigure($"{caller.Name}: lateness p50", arrivals.GetLatenessPercentile(0.5), "ms");
+        report.AddFigure($"{caller.Name}: lateness p99", arrivals.GetLatenessPercentile(0.99), "ms");
+        report.AddFigure($"{caller.Name}: CPU per fire, store included", spent.CpuSeconds * 1000, "ms");
+        report.AddFigure($"{caller.Name}: written per fire", spent.BytesWritten, "B");
+        report.AddFigure($"{caller.Name}: RSS", resident, "MiB");
         await caller.MeasureQueriesAsync(report);
-        return keptUp ? new CallCost(spent.CpuSeconds * 1000, arrivals.Percentile(0.99)) : null;
+        return keptUp ? new CallCost(spent.CpuSeconds * 1000, arrivals.GetLatenessPercentile(0.99)) : null;
     }
 }

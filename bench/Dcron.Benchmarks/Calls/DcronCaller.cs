@@ -1,17 +1,22 @@
 namespace Dcron.Benchmarks;
 
 /// <summary>One node with all roles and an alert channel, configured by <c>dcrond init</c>.</summary>
-internal sealed class DcronCaller(NodeUnderTest node, Store kind) : ICaller
+internal sealed class DcronCaller(NodeUnderTest node, Store storeKind) : ICaller
 {
     private StoreUnderTest? store;
 
-    public string Name => $"Dcron on {kind}";
+    public string Name => $"Dcron on {storeKind}";
 
     public int ProcessId => node.RunningProcessId;
 
-    public Spent Usage => Spent.ForProcess(ProcessId) + store!.Usage;
+    public ProcessResourceUsage CumulativeUsage =>
+        ProcessResourceUsage.ForProcess(ProcessId) + store!.ServerResourceUsage;
 
-    public static async Task SetUpAsync(NodeUnderTest node, IReadOnlyList<string> storeSettings, string receiverUrl)
+    public static async Task StartEmptyNodeAsync(
+        NodeUnderTest node,
+        IReadOnlyList<string> storeSettings,
+        string receiverUrl
+    )
     {
         string[] settings = [.. storeSettings, $"dcron.alerts.webhook.url={receiverUrl}/alerts"];
         await node.InitAsync(settings);
@@ -24,9 +29,9 @@ internal sealed class DcronCaller(NodeUnderTest node, Store kind) : ICaller
     public static IEnumerable<(string Name, string Document)> CreateJobDocuments(Workload work, string receiverUrl) =>
         work.JobNumbers.Select(job =>
             (
-                Workload.JobName(job),
+                Workload.GetJobName(job),
                 $$"""
-                {"schedule": "{{work.CronSeconds(
+                {"schedule": "{{work.GetCronSecondsField(
                     job
                 )}} * * * * *", "timezone": "Europe/Berlin", "labels": {"team": "team-{{job % 20}}"}, "timeout": "30s",
                  "overlap": "skip", "history": {"keep": {{work.GetHistoryKeep(job)}} },
@@ -39,25 +44,25 @@ internal sealed class DcronCaller(NodeUnderTest node, Store kind) : ICaller
 
     public async Task<bool> StartAsync(Workload work, string receiverUrl)
     {
-        store = await StoreUnderTest.StartAsync(kind);
-        await SetUpAsync(node, store.Settings, receiverUrl);
+        store = await StoreUnderTest.StartAsync(storeKind);
+        await StartEmptyNodeAsync(node, store.Settings, receiverUrl);
         await Jobs.ApplyAsync(node, CreateJobDocuments(work, receiverUrl));
         return true;
     }
 
-    public async Task ObserveAsync(Window window, long fires, Report report)
+    public async Task MeasureWindowAsync(Window window, long fires, Report report)
     {
-        var before = await Metrics.ReadAsync(node);
+        var before = await Metrics.ScrapeAsync(node);
         await window.WaitForEndAsync();
-        var after = await Metrics.ReadAsync(node);
-        report.Add(
+        var after = await Metrics.ScrapeAsync(node);
+        report.AddFigure(
             $"{Name}: allocated per fire",
-            after.RateSince(before, "dotnet_gc_heap_total_allocated_bytes_total") * window.Seconds / fires,
+            after.GetRateSince(before, "dotnet_gc_heap_total_allocated_bytes_total") * window.DurationSeconds / fires,
             "B"
         );
-        report.Add(
+        report.AddFigure(
             $"{Name}: garbage collection pauses",
-            after.RateSince(before, "dotnet_gc_pause_time_seconds_total") * 100,
+            after.GetRateSince(before, "dotnet_gc_pause_time_seconds_total") * 100,
             "%"
         );
     }
@@ -65,9 +70,9 @@ internal sealed class DcronCaller(NodeUnderTest node, Store kind) : ICaller
     public async Task MeasureQueriesAsync(Report report)
     {
         // A low count shows that history trimming has kept up.
-        report.Add(
+        report.AddFigure(
             $"{Name}: runs of one job left in the history",
-            (await History.GetStartTimesAsync(node, Workload.JobName(0))).Count(start => start.Length > 0)
+            (await History.GetStartTimesAsync(node, Workload.GetJobName(0))).Count(start => start.Length > 0)
         );
         var now = TimeProvider.System.GetUtcNow();
         (string View, string Path)[] views =
@@ -76,7 +81,7 @@ internal sealed class DcronCaller(NodeUnderTest node, Store kind) : ICaller
             ("run report", "api/night?when=1h"),
             ("job list", "api/jobs?limit=100"),
             ("execution list", "api/executions?limit=100"),
-            ("a job's executions", $"api/jobs/{Workload.JobName(0)}/executions?limit=100"),
+            ("a job's executions", $"api/jobs/{Workload.GetJobName(0)}/executions?limit=100"),
         ];
         foreach (var (view, path) in views)
         {
@@ -85,7 +90,7 @@ internal sealed class DcronCaller(NodeUnderTest node, Store kind) : ICaller
             var took = answer.IsSuccessStatusCode
                 ? TimeProvider.System.GetElapsedTime(since).TotalMilliseconds
                 : double.PositiveInfinity;
-            report.Add($"{Name}: {view}", took, "ms", below: 1000);
+            report.AddFigure($"{Name}: {view}", took, "ms", below: 1000);
         }
     }
 

@@ -1,18 +1,20 @@
 namespace Dcron.Benchmarks;
 
 /// <summary>Measures what HTTP jobs cost a node, and how late their requests arrive.</summary>
-internal sealed class HttpCalls(Workload work, Store store, Timing timing) : Scenario
+internal sealed class HttpCalls(Workload workload, Store store, Timing timing) : Scenario
 {
-    public override string Title => $"{work.Name}: {work} on {store}, measured for {timing.Seconds} s";
+    public override string Title =>
+        $"{workload.Name}: {workload} on {store}, measured for {timing.MeasurementSeconds} s";
 
     protected override Task RunAsync(NodeUnderTest node, Report report) =>
-        CallCost.MeasureAsync(new DcronCaller(node, store), work, timing, report);
+        CallCost.MeasureAsync(new DcronCaller(node, store), workload, timing, report);
 }
 
 /// <summary>Runs an HTTP workload on Quartz.NET, Graphile Worker and Dcron in turn, and compares their costs.</summary>
-internal sealed class PeerCalls(Workload work, IReadOnlyList<Store> stores, Timing timing) : Scenario
+internal sealed class PeerCalls(Workload workload, IReadOnlyList<Store> stores, Timing timing) : Scenario
 {
-    public override string Title => $"peers, {work.Name}: {work}, measured for {timing.Seconds} s each";
+    public override string Title =>
+        $"peers, {workload.Name}: {workload}, measured for {timing.MeasurementSeconds} s each";
 
     protected override async Task RunAsync(NodeUnderTest node, Report report)
     {
@@ -27,16 +29,31 @@ internal sealed class PeerCalls(Workload work, IReadOnlyList<Store> stores, Timi
         foreach (var store in stores)
         {
             await using var own = node.CreateSibling();
-            if (await CallCost.MeasureAsync(new DcronCaller(own, store), work, timing, report) is not { } dcron)
+            if (await CallCost.MeasureAsync(new DcronCaller(own, store), workload, timing, report) is not { } dcron)
                 continue;
             if (quartz is not null)
             {
-                report.Add($"CPU, Dcron on {store} to Quartz in memory", dcron.Cpu / quartz.Cpu, "x", below: 1.5);
-                report.Add($"p99, Dcron on {store} to Quartz in memory", dcron.P99 / quartz.P99, "x", below: 1);
+                report.AddFigure(
+                    $"CPU, Dcron on {store} to Quartz in memory",
+                    dcron.CpuMillisPerFire / quartz.CpuMillisPerFire,
+                    "x",
+                    below: 1.5
+                );
+                report.AddFigure(
+                    $"p99, Dcron on {store} to Quartz in memory",
+                    dcron.LatenessP99Millis / quartz.LatenessP99Millis,
+                    "x",
+                    below: 1
+                );
             }
 
             if (graphile is not null)
-                report.Add($"CPU, Dcron on {store} to Graphile Worker", dcron.Cpu / graphile.Cpu, "x", below: 0.5);
+                report.AddFigure(
+                    $"CPU, Dcron on {store} to Graphile Worker",
+                    dcron.CpuMillisPerFire / graphile.CpuMillisPerFire,
+                    "x",
+                    below: 0.5
+                );
         }
 
         // A peer that crashes or is not installed fails the scenario, but the others are still measured.
@@ -44,7 +61,7 @@ internal sealed class PeerCalls(Workload work, IReadOnlyList<Store> stores, Timi
         {
             try
             {
-                return await CallCost.MeasureAsync(new PeerCaller(name, await prepare()), work, timing, report);
+                return await CallCost.MeasureAsync(new PeerCaller(name, await prepare()), workload, timing, report);
             }
             catch (Exception e) when (e is BenchException or IOException)
             {

@@ -6,13 +6,14 @@ namespace Dcron.Benchmarks;
 internal sealed class PeerCaller(string name, PeerProcess peer) : ICaller
 {
     /// <summary>Three periods, plus startup time.</summary>
-    public static TimeSpan GetLoadTimeout(Workload work) => TimeSpan.FromSeconds((3 * work.Period) + 20);
+    public static TimeSpan GetLoadTimeout(Workload work) => TimeSpan.FromSeconds((3 * work.PeriodSeconds) + 20);
 
     public string Name => name;
 
     public int ProcessId => peer.ProcessId;
 
-    public Spent Usage => Spent.ForProcess(ProcessId) + peer.ServerUsage;
+    public ProcessResourceUsage CumulativeUsage =>
+        ProcessResourceUsage.ForProcess(ProcessId) + peer.DatabaseServerUsage;
 
     public async Task<bool> StartAsync(Workload work, string receiverUrl)
     {
@@ -24,7 +25,8 @@ internal sealed class PeerCaller(string name, PeerProcess peer) : ICaller
                 work.JobNumbers.Select(job => $"{work.GetDueSecond(job)} {receiverUrl}{Workload.GetUrlPath(job)}")
             );
             await peer.StartAsync();
-            return await peer.TryAskAsync($"calls {work.Period} {file}", GetLoadTimeout(work)) is not null;
+            return await peer.TrySendCommandAsync($"calls {work.PeriodSeconds} {file}", GetLoadTimeout(work))
+                is not null;
         }
         finally
         {
@@ -32,7 +34,7 @@ internal sealed class PeerCaller(string name, PeerProcess peer) : ICaller
         }
     }
 
-    public Task ObserveAsync(Window window, long fires, Report report) => window.WaitForEndAsync();
+    public Task MeasureWindowAsync(Window window, long fires, Report report) => window.WaitForEndAsync();
 
     public Task MeasureQueriesAsync(Report report) => Task.CompletedTask;
 

@@ -10,26 +10,26 @@ namespace Dcron.Benchmarks;
 /// </summary>
 internal sealed class Receiver : IAsyncDisposable
 {
-    private const string Body = """
+    private const string ResponseBody = """
         {"status":"accepted","id":"$request_id","queue":"default","position":17,"estimate":"PT2S","links":{"self":"/tasks/17"}}
         """;
 
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(30),
-        PollInterval = TimeSpan.FromMilliseconds(100);
+        StartPollInterval = TimeSpan.FromMilliseconds(100);
 
     // Longer than nginx's log flush interval.
     private static readonly TimeSpan LogPollInterval = TimeSpan.FromSeconds(2);
 
     private readonly string directory = Directory.CreateTempSubdirectory("dcron-bench-nginx-").FullName;
     private readonly int port = FreePorts.Next();
-    private Process? server;
+    private Process? nginxProcess;
     private long logOffset;
 
     public string Url => $"http://127.0.0.1:{port}";
 
     private string AccessLogPath => $"{directory}/arrivals";
 
-    private string Configuration =>
+    private string NginxConfiguration =>
         $$"""
             daemon off; master_process off; pid {{directory}}/pid; worker_rlimit_nofile 20000;
             events { worker_connections 10000; }
@@ -40,7 +40,7 @@ internal sealed class Receiver : IAsyncDisposable
               default_type application/json;
               server {
                 listen 127.0.0.1:{{port}} backlog=4096;
-                location /ok/ { return 200 '{{Body}}'; }
+                location /ok/ { return 200 '{{ResponseBody}}'; }
                 location /error/ { return 500 '{"error":"the database is unavailable"}'; }
                 location /alerts { access_log off; return 200; }
               }
@@ -55,8 +55,8 @@ internal sealed class Receiver : IAsyncDisposable
             .Select(path => Path.Combine(path, "nginx"))
             .FirstOrDefault(File.Exists)
             ?? throw new BenchException("nginx is not installed; run ./build.sh deps");
-        await File.WriteAllTextAsync($"{directory}/nginx.conf", Configuration);
-        server = Process.Start(
+        await File.WriteAllTextAsync($"{directory}/nginx.conf", NginxConfiguration);
+        nginxProcess = Process.Start(
             new ProcessStartInfo(program, ["-c", $"{directory}/nginx.conf", "-e", $"{directory}/errors"])
             {
                 UseShellExecute = false,
@@ -67,10 +67,10 @@ internal sealed class Receiver : IAsyncDisposable
         for (
             var since = TimeProvider.System.GetTimestamp();
             !File.Exists($"{directory}/pid");
-            await Task.Delay(PollInterval, TimeProvider.System)
+            await Task.Delay(StartPollInterval, TimeProvider.System)
         )
         {
-            if (server.HasExited || TimeProvider.System.GetElapsedTime(since) > StartTimeout)
+            if (nginxProcess.HasExited || TimeProvider.System.GetElapsedTime(since) > StartTimeout)
                 throw new BenchException($"nginx did not start: {await File.ReadAllTextAsync($"{directory}/errors")}");
         }
     }
@@ -82,11 +82,11 @@ internal sealed class Receiver : IAsyncDisposable
         var arrivals = new Arrivals([], 0, 0);
         for (
             var before = -1;
-            arrivals.Lateness.Count < expected && arrivals.Lateness.Count > before;
+            arrivals.SortedLatenessMillis.Count < expected && arrivals.SortedLatenessMillis.Count > before;
             arrivals = ReadArrivals(work, window)
         )
         {
-            before = arrivals.Lateness.Count;
+            before = arrivals.SortedLatenessMillis.Count;
             await Task.Delay(LogPollInterval, TimeProvider.System);
         }
 
@@ -95,8 +95,11 @@ internal sealed class Receiver : IAsyncDisposable
 
     /// <summary>Counts the calls that arrived during the window, regardless of their due times.</summary>
     public int CountArrivalsIn(Window window) =>
-        Parse(File.ReadLines(AccessLogPath))
-            .Count(call => call.Millis >= window.From * 1000 && call.Millis < window.To * 1000);
+        ParseAccessLog(File.ReadLines(AccessLogPath))
+            .Count(call =>
+                call.ArrivalUnixMillis >= window.StartUnixSeconds * 1000
+                && call.ArrivalUnixMillis < window.EndUnixSeconds * 1000
+            );
 
     /// <summary>Returns the arrivals logged since the previous read.</summary>
     public IEnumerable<Arrival> ReadNewArrivals()
@@ -105,16 +108,16 @@ internal sealed class Receiver : IAsyncDisposable
         var bytes = new byte[RandomAccess.GetLength(file) - logOffset];
         var completeLength = bytes.AsSpan(0, RandomAccess.Read(file, bytes, logOffset)).LastIndexOf((byte)'\n') + 1;
         logOffset += completeLength;
-        return Parse(Encoding.ASCII.GetString(bytes, 0, completeLength).Split('\n'));
+        return ParseAccessLog(Encoding.ASCII.GetString(bytes, 0, completeLength).Split('\n'));
     }
 
     public async ValueTask DisposeAsync()
     {
-        if (server is not null)
+        if (nginxProcess is not null)
         {
-            server.Kill();
-            await server.WaitForExitAsync();
-            server.Dispose();
+            nginxProcess.Kill();
+            await nginxProcess.WaitForExitAsync();
+            nginxProcess.Dispose();
         }
 
         Directory.Delete(directory, recursive: true);
@@ -126,13 +129,15 @@ internal sealed class Receiver : IAsyncDisposable
         var late = new List<double>();
         var seen = new HashSet<(int, long)>();
         var repeats = 0;
-        foreach (var call in Parse(File.ReadLines(AccessLogPath)).Where(call => work.ContainsJob(call.Job)))
+        foreach (
+            var call in ParseAccessLog(File.ReadLines(AccessLogPath)).Where(call => work.ContainsJob(call.JobNumber))
+        )
         {
-            var due = work.GetLatestDueTime(call.Job, call.Millis / 1000);
-            if (due < window.From || due >= window.To)
+            var due = work.GetLatestDueTime(call.JobNumber, call.ArrivalUnixMillis / 1000);
+            if (due < window.StartUnixSeconds || due >= window.EndUnixSeconds)
                 continue;
 
-            if (seen.Add((call.Job, due)))
+            if (seen.Add((call.JobNumber, due)))
                 late.Add(work.GetLateness(call));
             else
                 repeats++;
@@ -142,7 +147,7 @@ internal sealed class Receiver : IAsyncDisposable
         return new Arrivals(late, repeats, work.CountDueTimesIn(window) - late.Count);
     }
 
-    private static IEnumerable<Arrival> Parse(IEnumerable<string> lines)
+    private static IEnumerable<Arrival> ParseAccessLog(IEnumerable<string> lines)
     {
         foreach (var line in lines)
         {
@@ -155,14 +160,16 @@ internal sealed class Receiver : IAsyncDisposable
     }
 }
 
-internal readonly record struct Arrival(int Job, long Millis);
+internal readonly record struct Arrival(int JobNumber, long ArrivalUnixMillis);
 
-internal sealed record Arrivals(IReadOnlyList<double> Lateness, int Repeats, long Missing)
+internal sealed record Arrivals(IReadOnlyList<double> SortedLatenessMillis, int DuplicateCount, long MissingCount)
 {
     /// <summary>A missing call counts as infinitely late.</summary>
-    public double Percentile(double part)
+    public double GetLatenessPercentile(double part)
     {
-        var rank = (int)Math.Ceiling(part * (Lateness.Count + Missing));
-        return rank > 0 && rank <= Lateness.Count ? Lateness[rank - 1] : double.PositiveInfinity;
+        var rank = (int)Math.Ceiling(part * (SortedLatenessMillis.Count + MissingCount));
+        return rank > 0 && rank <= SortedLatenessMillis.Count
+            ? SortedLatenessMillis[rank - 1]
+            : double.PositiveInfinity;
     }
 }

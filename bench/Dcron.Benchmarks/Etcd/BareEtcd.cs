@@ -8,11 +8,11 @@ namespace Dcron.Benchmarks;
 internal sealed class BareEtcd(string endpoint) : IDisposable
 {
     private const int PutsPerTransaction = 100;
-    private const int InFlight = 4;
+    private const int MaxConcurrentTransactions = 4;
     private readonly EtcdClient client = new(endpoint, configureChannelOptions: o =>
         o.Credentials = Grpc.Core.ChannelCredentials.Insecure
     );
-    private readonly ByteString value = ByteString.CopyFrom(new byte[100]);
+    private readonly ByteString payload = ByteString.CopyFrom(new byte[100]);
 
     /// <summary>Writes the keys in transactions of 100 puts, four transactions at a time.</summary>
     public Task PutManyAsync(int count, string prefix)
@@ -20,7 +20,7 @@ internal sealed class BareEtcd(string endpoint) : IDisposable
         var transactions = Enumerable.Range(0, count / PutsPerTransaction);
         return Parallel.ForEachAsync(
             transactions,
-            new ParallelOptions { MaxDegreeOfParallelism = InFlight },
+            new ParallelOptions { MaxDegreeOfParallelism = MaxConcurrentTransactions },
             async (t, stop) =>
             {
                 var request = new TxnRequest();
@@ -31,7 +31,7 @@ internal sealed class BareEtcd(string endpoint) : IDisposable
                             RequestPut = new PutRequest
                             {
                                 Key = ByteString.CopyFromUtf8($"{prefix}{i:D3}/{t:D19}"),
-                                Value = value,
+                                Value = payload,
                             },
                         }
                     );
@@ -47,7 +47,7 @@ internal sealed class BareEtcd(string endpoint) : IDisposable
         for (var i = 0; i < count; i++)
         {
             var since = TimeProvider.System.GetTimestamp();
-            await client.PutAsync(new PutRequest { Key = ByteString.CopyFromUtf8($"single/{i:D19}"), Value = value });
+            await client.PutAsync(new PutRequest { Key = ByteString.CopyFromUtf8($"single/{i:D19}"), Value = payload });
             millis[i] = TimeProvider.System.GetElapsedTime(since).TotalMilliseconds;
         }
         Array.Sort(millis);

@@ -9,7 +9,7 @@ namespace Dcron.Benchmarks;
 /// Checks that etcd's database stays bounded. As on a node, several persistence ids save periodic snapshots and delete
 /// the events and snapshots before them, while old revisions are compacted.
 /// </summary>
-internal sealed class EtcdBounded(long events) : Scenario
+internal sealed class EtcdBounded(long eventCount) : Scenario
 {
     private const int PersistenceIdCount = 8;
     private const int SampleCount = 20;
@@ -21,7 +21,7 @@ internal sealed class EtcdBounded(long events) : Scenario
     private static readonly TimeSpan ShutdownTimeout = TimeSpan.FromMinutes(2);
 
     public override string Title =>
-        $"etcd-bounded: {events:#,0} events of 100 bytes under {PersistenceIdCount} ids, with snapshots, deletes and compaction";
+        $"etcd-bounded: {eventCount:#,0} events of 100 bytes under {PersistenceIdCount} ids, with snapshots, deletes and compaction";
 
     protected override async Task RunAsync(NodeUnderTest node, Report report)
     {
@@ -54,41 +54,41 @@ internal sealed class EtcdBounded(long events) : Scenario
         {
             await Task.WhenAll(
                 writers.Select(w =>
-                    w.Ask<long>(new Write(events / SampleCount / PersistenceIdCount), Timeout.InfiniteTimeSpan)
+                    w.Ask<long>(new Write(eventCount / SampleCount / PersistenceIdCount), Timeout.InfiniteTimeSpan)
                 )
             );
             sizes.Add(await etcd.GetDatabaseSizeAsync());
             Console.WriteLine(
-                $"{events * line / SampleCount, 13:#,0}{TimeProvider.System.GetElapsedTime(since).TotalSeconds, 9:0}{sizes[^1].Size, 14:0.0}{sizes[^1].InUse, 12:0.0}"
+                $"{eventCount * line / SampleCount, 13:#,0}{TimeProvider.System.GetElapsedTime(since).TotalSeconds, 9:0}{sizes[^1].Size, 14:0.0}{sizes[^1].InUse, 12:0.0}"
             );
         }
 
         var seconds = TimeProvider.System.GetElapsedTime(since).TotalSeconds;
-        report.Add("events", events);
-        report.Add("events per second", events / seconds);
-        report.Add("database after a quarter", sizes[(SampleCount / 4) - 1].Size, "MiB");
-        report.Add("database at the end", sizes[^1].Size, "MiB");
-        report.Add("database, most in use", sizes.Max(s => s.InUse), "MiB");
-        report.Add("RSS of etcd, peak", Measures.PeakResidentMiB(etcd.ProcessId), "MiB");
+        report.AddFigure("events", eventCount);
+        report.AddFigure("events per second", eventCount / seconds);
+        report.AddFigure("database after a quarter", sizes[(SampleCount / 4) - 1].Size, "MiB");
+        report.AddFigure("database at the end", sizes[^1].Size, "MiB");
+        report.AddFigure("database, most in use", sizes.Max(s => s.InUse), "MiB");
+        report.AddFigure("RSS of etcd, peak", ProcessStats.ReadPeakResidentMiB(etcd.ProcessId), "MiB");
         await system.Terminate().WaitAsync(ShutdownTimeout, TimeProvider.System);
     }
 
-    private sealed record Write(long Events);
+    private sealed record Write(long EventCount);
 
     /// <summary>Persists the requested number of events in batches, and replies when all are persisted.</summary>
-    private sealed class Writer(string id) : UntypedPersistentActor
+    private sealed class Writer(string persistenceId) : UntypedPersistentActor
     {
         private const int BatchSize = 1_000;
-        private const int SnapshotAfter = 20_000;
+        private const int EventsPerSnapshot = 20_000;
 
-        private static readonly byte[] Event = new byte[100];
-        private static readonly byte[] State = new byte[200_000];
+        private static readonly byte[] EventPayload = new byte[100];
+        private static readonly byte[] SnapshotPayload = new byte[200_000];
 
         private IActorRef replyTo = ActorRefs.Nobody;
-        private long remaining;
+        private long remainingEvents;
         private long snapshotSequenceNr;
 
-        public override string PersistenceId => id;
+        public override string PersistenceId => persistenceId;
 
         protected override void OnCommand(object message)
         {
@@ -96,7 +96,7 @@ internal sealed class EtcdBounded(long events) : Scenario
             {
                 case Write write:
                     replyTo = Sender;
-                    remaining = write.Events;
+                    remainingEvents = write.EventCount;
                     PersistNextBatch();
                     break;
                 case SaveSnapshotSuccess success:
@@ -117,7 +117,7 @@ internal sealed class EtcdBounded(long events) : Scenario
 
         private void PersistNextBatch()
         {
-            var round = (int)Math.Min(BatchSize, remaining);
+            var round = (int)Math.Min(BatchSize, remainingEvents);
             if (round == 0)
             {
                 replyTo.Tell(LastSequenceNr);
@@ -125,14 +125,14 @@ internal sealed class EtcdBounded(long events) : Scenario
             }
 
             for (var i = 0; i < round; i++)
-                PersistAsync(Event, _ => { });
+                PersistAsync(EventPayload, _ => { });
             DeferAsync(round, ended =>
             {
-                remaining -= ended;
-                if (LastSequenceNr - snapshotSequenceNr >= SnapshotAfter)
+                remainingEvents -= ended;
+                if (LastSequenceNr - snapshotSequenceNr >= EventsPerSnapshot)
                 {
                     snapshotSequenceNr = LastSequenceNr;
-                    SaveSnapshot(State);
+                    SaveSnapshot(SnapshotPayload);
                 }
 
                 PersistNextBatch();

@@ -7,14 +7,14 @@ using Akka.Persistence.Etcd;
 namespace Dcron.Benchmarks;
 
 /// <summary>Compares the etcd plugin's speed with raw transactions on the same server.</summary>
-internal sealed class EtcdSpeed(int events) : Scenario
+internal sealed class EtcdSpeed(int eventCount) : Scenario
 {
     private const int PersistenceIdCount = 1_000;
-    private const int SequentialWrites = 2_000;
+    private const int SequentialWriteCount = 2_000;
     private const int SnapshotBytes = 50 * 1024 * 1024;
     private static readonly TimeSpan ReplyTimeout = TimeSpan.FromMinutes(5);
 
-    public override string Title => $"etcd: {events:#,0} events of 100 bytes";
+    public override string Title => $"etcd: {eventCount:#,0} events of 100 bytes";
 
     protected override async Task RunAsync(NodeUnderTest node, Report report)
     {
@@ -34,8 +34,8 @@ internal sealed class EtcdSpeed(int events) : Scenario
                 .WithFallback(EtcdPersistence.DefaultConfiguration)
         );
 
-        await raw.PutManyAsync(events / 10, "warm/");
-        await PersistOnAllWritersAsync(await StartWritersAsync(system, "warm"), events / 10);
+        await raw.PutManyAsync(eventCount / 10, "warm/");
+        await PersistOnAllWritersAsync(await StartWritersAsync(system, "warm"), eventCount / 10);
         await MeasureThroughputAsync(system, raw, report);
         await MeasureLatencyAsync(system, raw, report);
         await MeasureReplayAsync(system, report);
@@ -45,54 +45,59 @@ internal sealed class EtcdSpeed(int events) : Scenario
 
     private async Task MeasureThroughputAsync(ActorSystem system, BareEtcd raw, Report report)
     {
-        var bare = events / await MeasureSecondsAsync(() => raw.PutManyAsync(events, "bare/"));
-        report.Add("bare: puts in transactions of 100", bare, "/s");
+        var bare = eventCount / await MeasureSecondsAsync(() => raw.PutManyAsync(eventCount, "bare/"));
+        report.AddFigure("bare: puts in transactions of 100", bare, "/s");
 
         var writers = await StartWritersAsync(system, "many");
         var cost = new EventCostMeter();
-        var many = events / await MeasureSecondsAsync(() => PersistOnAllWritersAsync(writers, events));
-        report.Add($"{PersistenceIdCount} ids, one event after the other each", many, "/s", atLeast: 0.6 * bare);
-        report.Add("  of the bare puts", 100 * many / bare, "%", atLeast: 60);
-        cost.AddToReport(report, events);
+        var many = eventCount / await MeasureSecondsAsync(() => PersistOnAllWritersAsync(writers, eventCount));
+        report.AddFigure($"{PersistenceIdCount} ids, one event after the other each", many, "/s", atLeast: 0.6 * bare);
+        report.AddFigure("  of the bare puts", 100 * many / bare, "%", atLeast: 60);
+        cost.AddToReport(report, eventCount);
 
         cost = new EventCostMeter();
         var together =
-            events
+            eventCount
             / await MeasureSecondsAsync(() =>
                 Task.WhenAll(
                     writers.Select(w =>
-                        w.Ask<int>(new EtcdWriter.PersistPipelined(events / PersistenceIdCount), ReplyTimeout)
+                        w.Ask<int>(new EtcdWriter.PersistPipelined(eventCount / PersistenceIdCount), ReplyTimeout)
                     )
                 )
             );
-        report.Add($"{PersistenceIdCount} ids, PersistAsync", together, "/s", atLeast: 0.6 * bare);
-        report.Add("  of the bare puts", 100 * together / bare, "%", atLeast: 60);
-        cost.AddToReport(report, events);
+        report.AddFigure($"{PersistenceIdCount} ids, PersistAsync", together, "/s", atLeast: 0.6 * bare);
+        report.AddFigure("  of the bare puts", 100 * together / bare, "%", atLeast: 60);
+        cost.AddToReport(report, eventCount);
 
         var writer = system.ActorOf(Props.Create(() => new EtcdWriter("one")));
         await writer.Ask<int>(new EtcdWriter.PersistPipelined(0), ReplyTimeout);
         cost = new EventCostMeter();
         var one =
-            events
-            / await MeasureSecondsAsync(() => writer.Ask<int>(new EtcdWriter.PersistPipelined(events), ReplyTimeout));
-        report.Add("one id, PersistAsync", one, "/s", atLeast: 20_000);
-        cost.AddToReport(report, events);
+            eventCount
+            / await MeasureSecondsAsync(() =>
+                writer.Ask<int>(new EtcdWriter.PersistPipelined(eventCount), ReplyTimeout)
+            );
+        report.AddFigure("one id, PersistAsync", one, "/s", atLeast: 20_000);
+        cost.AddToReport(report, eventCount);
     }
 
     private static async Task MeasureLatencyAsync(ActorSystem system, BareEtcd raw, Report report)
     {
-        var put = await raw.MeasurePutLatenciesAsync(SequentialWrites);
+        var put = await raw.MeasurePutLatenciesAsync(SequentialWriteCount);
         var writer = system.ActorOf(Props.Create(() => new EtcdWriter("sequential")));
-        var persist = await writer.Ask<double[]>(new EtcdWriter.PersistSequentially(SequentialWrites), ReplyTimeout);
-        Array.Sort(persist);
-        report.Add("bare put, median", Measures.Percentile(put, 0.5), "ms");
-        report.Add(
-            "persist, median",
-            Measures.Percentile(persist, 0.5),
-            "ms",
-            below: Measures.Percentile(put, 0.5) + 1
+        var persist = await writer.Ask<double[]>(
+            new EtcdWriter.PersistSequentially(SequentialWriteCount),
+            ReplyTimeout
         );
-        report.Add("persist, 99 of 100", Measures.Percentile(persist, 0.99), "ms");
+        Array.Sort(persist);
+        report.AddFigure("bare put, median", ProcessStats.Percentile(put, 0.5), "ms");
+        report.AddFigure(
+            "persist, median",
+            ProcessStats.Percentile(persist, 0.5),
+            "ms",
+            below: ProcessStats.Percentile(put, 0.5) + 1
+        );
+        report.AddFigure("persist, 99 of 100", ProcessStats.Percentile(persist, 0.99), "ms");
     }
 
     private async Task MeasureReplayAsync(ActorSystem system, Report report)
@@ -102,20 +107,20 @@ internal sealed class EtcdSpeed(int events) : Scenario
                 .ActorOf(Props.Create(() => new EtcdWriter("one")))
                 .Ask<int>(new EtcdWriter.PersistPipelined(0), ReplyTimeout)
         );
-        report.Add("replay", events / seconds, "/s", atLeast: 100_000);
+        report.AddFigure("replay", eventCount / seconds, "/s", atLeast: 100_000);
     }
 
     private static async Task MeasureSnapshotAsync(ActorSystem system, Report report)
     {
         var saver = system.ActorOf(Props.Create(() => new EtcdWriter("snapshots")));
         await saver.Ask<int>(new EtcdWriter.PersistPipelined(1), ReplyTimeout);
-        report.Add(
+        report.AddFigure(
             "snapshot of 50 MB, saved",
             await MeasureSecondsAsync(() => saver.Ask<int>(new EtcdWriter.WriteSnapshot(SnapshotBytes), ReplyTimeout)),
             "s",
             below: 3
         );
-        report.Add(
+        report.AddFigure(
             "snapshot of 50 MB, loaded",
             await MeasureSecondsAsync(() =>
                 system
@@ -157,11 +162,11 @@ internal sealed class EtcdSpeed(int events) : Scenario
     /// </summary>
     private sealed class EventCostMeter
     {
-        private readonly long allocated = GC.GetTotalAllocatedBytes(precise: true);
-        private readonly double cpu = Measures.CpuSeconds(Environment.ProcessId);
+        private readonly long allocatedBytesAtStart = GC.GetTotalAllocatedBytes(precise: true);
+        private readonly double cpuSecondsAtStart = ProcessStats.ReadCpuSeconds(Environment.ProcessId);
         private readonly MeterListener listener = new();
-        private long transactions;
-        private long committed;
+        private long transactionCount;
+        private long committedEventCount;
 
         public EventCostMeter()
         {
@@ -173,8 +178,8 @@ internal sealed class EtcdSpeed(int events) : Scenario
             listener.SetMeasurementEventCallback<int>(
                 (_, events, _, _) =>
                 {
-                    Interlocked.Increment(ref transactions);
-                    Interlocked.Add(ref committed, events);
+                    Interlocked.Increment(ref transactionCount);
+                    Interlocked.Add(ref committedEventCount, events);
                 }
             );
             listener.Start();
@@ -183,15 +188,15 @@ internal sealed class EtcdSpeed(int events) : Scenario
         public void AddToReport(Report report, int events)
         {
             listener.Dispose();
-            report.Add("  events a transaction", committed / (double)Math.Max(1, transactions));
-            report.Add(
+            report.AddFigure("  events a transaction", committedEventCount / (double)Math.Max(1, transactionCount));
+            report.AddFigure(
                 "  allocated an event",
-                (GC.GetTotalAllocatedBytes(precise: true) - allocated) / (double)events,
+                (GC.GetTotalAllocatedBytes(precise: true) - allocatedBytesAtStart) / (double)events,
                 "B"
             );
-            report.Add(
+            report.AddFigure(
                 "  CPU an event, without etcd's",
-                1e6 * (Measures.CpuSeconds(Environment.ProcessId) - cpu) / events,
+                1e6 * (ProcessStats.ReadCpuSeconds(Environment.ProcessId) - cpuSecondsAtStart) / events,
                 "µs"
             );
         }

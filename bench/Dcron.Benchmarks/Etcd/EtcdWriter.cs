@@ -6,17 +6,17 @@ namespace Dcron.Benchmarks;
 /// <summary>Persists the requested events or snapshot, and replies when the write is complete.</summary>
 internal sealed class EtcdWriter : UntypedPersistentActor
 {
-    private static readonly byte[] Event = new byte[100];
+    private static readonly byte[] EventPayload = new byte[100];
 
     private IActorRef replyTo = ActorRefs.Nobody;
-    private double[] millis = [];
-    private int done;
-    private long since;
+    private double[] latenciesMillis = [];
+    private int persistedCount;
+    private long persistStartTimestamp;
 
     public EtcdWriter(string id)
     {
         PersistenceId = id;
-        Random.Shared.NextBytes(Event);
+        Random.Shared.NextBytes(EventPayload);
     }
 
     public override string PersistenceId { get; }
@@ -27,25 +27,25 @@ internal sealed class EtcdWriter : UntypedPersistentActor
         {
             case PersistSequentially timed:
                 replyTo = Sender;
-                millis = new double[timed.Events];
-                done = 0;
+                latenciesMillis = new double[timed.EventCount];
+                persistedCount = 0;
                 PersistNext();
                 break;
             case PersistPipelined some:
                 replyTo = Sender;
-                for (var i = 0; i < some.Events; i++)
-                    PersistAsync(Event, _ => { });
-                DeferAsync(some, ended => replyTo.Tell(ended.Events));
+                for (var i = 0; i < some.EventCount; i++)
+                    PersistAsync(EventPayload, _ => { });
+                DeferAsync(some, ended => replyTo.Tell(ended.EventCount));
                 break;
             case WriteSnapshot save:
                 replyTo = Sender;
-                SaveSnapshot(new byte[save.Bytes]);
+                SaveSnapshot(new byte[save.SizeInBytes]);
                 break;
             case SaveSnapshotSuccess:
                 replyTo.Tell(0);
                 break;
             case SaveSnapshotFailure failure:
-                Fail(failure.Cause);
+                ReplyWithFailure(failure.Cause);
                 break;
         }
     }
@@ -55,31 +55,35 @@ internal sealed class EtcdWriter : UntypedPersistentActor
         // Events are ignored: the benchmark measures only the time until the first command is handled.
     }
 
-    protected override void OnPersistFailure(Exception cause, object @event, long sequenceNr) => Fail(cause);
+    protected override void OnPersistFailure(Exception cause, object @event, long sequenceNr) =>
+        ReplyWithFailure(cause);
 
-    private void Fail(Exception cause) => replyTo.Tell(new Status.Failure(new BenchException(cause.Message)));
+    private void ReplyWithFailure(Exception cause) =>
+        replyTo.Tell(new Status.Failure(new BenchException(cause.Message)));
 
     private void PersistNext()
     {
-        if (done == millis.Length)
+        if (persistedCount == latenciesMillis.Length)
         {
-            replyTo.Tell(millis);
+            replyTo.Tell(latenciesMillis);
             return;
         }
 
-        since = TimeProvider.System.GetTimestamp();
-        Persist(Event, _ =>
+        persistStartTimestamp = TimeProvider.System.GetTimestamp();
+        Persist(EventPayload, _ =>
         {
-            millis[done++] = TimeProvider.System.GetElapsedTime(since).TotalMilliseconds;
+            latenciesMillis[persistedCount++] = TimeProvider
+                .System.GetElapsedTime(persistStartTimestamp)
+                .TotalMilliseconds;
             PersistNext();
         });
     }
 
     /// <summary>Persists the events with <c>PersistAsync</c>, without waiting between them.</summary>
-    internal sealed record PersistPipelined(int Events);
+    internal sealed record PersistPipelined(int EventCount);
 
     /// <summary>Persists the events one at a time. The reply has each latency in milliseconds.</summary>
-    internal sealed record PersistSequentially(int Events);
+    internal sealed record PersistSequentially(int EventCount);
 
-    internal sealed record WriteSnapshot(int Bytes);
+    internal sealed record WriteSnapshot(int SizeInBytes);
 }

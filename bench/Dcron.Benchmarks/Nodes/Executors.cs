@@ -3,15 +3,15 @@ namespace Dcron.Benchmarks;
 /// <summary>
 /// Runs the same jobs on a growing number of real executor processes. Finally, one more joins and is killed.
 /// </summary>
-internal sealed class Executors(int[] counts, int jobs, Timing timing) : Scenario
+internal sealed class Executors(int[] executorCounts, int jobCount, Timing timing) : Scenario
 {
     /// <summary>Starting more executors at once would starve the scheduler nodes of CPU.</summary>
     private const int StartBatchSize = 6;
 
-    private readonly List<NodeUnderTest> started = [];
+    private readonly List<NodeUnderTest> startedExecutors = [];
 
     public override string Title =>
-        $"executors: {jobs:#,0} fires a second over tags on {string.Join(", ", counts)} processes";
+        $"executors: {jobCount:#,0} fires a second over tags on {string.Join(", ", executorCounts)} processes";
 
     protected override async Task RunAsync(NodeUnderTest node, Report report)
     {
@@ -19,60 +19,64 @@ internal sealed class Executors(int[] counts, int jobs, Timing timing) : Scenari
         try
         {
             await schedulers.StartAsync();
-            foreach (var count in counts)
+            foreach (var count in executorCounts)
             {
-                foreach (var some in Enumerable.Range(started.Count, count - started.Count).Chunk(StartBatchSize))
+                foreach (
+                    var some in Enumerable
+                        .Range(startedExecutors.Count, count - startedExecutors.Count)
+                        .Chunk(StartBatchSize)
+                )
                 {
                     foreach (var number in some)
-                        Start(node, $"p{number % counts[0]}");
-                    await schedulers.UntilUpAsync(started.Count);
+                        StartExecutor(node, $"p{number % executorCounts[0]}");
+                    await schedulers.WaitForExecutorsUpAsync(startedExecutors.Count);
                 }
 
-                if (count == counts[0])
-                    await schedulers.ApplyAsync(jobs, pools: count);
-                await schedulers.MeasureAsync(report, $"{count} executors", jobs, timing.NextWindow());
+                if (count == executorCounts[0])
+                    await schedulers.CreateNoopJobsAsync(jobCount, pools: count);
+                await schedulers.MeasureAsync(report, $"{count} executors", jobCount, timing.CreateNextWindow());
             }
 
-            report.Add(
+            report.AddFigure(
                 "an executor: RSS",
-                started.Average(executor => Measures.ResidentMiB(executor.RunningProcessId)),
+                startedExecutors.Average(executor => ProcessStats.ReadResidentMiB(executor.RunningProcessId)),
                 "MiB"
             );
-            report.Add(
+            report.AddFigure(
                 "an executor: of that its own",
-                started.Average(executor => Measures.PrivateMiB(executor.RunningProcessId)),
+                startedExecutors.Average(executor => ProcessStats.ReadPrivateResidentMiB(executor.RunningProcessId)),
                 "MiB"
             );
             // The extra executor joins a pool without jobs, so that only its effect on the others is measured.
             await schedulers.MeasureAsync(
                 report,
                 "one joins and dies",
-                jobs,
-                (timing with { Settle = TimeSpan.Zero }).NextWindow(),
+                jobCount,
+                (timing with { WarmUpTime = TimeSpan.Zero }).CreateNextWindow(),
                 async () =>
                 {
-                    Start(node, "spare");
-                    await schedulers.UntilUpAsync(started.Count);
-                    await started[^1].KillAsync();
+                    StartExecutor(node, "spare");
+                    await schedulers.WaitForExecutorsUpAsync(startedExecutors.Count);
+                    await startedExecutors[^1].KillAsync();
                 }
             );
         }
         finally
         {
-            foreach (var executor in started)
+            foreach (var executor in startedExecutors)
                 await executor.DisposeAsync();
-            started.Clear();
+            startedExecutors.Clear();
         }
     }
 
-    private void Start(NodeUnderTest seed, string pool)
+    private void StartExecutor(NodeUnderTest seed, string pool)
     {
-        started.Add(seed.CreateSibling());
+        startedExecutors.Add(seed.CreateSibling());
         // Use an ephemeral port, because an outgoing connection may have taken the preselected one.
-        started[^1]
+        startedExecutors[^1]
             .StartWithoutWaiting([
                 "akka.cluster.roles=executor",
-                $"dcron.node.name=worker-{started.Count:000}",
+                $"dcron.node.name=worker-{startedExecutors.Count:000}",
                 $"dcron.node.tags.pool={pool}",
                 $"akka.cluster.seed-nodes={seed.Address}",
                 "akka.remote.dot-netty.tcp.port=0",

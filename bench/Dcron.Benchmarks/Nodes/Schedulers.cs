@@ -13,19 +13,19 @@ internal sealed class Schedulers(NodeUnderTest apiNode) : IAsyncDisposable
 
     private static readonly TimeSpan HistoryCatchUpTimeout = TimeSpan.FromSeconds(10);
 
-    private readonly NodeUnderTest second = apiNode.CreateSibling();
+    private readonly NodeUnderTest secondNode = apiNode.CreateSibling();
     private StoreUnderTest? store;
 
     /// <summary>The initial active scheduler.</summary>
-    public NodeUnderTest First { get; } = apiNode.CreateSibling();
+    public NodeUnderTest FirstNode { get; } = apiNode.CreateSibling();
 
-    public IReadOnlyList<NodeUnderTest> All => [First, second, apiNode];
+    public IReadOnlyList<NodeUnderTest> AllNodes => [FirstNode, secondNode, apiNode];
 
     public async Task StartAsync()
     {
         store = await StoreUnderTest.StartAsync(Store.PostgreSQL);
-        await First.StartAsync(GetSettings("first"));
-        await second.StartAsync(GetSettings("second"));
+        await FirstNode.StartAsync(GetSettings("first"));
+        await secondNode.StartAsync(GetSettings("second"));
         await apiNode.StartAsync(GetSettings("third"));
 
         string[] GetSettings(string name) =>
@@ -38,7 +38,7 @@ internal sealed class Schedulers(NodeUnderTest apiNode) : IAsyncDisposable
     }
 
     /// <summary>No-op jobs, each due every second on one node of one pool.</summary>
-    public Task ApplyAsync(int jobs, int pools) =>
+    public Task CreateNoopJobsAsync(int jobs, int pools) =>
         Jobs.ApplyAsync(
             apiNode,
             Enumerable
@@ -46,15 +46,17 @@ internal sealed class Schedulers(NodeUnderTest apiNode) : IAsyncDisposable
                 .Select(i =>
                     (
                         $"bench-{i:000000}",
-                        $$"""{"target": {"tags": {"pool": "p{{i % pools}}"} }, {{Jobs.Noop(Jobs.EachSecond)[1..]}}"""
+                        $$"""{"target": {"tags": {"pool": "p{{i % pools}}"} }, {{Jobs.CreateNoopJobJson(Jobs.EverySecondSchedule)[1..]}}"""
                     )
                 )
         );
 
-    public Task UntilUpAsync(int executors) =>
-        apiNode.UntilAsync($"{executors} executors are up", WaitTimeout, async () => await CountUpAsync() == executors);
+    public Task WaitForExecutorsUpAsync(int executors) =>
+        apiNode.UntilAsync($"{executors} executors are up", WaitTimeout, async () =>
+            await CountExecutorsUpAsync() == executors
+        );
 
-    public async Task<int> CountUpAsync() =>
+    public async Task<int> CountExecutorsUpAsync() =>
         (await apiNode.Http.GetFromJsonAsync<JsonElement>("api/node-groups?by=pool&role=executor"))
             .GetProperty("items")
             .EnumerateArray()
@@ -65,29 +67,34 @@ internal sealed class Schedulers(NodeUnderTest apiNode) : IAsyncDisposable
     public async Task MeasureAsync(Report report, string stage, int jobs, Window window, Func<Task>? meanwhile = null)
     {
         await window.WaitForStartAsync();
-        var meters = All.Select(node => new CpuMeter(node.RunningProcessId)).ToList();
+        var meters = AllNodes.Select(node => new CpuMeter(node.RunningProcessId)).ToList();
         var concurrentAction = meanwhile?.Invoke() ?? Task.CompletedTask;
         await window.WaitForEndAsync();
-        var perThousand = meters.ConvertAll(meter => meter.Cores * 1000 / jobs);
+        var perThousand = meters.ConvertAll(meter => meter.AverageCoresUsed * 1000 / jobs);
         await concurrentAction;
         await ReportRunsAsync(report, stage, jobs, window);
-        report.Add($"{stage}: CPU a thousand fires, the scheduler's node", perThousand[0], "s");
-        report.Add($"{stage}: the same, all three", perThousand.Sum(), "s");
+        report.AddFigure($"{stage}: CPU a thousand fires, the scheduler's node", perThousand[0], "s");
+        report.AddFigure($"{stage}: the same, all three", perThousand.Sum(), "s");
     }
 
     public async Task ReportRunsAsync(Report report, string stage, int jobs, Window window)
     {
         var (runs, _) = await History.WaitForRunsAsync(apiNode, window, jobs, HistoryCatchUpTimeout);
-        report.Add($"{stage}: due times that ran", 100.0 * runs.Count / jobs / window.Seconds, "%", exactly: 100);
-        report.Add($"{stage}: late, p50", runs.P50, "ms");
-        report.Add($"{stage}: late, p99", runs.P99, "ms");
+        report.AddFigure(
+            $"{stage}: due times that ran",
+            100.0 * runs.SucceededCount / jobs / window.DurationSeconds,
+            "%",
+            exactly: 100
+        );
+        report.AddFigure($"{stage}: late, p50", runs.LatenessP50Millis, "ms");
+        report.AddFigure($"{stage}: late, p99", runs.LatenessP99Millis, "ms");
     }
 
     public async ValueTask DisposeAsync()
     {
         await apiNode.KillAsync();
-        await second.DisposeAsync();
-        await First.DisposeAsync();
+        await secondNode.DisposeAsync();
+        await FirstNode.DisposeAsync();
         if (store is not null)
             await store.DisposeAsync();
     }

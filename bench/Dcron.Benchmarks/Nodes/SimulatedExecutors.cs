@@ -19,21 +19,22 @@ namespace Dcron.Benchmarks;
 /// Simulates many linked executors in one child process. Each has the real actors and its own connections, but no start
 /// ledger file and no port.
 /// </summary>
-internal sealed class SimulatedExecutors(NodeUnderTest seed, int first, int count) : IDisposable
+internal sealed class SimulatedExecutors(NodeUnderTest seedNode, int firstExecutorNumber, int executorCount)
+    : IDisposable
 {
-    public const string Verb = "as-crowd";
-    public const int Pools = 10;
+    public const string ChildProcessCommand = "as-crowd";
+    public const int PoolCount = 10;
 
     private readonly Process process = Process.Start(
         new ProcessStartInfo(
             "dotnet",
             [
                 typeof(SimulatedExecutors).Assembly.Location,
-                Verb,
-                $"{first}",
-                $"{count}",
-                $"akka.cluster.seed-nodes={seed.Address}",
-                .. seed.Settings,
+                ChildProcessCommand,
+                $"{firstExecutorNumber}",
+                $"{executorCount}",
+                $"akka.cluster.seed-nodes={seedNode.Address}",
+                .. seedNode.Settings,
             ]
         )
         {
@@ -73,7 +74,7 @@ internal sealed class SimulatedExecutors(NodeUnderTest seed, int first, int coun
     }
 
     /// <summary>The child process's entry point. Returns when standard input closes.</summary>
-    public static int Run(int first, int count, string[] set)
+    public static int RunChildProcess(int first, int count, string[] set)
     {
         var config = NodeConfig.Load(["executor.conf"], set, new Hashtable());
         var system = ActorSystem.Create(
@@ -82,7 +83,7 @@ internal sealed class SimulatedExecutors(NodeUnderTest seed, int first, int coun
                 .ParseString("akka { actor.provider = local, extensions = [], loglevel = ERROR }")
                 .WithFallback(config.Hocon)
         );
-        var common = DcronSettings.From(config.Hocon) with { StartsFile = null };
+        var common = DcronSettings.FromConfig(config.Hocon) with { StartLedgerPath = null };
         var greeted = new ConcurrentDictionary<int, bool>();
         var missing = count;
         foreach (var number in Enumerable.Range(first, count))
@@ -90,9 +91,9 @@ internal sealed class SimulatedExecutors(NodeUnderTest seed, int first, int coun
             var settings = common with { NodeName = $"worker-{number:00000}" };
             var peers = new LinkedPeers();
             var clock = TimeProvider.System;
-            var self = LinkHosting.NewProcess(
+            var self = LinkHosting.CreateLinkedNodeIdentity(
                 settings,
-                config.Tags.Add("pool", $"p{number % Pools}").Add("rack", $"r{number / 40}")
+                config.Tags.Add("pool", $"p{number % PoolCount}").Add("rack", $"r{number / 40}")
             );
             var runners = new RunnerSet(new NoopRunner());
             var executor = system.ActorOf(

@@ -11,7 +11,7 @@ internal static class BareSpawn
     /// <summary>
     /// Counts the shells that complete in the given time, using enough loops to keep every core busy.
     /// </summary>
-    public static async Task<long> CountAsync(string command, TimeSpan time, long maxCount)
+    public static async Task<long> CountCompletedShellsAsync(string command, TimeSpan time, long maxCount)
     {
         var arguments = ToNativeStrings(["/bin/sh", "-c", command]);
         var environment = ToNativeStrings(
@@ -30,27 +30,27 @@ internal static class BareSpawn
 
         void Loop()
         {
-            do Run(arguments, environment);
+            do SpawnShellAndWait(arguments, environment);
             while (Interlocked.Increment(ref count) < maxCount && TimeProvider.System.GetElapsedTime(since) < time);
         }
     }
 
-    private static void Run(nint[] arguments, nint[] environment)
+    private static void SpawnShellAndWait(nint[] arguments, nint[] environment)
     {
         var ends = new int[2];
         var actions = new byte[256];
         var output = new byte[64];
-        Check(pipe2(ends, CloseOnExec));
-        Check(posix_spawn_file_actions_init(actions));
-        Check(posix_spawn_file_actions_adddup2(actions, ends[1], 1));
-        Check(posix_spawn_file_actions_adddup2(actions, ends[1], 2));
-        Check(posix_spawn(out var pid, arguments[0], actions, 0, arguments, environment));
-        Check(posix_spawn_file_actions_destroy(actions));
-        Check(close(ends[1]));
+        ThrowOnSystemCallError(pipe2(ends, CloseOnExec));
+        ThrowOnSystemCallError(posix_spawn_file_actions_init(actions));
+        ThrowOnSystemCallError(posix_spawn_file_actions_adddup2(actions, ends[1], 1));
+        ThrowOnSystemCallError(posix_spawn_file_actions_adddup2(actions, ends[1], 2));
+        ThrowOnSystemCallError(posix_spawn(out var pid, arguments[0], actions, 0, arguments, environment));
+        ThrowOnSystemCallError(posix_spawn_file_actions_destroy(actions));
+        ThrowOnSystemCallError(close(ends[1]));
         var taken = 0L;
         while (read(ends[0], output, output.Length) is > 0 and var more)
             taken += more;
-        Check(close(ends[0]));
+        ThrowOnSystemCallError(close(ends[0]));
         if (waitpid(pid, out var status, 0) != pid || status != 0 || taken == 0)
             throw new BenchException("a shell of the bare loop failed");
     }
@@ -58,7 +58,7 @@ internal static class BareSpawn
     private static nint[] ToNativeStrings(IEnumerable<string> texts) =>
         [.. texts.Select(Marshal.StringToCoTaskMemUTF8), 0];
 
-    private static void Check(int result)
+    private static void ThrowOnSystemCallError(int result)
     {
         if (result != 0)
             throw new BenchException($"the bare loop could not start a shell: a call of the system gave {result}");

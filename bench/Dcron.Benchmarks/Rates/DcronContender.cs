@@ -1,7 +1,7 @@
 namespace Dcron.Benchmarks;
 
 /// <summary>One node with all roles.</summary>
-internal sealed class DcronContender(NodeUnderTest node, Store kind) : IContender
+internal sealed class DcronContender(NodeUnderTest node, Store storeKind) : IContender
 {
     // The load continues during this wait, so a history that is too slow never catches up.
     private static readonly TimeSpan HistoryCatchUpTimeout = TimeSpan.FromSeconds(10);
@@ -14,49 +14,51 @@ internal sealed class DcronContender(NodeUnderTest node, Store kind) : IContende
     /// </summary>
     public (double Allocated, double Paused, double Lag, double PeakMiB) LastNodeStats { get; private set; }
 
-    public static string JobName(int number) => $"bench-{number:000000}";
+    public static string GetJobName(int number) => $"bench-{number:000000}";
 
     public async Task StartAsync()
     {
-        store = await StoreUnderTest.StartAsync(kind);
+        store = await StoreUnderTest.StartAsync(storeKind);
         await node.StartAsync(store.Settings);
-        await Metrics.ReadAsync(node);
+        await Metrics.ScrapeAsync(node);
     }
 
     public async Task<LoadResult> MeasureAsync(int jobs, Timing timing)
     {
         await Jobs.ApplyAsync(
             node,
-            Enumerable.Range(jobCount, jobs - jobCount).Select(i => (JobName(i), Jobs.Noop(Jobs.EachSecond)))
+            Enumerable
+                .Range(jobCount, jobs - jobCount)
+                .Select(i => (GetJobName(i), Jobs.CreateNoopJobJson(Jobs.EverySecondSchedule)))
         );
         jobCount = jobs;
         await node.UntilAsync("the last job has run", TimeSpan.FromMinutes(2), async () =>
-            (await History.GetStartTimesAsync(node, JobName(jobs - 1))).Any(s => s.Length > 0)
+            (await History.GetStartTimesAsync(node, GetJobName(jobs - 1))).Any(s => s.Length > 0)
         );
-        var window = timing.NextWindow();
-        var fires = jobs * (long)timing.Seconds;
+        var window = timing.CreateNextWindow();
+        var fires = jobs * (long)timing.MeasurementSeconds;
 
         await window.WaitForStartAsync();
-        var own = Spent.ForProcess(node.RunningProcessId);
-        var server = store!.Usage;
-        var before = await Metrics.ReadAsync(node);
+        var own = ProcessResourceUsage.ForProcess(node.RunningProcessId);
+        var server = store!.ServerResourceUsage;
+        var before = await Metrics.ScrapeAsync(node);
         await window.WaitForEndAsync();
-        own = Spent.ForProcess(node.RunningProcessId).PerFireSince(own, fires);
-        server = store.Usage.PerFireSince(server, fires);
-        var resident = Measures.ResidentMiB(node.RunningProcessId);
-        var peak = Measures.PeakResidentMiB(node.RunningProcessId);
-        var after = await Metrics.ReadAsync(node);
+        own = ProcessResourceUsage.ForProcess(node.RunningProcessId).GetUsagePerFireSince(own, fires);
+        server = store.ServerResourceUsage.GetUsagePerFireSince(server, fires);
+        var resident = ProcessStats.ReadResidentMiB(node.RunningProcessId);
+        var peak = ProcessStats.ReadPeakResidentMiB(node.RunningProcessId);
+        var after = await Metrics.ScrapeAsync(node);
 
         var (runs, lag) = await History.WaitForRunsAsync(node, window, jobs, HistoryCatchUpTimeout);
         LastNodeStats = (
-            after.RateSince(before, "dotnet_gc_heap_total_allocated_bytes_total") / jobs,
-            after.RateSince(before, "dotnet_gc_pause_time_seconds_total"),
-            runs.Count == fires ? lag : double.PositiveInfinity,
+            after.GetRateSince(before, "dotnet_gc_heap_total_allocated_bytes_total") / jobs,
+            after.GetRateSince(before, "dotnet_gc_pause_time_seconds_total"),
+            runs.SucceededCount == fires ? lag : double.PositiveInfinity,
             peak
         );
         return new LoadResult(
             runs,
-            runs.Count == fires && runs.P99 < LoadResult.MaxLatenessMillis,
+            runs.SucceededCount == fires && runs.LatenessP99Millis < LoadResult.MaxLatenessMillis,
             own,
             server,
             resident

@@ -1,29 +1,33 @@
 namespace Dcron.Benchmarks;
 
 /// <summary>Measures completeness, lateness and cost for many no-op jobs that are each due every second.</summary>
-internal sealed class Fires(Store store, int jobs, Timing timing) : Scenario
+internal sealed class Fires(Store store, int jobCount, Timing timing) : Scenario
 {
     // The rate at which the cost targets apply. At lower rates, the node's fixed overhead dominates.
-    public const int ReferenceRate = 10_000;
+    public const int ReferenceFiresPerSecond = 10_000;
 
-    private const int SampleSize = 20;
+    private const int SampledJobCount = 20;
 
     public override string Title =>
-        $"fires: {jobs:#,0} jobs due every second on {store}, measured for {timing.Seconds} s";
+        $"fires: {jobCount:#,0} jobs due every second on {store}, measured for {timing.MeasurementSeconds} s";
 
     protected override async Task RunAsync(NodeUnderTest node, Report report)
     {
         await using var dcron = new DcronContender(node, store);
         await dcron.StartAsync();
-        var load = await dcron.MeasureAsync(jobs, timing);
-        report.Add("due times that ran and are in the history", load.Runs.Count, exactly: jobs * (long)timing.Seconds);
-        report.Add("until the history had all of it", dcron.LastNodeStats.Lag, "s");
-        report.Add("lateness p50", load.Runs.P50, "ms");
-        report.Add(
+        var load = await dcron.MeasureAsync(jobCount, timing);
+        report.AddFigure(
+            "due times that ran and are in the history",
+            load.Runs.SucceededCount,
+            exactly: jobCount * (long)timing.MeasurementSeconds
+        );
+        report.AddFigure("until the history had all of it", dcron.LastNodeStats.Lag, "s");
+        report.AddFigure("lateness p50", load.Runs.LatenessP50Millis, "ms");
+        report.AddFigure(
             "lateness p99",
-            load.Runs.P99,
+            load.Runs.LatenessP99Millis,
             "ms",
-            below: jobs switch
+            below: jobCount switch
             {
                 <= 1000 => 2,
                 <= 10_000 => 5,
@@ -31,28 +35,33 @@ internal sealed class Fires(Store store, int jobs, Timing timing) : Scenario
                 _ => LoadResult.MaxLatenessMillis,
             }
         );
-        report.Add("lateness max", load.Runs.Worst, "ms");
-        report.Add("CPU per thousand fires", load.ProcessUsage.CpuSeconds * 1000, "s", TargetAtReferenceRate(0.015));
-        if (store != Store.SQLite)
-            report.Add("the same of the store's server", load.ServerUsage.CpuSeconds * 1000, "s");
-        report.Add("allocated a fire", dcron.LastNodeStats.Allocated, "B", TargetAtReferenceRate(2000));
-        report.Add("time in the collector's pauses", dcron.LastNodeStats.Paused * 100, "%", below: 1);
-        report.Add(
-            "written to disk a fire",
-            load.ProcessUsage.BytesWritten + load.ServerUsage.BytesWritten,
-            "B",
-            TargetAtReferenceRate(500)
+        report.AddFigure("lateness max", load.Runs.MaxLatenessMillis, "ms");
+        report.AddFigure(
+            "CPU per thousand fires",
+            load.ProcessUsage.CpuSeconds * 1000,
+            "s",
+            GetTargetIfAtReferenceRate(0.015)
         );
-        report.Add("RSS at the end", load.ResidentMiB, "MiB", TargetAtReferenceRate(400));
-        report.Add("RSS, peak", dcron.LastNodeStats.PeakMiB, "MiB");
+        if (store != Store.SQLite)
+            report.AddFigure("the same of the store's server", load.StoreServerUsage.CpuSeconds * 1000, "s");
+        report.AddFigure("allocated a fire", dcron.LastNodeStats.Allocated, "B", GetTargetIfAtReferenceRate(2000));
+        report.AddFigure("time in the collector's pauses", dcron.LastNodeStats.Paused * 100, "%", below: 1);
+        report.AddFigure(
+            "written to disk a fire",
+            load.ProcessUsage.BytesWritten + load.StoreServerUsage.BytesWritten,
+            "B",
+            GetTargetIfAtReferenceRate(500)
+        );
+        report.AddFigure("RSS at the end", load.ResidentMiB, "MiB", GetTargetIfAtReferenceRate(400));
+        report.AddFigure("RSS, peak", dcron.LastNodeStats.PeakMiB, "MiB");
 
         var doubled = 0;
-        for (var i = 0; i < SampleSize; i++)
-            doubled += (await History.GetStartTimesAsync(node, DcronContender.JobName(i * jobs / SampleSize))).Count(
-                s => s.Length > 1
-            );
-        report.Add($"run twice, of {SampleSize} of the jobs", doubled, exactly: 0);
+        for (var i = 0; i < SampledJobCount; i++)
+            doubled += (
+                await History.GetStartTimesAsync(node, DcronContender.GetJobName(i * jobCount / SampledJobCount))
+            ).Count(s => s.Length > 1);
+        report.AddFigure($"run twice, of {SampledJobCount} of the jobs", doubled, exactly: 0);
     }
 
-    private double? TargetAtReferenceRate(double below) => jobs == ReferenceRate ? below : null;
+    private double? GetTargetIfAtReferenceRate(double below) => jobCount == ReferenceFiresPerSecond ? below : null;
 }

@@ -1,11 +1,11 @@
 namespace Dcron.Benchmarks;
 
 /// <summary>Adds jobs that are due every second, in steps, until the node cannot keep up.</summary>
-internal sealed class HighestRate(Store store, int[] steps, Timing timing) : Scenario
+internal sealed class HighestRate(Store store, int[] jobCountSteps, Timing timing) : Scenario
 {
-    public static readonly int[] Steps = [10_000, 20_000, 30_000, 40_000, 50_000, 75_000, 100_000];
+    public static readonly int[] DefaultJobCountSteps = [10_000, 20_000, 30_000, 40_000, 50_000, 75_000, 100_000];
 
-    public override string Title => $"rate: the highest on {store}, {timing.Seconds} s at each step";
+    public override string Title => $"rate: the highest on {store}, {timing.MeasurementSeconds} s at each step";
 
     /// <summary>Returns the highest step that the scheduler sustained, or 0 if it failed the first.</summary>
     public static async Task<int> FindHighestRateAsync(
@@ -23,18 +23,18 @@ internal sealed class HighestRate(Store store, int[] steps, Timing timing) : Sce
         {
             try
             {
-                if (!(await MeasureStepAsync(contender, name, jobs, timing, report)).KeptUp)
+                if (!(await MeasureStepAsync(contender, name, jobs, timing, report)).SustainedLoad)
                     break;
                 highest = jobs;
             }
             catch (HttpRequestException busy) when (highest > 0 && busy.StatusCode is { } status)
             {
-                report.Add($"{name} at {jobs:#,0}/s: too busy to answer, with status", (int)status);
+                report.AddFigure($"{name} at {jobs:#,0}/s: too busy to answer, with status", (int)status);
                 break;
             }
         }
 
-        report.Add($"{name}: highest step that was kept", highest, "/s", atLeast: target);
+        report.AddFigure($"{name}: highest step that was kept", highest, "/s", atLeast: target);
         return highest;
     }
 
@@ -48,16 +48,19 @@ internal sealed class HighestRate(Store store, int[] steps, Timing timing) : Sce
     {
         var load = await contender.MeasureAsync(jobs, timing);
         var at = $"{name} at {jobs:#,0}/s";
-        report.Add($"{at}: due times missing", (jobs * (long)timing.Seconds) - load.Runs.Count);
-        report.Add($"{at}: lateness p99", load.Runs.P99, "ms");
-        report.Add($"{at}: CPU per thousand due, store included", load.CpuPerThousand, "s");
-        report.Add($"{at}: RSS", load.ResidentMiB, "MiB");
+        report.AddFigure(
+            $"{at}: due times missing",
+            (jobs * (long)timing.MeasurementSeconds) - load.Runs.SucceededCount
+        );
+        report.AddFigure($"{at}: lateness p99", load.Runs.LatenessP99Millis, "ms");
+        report.AddFigure($"{at}: CPU per thousand due, store included", load.CpuSecondsPerThousandFires, "s");
+        report.AddFigure($"{at}: RSS", load.ResidentMiB, "MiB");
         return load;
     }
 
     protected override async Task RunAsync(NodeUnderTest node, Report report)
     {
         await using var dcron = new DcronContender(node, store);
-        await FindHighestRateAsync(dcron, "Dcron", steps, timing, report, target: 50_000);
+        await FindHighestRateAsync(dcron, "Dcron", jobCountSteps, timing, report, target: 50_000);
     }
 }

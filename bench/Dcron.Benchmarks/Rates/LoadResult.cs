@@ -10,13 +10,19 @@ internal interface IContender : IAsyncDisposable
 }
 
 /// <summary>A scheduler's results at one job count.</summary>
-/// <param name="KeptUp">True if 99 % of the due times started within a second. Dcron must also have all of them in its
+/// <param name="SustainedLoad">True if 99 % of the due times started within a second. Dcron must also have all of them in its
 /// history.</param>
 /// <param name="ProcessUsage">Usage of the scheduler's process, per due time.</param>
-/// <param name="ServerUsage">Usage of the store's server, per due time.</param>
-internal sealed record LoadResult(Runs Runs, bool KeptUp, Spent ProcessUsage, Spent ServerUsage, double ResidentMiB)
+/// <param name="StoreServerUsage">Usage of the store's server, per due time.</param>
+internal sealed record LoadResult(
+    Runs Runs,
+    bool SustainedLoad,
+    ProcessResourceUsage ProcessUsage,
+    ProcessResourceUsage StoreServerUsage,
+    double ResidentMiB
+)
 {
     public const int MaxLatenessMillis = 1000;
 
-    public double CpuPerThousand => (ProcessUsage.CpuSeconds + ServerUsage.CpuSeconds) * 1000;
+    public double CpuSecondsPerThousandFires => (ProcessUsage.CpuSeconds + StoreServerUsage.CpuSeconds) * 1000;
 }

@@ -3,35 +3,40 @@ using System.Globalization;
 namespace Dcron.Benchmarks;
 
 /// <summary>A third-party scheduler, hosted by bench/Dcron.Peers.</summary>
-internal sealed class PeerContender(string name, bool durable) : IContender
+internal sealed class PeerContender(string name, bool usesPostgres) : IContender
 {
     // Peers do not arm attempts ahead, so once the JIT is warm a step needs little warm-up.
-    private static readonly TimeSpan WarmSettleTime = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan WarmUpForLaterSteps = TimeSpan.FromSeconds(3);
 
-    private readonly PeerProcess peer = PeerProcess.CreateDotNet(name, durable);
-    private bool isWarm;
+    private readonly PeerProcess peer = PeerProcess.CreateDotNet(name, usesPostgres);
+    private bool isWarmedUp;
 
     public Task StartAsync() => peer.StartAsync();
 
     public async Task<LoadResult> MeasureAsync(int jobs, Timing timing)
     {
-        await peer.AskAsync($"jobs {jobs}");
+        await peer.SendCommandAsync($"jobs {jobs}");
         var window = (
-            isWarm && timing.Settle > WarmSettleTime ? timing with { Settle = WarmSettleTime } : timing
-        ).NextWindow();
-        var fires = jobs * (long)timing.Seconds;
-        isWarm = true;
+            isWarmedUp && timing.WarmUpTime > WarmUpForLaterSteps
+                ? timing with
+                {
+                    WarmUpTime = WarmUpForLaterSteps,
+                }
+                : timing
+        ).CreateNextWindow();
+        var fires = jobs * (long)timing.MeasurementSeconds;
+        isWarmedUp = true;
 
         await window.WaitForStartAsync();
-        var own = Spent.ForProcess(peer.ProcessId);
-        var server = peer.ServerUsage;
+        var own = ProcessResourceUsage.ForProcess(peer.ProcessId);
+        var server = peer.DatabaseServerUsage;
         await window.WaitForEndAsync();
-        own = Spent.ForProcess(peer.ProcessId).PerFireSince(own, fires);
-        server = peer.ServerUsage.PerFireSince(server, fires);
-        var resident = Measures.ResidentMiB(peer.ProcessId);
+        own = ProcessResourceUsage.ForProcess(peer.ProcessId).GetUsagePerFireSince(own, fires);
+        server = peer.DatabaseServerUsage.GetUsagePerFireSince(server, fires);
+        var resident = ProcessStats.ReadResidentMiB(peer.ProcessId);
 
         await Task.Delay(TimeSpan.FromMilliseconds(LoadResult.MaxLatenessMillis), TimeProvider.System);
-        var late = (await peer.AskAsync($"late {window.From} {window.To}"))
+        var late = (await peer.SendCommandAsync($"late {window.StartUnixSeconds} {window.EndUnixSeconds}"))
             .Split(' ', StringSplitOptions.RemoveEmptyEntries)
             .Select(millis => double.Parse(millis, CultureInfo.InvariantCulture))
             .Order()
@@ -45,7 +50,7 @@ internal sealed class PeerContender(string name, bool durable) : IContender
         );
 
         double LatenessPercentile(double part) =>
-            late.Count == 0 ? double.PositiveInfinity : Measures.Percentile(late, part);
+            late.Count == 0 ? double.PositiveInfinity : ProcessStats.Percentile(late, part);
     }
 
     public ValueTask DisposeAsync() => peer.DisposeAsync();

@@ -3,48 +3,62 @@ namespace Dcron.Benchmarks;
 /// <summary>
 /// Compares other .NET schedulers with Dcron in turn, with the same jobs, the same timing and a new database each.
 /// </summary>
-internal sealed class Peers(int[] dcronSteps, Timing timing, bool isShort) : Scenario
+internal sealed class Peers(int[] dcronJobCountSteps, Timing timing, bool isShort) : Scenario
 {
     // The steps are dense around the rates that the peers sustain on two cores, and continue for larger machines.
-    private static readonly int[] QuartzSteps = [500, 750, 1000, 1250, 1500, 2000, 2500, 3000, 4000, 6000, 10_000];
-    private static readonly int[] HangfireSteps = [10, 25, 50, 100, 150, 200, 300, 400, 600, 1000, 2000];
+    private static readonly int[] QuartzJobCountSteps =
+    [
+        500,
+        750,
+        1000,
+        1250,
+        1500,
+        2000,
+        2500,
+        3000,
+        4000,
+        6000,
+        10_000,
+    ];
+    private static readonly int[] HangfireJobCountSteps = [10, 25, 50, 100, 150, 200, 300, 400, 600, 1000, 2000];
 
-    public override string Title => $"peers: Quartz.NET, Hangfire and Dcron, {timing.Seconds} s at each step";
+    public override string Title =>
+        $"peers: Quartz.NET, Hangfire and Dcron, {timing.MeasurementSeconds} s at each step";
 
     protected override async Task RunAsync(NodeUnderTest node, Report report)
     {
         await using var onSqlite = node.CreateSibling();
         var inMemory = await MeasureCpuCostAsync(
-            new PeerContender("quartz", durable: false),
+            new PeerContender("quartz", usesPostgres: false),
             "Quartz in memory",
             report
         );
         var durable = await MeasureCpuCostAsync(new DcronContender(onSqlite, Store.SQLite), "Dcron on SQLite", report);
         var quartz = await MeasureHighestRateAsync(
-            new PeerContender("quartz", durable: true),
+            new PeerContender("quartz", usesPostgres: true),
             "Quartz on PostgreSQL",
-            QuartzSteps,
+            QuartzJobCountSteps,
             report
         );
         var hangfire = await MeasureHighestRateAsync(
-            new PeerContender("hangfire", durable: true),
+            new PeerContender("hangfire", usesPostgres: true),
             "Hangfire on PostgreSQL",
-            HangfireSteps,
+            HangfireJobCountSteps,
             report
         );
         var dcron = await MeasureHighestRateAsync(
             new DcronContender(node, Store.PostgreSQL),
             "Dcron on PostgreSQL",
-            dcronSteps,
+            dcronJobCountSteps,
             report
         );
 
-        report.Add("CPU a fire, Dcron on SQLite to Quartz in memory", durable / inMemory, "x", below: 1);
+        report.AddFigure("CPU a fire, Dcron on SQLite to Quartz in memory", durable / inMemory, "x", below: 1);
         AddRatio("Quartz", quartz, target: 50);
         AddRatio("Hangfire", hangfire, target: null);
 
         void AddRatio(string peer, double rate, double? target) =>
-            report.Add(
+            report.AddFigure(
                 $"highest rate on PostgreSQL, Dcron to {peer}",
                 rate > 0 ? dcron / rate : double.NaN,
                 "x",
@@ -60,16 +74,22 @@ internal sealed class Peers(int[] dcronSteps, Timing timing, bool isShort) : Sce
             await HighestRate.MeasureStepAsync(
                 contender,
                 name,
-                isShort ? dcronSteps[0] : Fires.ReferenceRate,
+                isShort ? dcronJobCountSteps[0] : Fires.ReferenceFiresPerSecond,
                 timing,
                 report
             )
-        ).CpuPerThousand;
+        ).CpuSecondsPerThousandFires;
     }
 
     private async Task<int> MeasureHighestRateAsync(IContender contender, string name, int[] steps, Report report)
     {
         await using var owned = contender;
-        return await HighestRate.FindHighestRateAsync(contender, name, isShort ? dcronSteps : steps, timing, report);
+        return await HighestRate.FindHighestRateAsync(
+            contender,
+            name,
+            isShort ? dcronJobCountSteps : steps,
+            timing,
+            report
+        );
     }
 }

@@ -14,64 +14,76 @@ internal sealed class Shells(int maxJobs, Timing timing) : Scenario
     /// Percentages of the bare loop's rate. The offered load is only slightly above the target, because planning runs
     /// that never start wastes CPU.
     /// </summary>
-    private const int TargetPercent = 75,
-        OfferedPercent = 80;
+    private const int TargetPercentOfBaseline = 75,
+        OfferedPercentOfBaseline = 80;
 
-    public override string Title => $"shell: sh -c '{Command}' by a bare loop and by a node, {timing.Seconds} s each";
+    public override string Title =>
+        $"shell: sh -c '{Command}' by a bare loop and by a node, {timing.MeasurementSeconds} s each";
 
     protected override async Task RunAsync(NodeUnderTest node, Report report)
     {
-        var before = Measures.CpuSecondsWithChildren(Environment.ProcessId);
+        var before = ProcessStats.ReadCpuSecondsWithChildren(Environment.ProcessId);
         var since = TimeProvider.System.GetTimestamp();
-        var count = await BareSpawn.CountAsync(
+        var count = await BareSpawn.CountCompletedShellsAsync(
             Command,
-            TimeSpan.FromSeconds(timing.Seconds),
-            maxJobs * (long)timing.Seconds
+            TimeSpan.FromSeconds(timing.MeasurementSeconds),
+            maxJobs * (long)timing.MeasurementSeconds
         );
         var bare = count / TimeProvider.System.GetElapsedTime(since).TotalSeconds;
-        report.Add("bare loop", bare, "/s");
-        report.Add(
+        report.AddFigure("bare loop", bare, "/s");
+        report.AddFigure(
             "bare loop: CPU a run, the shell included",
-            (Measures.CpuSecondsWithChildren(Environment.ProcessId) - before) * 1000 / count,
+            (ProcessStats.ReadCpuSecondsWithChildren(Environment.ProcessId) - before) * 1000 / count,
             "ms"
         );
 
         await node.StartAsync();
         const string job =
-            $$"""{"schedule": "{{Jobs.EachSecond}}", "work": {"kind": "shell", "command": "{{Command}}"} }""";
-        var jobs = Math.Min(maxJobs, (int)(bare * OfferedPercent / 100) + 1);
-        report.Add("due on the node", jobs, "/s");
+            $$"""{"schedule": "{{Jobs.EverySecondSchedule}}", "work": {"kind": "shell", "command": "{{Command}}"} }""";
+        var jobs = Math.Min(maxJobs, (int)(bare * OfferedPercentOfBaseline / 100) + 1);
+        report.AddFigure("due on the node", jobs, "/s");
         await Jobs.ApplyAsync(node, Enumerable.Range(0, jobs).Select(i => ($"shell-{i:000000}", job)));
         await node.UntilAsync("a shell has run", TimeSpan.FromMinutes(1), async () =>
             (await node.Http.GetStringAsync("metrics")).Contains(AttemptsEndedMetric, StringComparison.Ordinal)
         );
-        var window = timing.NextWindow();
+        var window = timing.CreateNextWindow();
         await window.WaitForStartAsync();
-        var first = await Metrics.ReadAsync(node);
+        var first = await Metrics.ScrapeAsync(node);
         var own = new CpuMeter(node.RunningProcessId);
-        var all = Measures.CpuSecondsWithChildren(node.RunningProcessId);
-        var shims = Measures.FindShims(node.RunningProcessId);
+        var all = ProcessStats.ReadCpuSecondsWithChildren(node.RunningProcessId);
+        var shims = ProcessStats.FindShims(node.RunningProcessId);
         var ofShims = shims.Select(shim => new CpuMeter(shim)).ToList();
         await window.WaitForEndAsync();
-        var rate = (await Metrics.ReadAsync(node)).RateSince(first, AttemptsEndedMetric, "Succeeded");
-        report.Add("node", rate, "/s");
-        report.Add(
+        var rate = (await Metrics.ScrapeAsync(node)).GetRateSince(first, AttemptsEndedMetric, "Succeeded");
+        report.AddFigure("node", rate, "/s");
+        report.AddFigure(
             "node: CPU a run, the shell included",
-            (Measures.CpuSecondsWithChildren(node.RunningProcessId) - all) * 1000 / rate / timing.Seconds,
+            (ProcessStats.ReadCpuSecondsWithChildren(node.RunningProcessId) - all)
+                * 1000
+                / rate
+                / timing.MeasurementSeconds,
             "ms"
         );
-        report.Add("node: of that its own and its shims'", own.Cores * 1000 / rate, "ms");
-        report.Add("node: RSS, shims included", Measures.ResidentMiB(node.RunningProcessId), "MiB");
-        report.Add("node: PSS, shims included", Measures.ProportionalMiB(node.RunningProcessId), "MiB");
-        report.Add("shims", shims.Count);
+        report.AddFigure("node: of that its own and its shims'", own.AverageCoresUsed * 1000 / rate, "ms");
+        report.AddFigure("node: RSS, shims included", ProcessStats.ReadResidentMiB(node.RunningProcessId), "MiB");
+        report.AddFigure(
+            "node: PSS, shims included",
+            ProcessStats.ReadProportionalSetMiB(node.RunningProcessId),
+            "MiB"
+        );
+        report.AddFigure("shims", shims.Count);
         if (shims.Count > 0)
         {
-            report.Add("shims: their own CPU a run", ofShims.Sum(meter => meter.Cores) * 1000 / rate, "ms");
-            report.Add("shims: RSS", shims.Sum(Measures.ResidentMiB), "MiB");
+            report.AddFigure(
+                "shims: their own CPU a run",
+                ofShims.Sum(meter => meter.AverageCoresUsed) * 1000 / rate,
+                "ms"
+            );
+            report.AddFigure("shims: RSS", shims.Sum(ProcessStats.ReadResidentMiB), "MiB");
             // RSS counts the runtime's files again, which the node has already mapped.
-            report.Add("shims: PSS", shims.Sum(Measures.ProportionalMiB), "MiB", below: 40);
+            report.AddFigure("shims: PSS", shims.Sum(ProcessStats.ReadProportionalSetMiB), "MiB", below: 40);
         }
 
-        report.Add("node to bare loop", rate / bare * 100, "%", atLeast: TargetPercent);
+        report.AddFigure("node to bare loop", rate / bare * 100, "%", atLeast: TargetPercentOfBaseline);
     }
 }

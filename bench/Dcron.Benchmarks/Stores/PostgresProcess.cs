@@ -40,7 +40,7 @@ internal sealed class PostgresProcess : IAsyncDisposable
     {
         if (server is { HasExited: false })
         {
-            await RunAsync(["kill", "-QUIT", $"{server.Id}"]);
+            await RunCommandAsync(["kill", "-QUIT", $"{server.Id}"]);
             await server.WaitForExitAsync();
         }
 
@@ -54,8 +54,8 @@ internal sealed class PostgresProcess : IAsyncDisposable
         var secret = Path.Combine(directory, "password");
         await File.WriteAllTextAsync(secret, password);
         if (Environment.IsPrivilegedProcess)
-            await RunAsync(["chown", "-R", "nobody", directory]);
-        await RunAsync([
+            await RunCommandAsync(["chown", "-R", "nobody", directory]);
+        await RunCommandAsync([
             .. GetToolCommand("initdb"),
             "-D",
             data,
@@ -69,7 +69,7 @@ internal sealed class PostgresProcess : IAsyncDisposable
             "--locale=C",
             "--no-sync",
         ]);
-        server = Launch([
+        server = StartProcess([
             .. GetToolCommand("postgres"),
             "-D",
             data,
@@ -110,7 +110,7 @@ internal sealed class PostgresProcess : IAsyncDisposable
             : [path];
     }
 
-    private static Process Launch(string[] command) =>
+    private static Process StartProcess(string[] command) =>
         Process.Start(
             new ProcessStartInfo(command[0], command[1..])
             {
@@ -121,9 +121,9 @@ internal sealed class PostgresProcess : IAsyncDisposable
             }
         )!;
 
-    private static async Task RunAsync(string[] command)
+    private static async Task RunCommandAsync(string[] command)
     {
-        using var tool = Launch(command);
+        using var tool = StartProcess(command);
         var output = await Task.WhenAll(tool.StandardOutput.ReadToEndAsync(), tool.StandardError.ReadToEndAsync());
         await tool.WaitForExitAsync();
         if (tool.ExitCode != 0)

@@ -10,13 +10,15 @@ internal enum Store
 /// <summary>
 /// The store for a node's journal and history: a server started for this run, or the node's own files.
 /// </summary>
-internal sealed class StoreUnderTest(IAsyncDisposable? server, int? process, string[] settings) : IAsyncDisposable
+internal sealed class StoreUnderTest(IAsyncDisposable? server, int? serverProcessId, string[] settings)
+    : IAsyncDisposable
 {
     /// <summary>Node settings equivalent to postgresql.conf or etcd.conf.</summary>
     public IReadOnlyList<string> Settings => settings;
 
     /// <summary>The server's resource usage so far.</summary>
-    public Spent Usage => process is { } id ? Spent.ForProcessAndChildren(id) : default;
+    public ProcessResourceUsage ServerResourceUsage =>
+        serverProcessId is { } id ? ProcessResourceUsage.ForProcessAndChildren(id) : default;
 
     public static async Task<StoreUnderTest> StartAsync(Store store)
     {

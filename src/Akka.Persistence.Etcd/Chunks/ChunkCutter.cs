@@ -5,7 +5,7 @@ namespace Akka.Persistence.Etcd.Chunks;
 /// <summary>Splits a sequence of buffers into fixed-size chunks. The last chunk may be smaller.</summary>
 internal static class ChunkCutter
 {
-    public static IEnumerable<ByteString> Cut(IEnumerable<ReadOnlyMemory<byte>> pieces, int size)
+    public static IEnumerable<ByteString> CopyIntoChunks(IEnumerable<ReadOnlyMemory<byte>> pieces, int size)
     {
         var buffer = new byte[size];
         var used = 0;
@@ -28,7 +28,7 @@ internal static class ChunkCutter
     }
 
     /// <summary>Splits an array without copying. The array must not change until the chunks are stored.</summary>
-    public static IEnumerable<ByteString> Slice(byte[] bytes, int size)
+    public static IEnumerable<ByteString> SliceIntoChunks(byte[] bytes, int size)
     {
         for (var at = 0; at < bytes.Length || at == 0; at += size)
             yield return UnsafeByteOperations.UnsafeWrap(bytes.AsMemory(at, Math.Min(size, bytes.Length - at)));

@@ -7,11 +7,11 @@ namespace Akka.Persistence.Etcd.Client;
 internal static class ConfigCheck
 {
     /// <param name="known">The allowed keys. An empty object allows any content.</param>
-    public static void RefuseUnknown(Config config, string section, params Config[] known)
+    public static void RejectUnknownSettings(Config config, string section, params Config[] known)
     {
         for (var layer = config; layer is not null; layer = layer.Fallback)
             if (layer.Root is { } root && root.IsObject())
-                RefuseUnknown(root.GetObject(), section, [.. known.SelectMany(Roots)]);
+                RejectUnknownSettings(root.GetObject(), section, [.. known.SelectMany(GetRootObjects)]);
     }
 
     public static int GetIntInRange(Config config, string section, string key, int min, int max)
@@ -23,7 +23,7 @@ internal static class ConfigCheck
     }
 
     /// <summary>Reads a size in bytes, at most 1 GiB.</summary>
-    public static int GetSize(Config config, string section, string key, int min)
+    public static int GetByteSize(Config config, string section, string key, int min)
     {
         const int Max = 1024 * 1024 * 1024;
         var size = config.GetByteSize(key) ?? 0;
@@ -32,7 +32,7 @@ internal static class ConfigCheck
             : throw new ConfigurationException($"{section}.{key} is {size} bytes: it must be between {min} and {Max}.");
     }
 
-    private static void RefuseUnknown(HoconObject given, string path, HoconObject[] known)
+    private static void RejectUnknownSettings(HoconObject given, string path, HoconObject[] known)
     {
         var names = known.SelectMany(k => k.Items.Keys).ToHashSet();
         foreach (var (name, child) in given.Items)
@@ -49,11 +49,11 @@ internal static class ConfigCheck
                 .ToArray();
             var free = inner.Length == 0 || inner.Any(i => i.Items.Count == 0);
             if (!free && child.IsObject())
-                RefuseUnknown(child.GetObject(), $"{path}.{name}", inner);
+                RejectUnknownSettings(child.GetObject(), $"{path}.{name}", inner);
         }
     }
 
-    private static IEnumerable<HoconObject> Roots(Config config)
+    private static IEnumerable<HoconObject> GetRootObjects(Config config)
     {
         for (var layer = config; layer is not null; layer = layer.Fallback)
             if (layer.Root is { } root && root.IsObject())

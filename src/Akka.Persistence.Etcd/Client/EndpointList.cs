@@ -6,14 +6,14 @@ internal sealed class EndpointList : IDisposable
     private readonly EtcdSettings settings;
 
     // Includes removed endpoints, which may still have calls and watches in flight.
-    private readonly Dictionary<Uri, EtcdEndpoint> opened = [];
+    private readonly Dictionary<Uri, EtcdEndpoint> endpointsByAddress = [];
     private readonly Lock gate = new();
-    private volatile EndpointSet configured;
+    private volatile EndpointSet currentEndpointSet;
 
     public EndpointList(EtcdSettings settings)
     {
         this.settings = settings;
-        configured = Open(settings.CurrentEndpoints);
+        currentEndpointSet = OpenEndpoints(settings.CurrentEndpoints);
     }
 
     public EtcdEndpoint[] Current
@@ -21,8 +21,10 @@ internal sealed class EndpointList : IDisposable
         get
         {
             var addresses = settings.CurrentEndpoints;
-            var before = configured;
-            return (ReferenceEquals(addresses, before.Addresses) ? before : configured = Open(addresses)).Endpoints;
+            var before = currentEndpointSet;
+            return (
+                ReferenceEquals(addresses, before.Addresses) ? before : currentEndpointSet = OpenEndpoints(addresses)
+            ).Endpoints;
         }
     }
 
@@ -30,18 +32,18 @@ internal sealed class EndpointList : IDisposable
     {
         lock (gate)
         {
-            foreach (var endpoint in opened.Values)
+            foreach (var endpoint in endpointsByAddress.Values)
                 endpoint.Dispose();
         }
     }
 
-    private EndpointSet Open(IReadOnlyList<Uri> addresses)
+    private EndpointSet OpenEndpoints(IReadOnlyList<Uri> addresses)
     {
         lock (gate)
         {
-            foreach (var address in addresses.Where(a => !opened.ContainsKey(a)))
-                opened[address] = new(address, EtcdChannels.Open(address, settings));
-            return new EndpointSet(addresses, [.. addresses.Distinct().Select(a => opened[a])]);
+            foreach (var address in addresses.Where(a => !endpointsByAddress.ContainsKey(a)))
+                endpointsByAddress[address] = new(address, EtcdChannels.Open(address, settings));
+            return new EndpointSet(addresses, [.. addresses.Distinct().Select(a => endpointsByAddress[a])]);
         }
     }
 

@@ -7,7 +7,7 @@ namespace Akka.Persistence.Etcd.Client;
 internal static class EtcdChannels
 {
     // The default of 64 KiB would stall bulk reads (replays, snapshots) on flow control.
-    private const int StreamWindow = 4 * 1024 * 1024;
+    private const int Http2StreamWindowBytes = 4 * 1024 * 1024;
 
     private static readonly TimeSpan InitialBackoff = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(1);
@@ -18,7 +18,7 @@ internal static class EtcdChannels
         {
             ConnectTimeout = settings.ConnectTimeout,
             EnableMultipleHttp2Connections = true,
-            InitialHttp2StreamWindowSize = StreamWindow,
+            InitialHttp2StreamWindowSize = Http2StreamWindowBytes,
             // etcd 3.4 treats pings on an idle connection as abuse and closes the connection.
             KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests,
             KeepAlivePingDelay = settings.KeepAliveInterval,

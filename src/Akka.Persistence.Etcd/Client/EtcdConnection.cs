@@ -20,7 +20,7 @@ public sealed class EtcdConnection : IDisposable
     private readonly TimeProvider time;
     private readonly EndpointList endpoints;
     private readonly EtcdToken token;
-    private EtcdEndpoint current;
+    private EtcdEndpoint currentEndpoint;
 
     /// <summary>Creates the client. The first call opens the connection.</summary>
     public EtcdConnection(EtcdSettings settings, TimeProvider time)
@@ -30,7 +30,7 @@ public sealed class EtcdConnection : IDisposable
         endpoints = new EndpointList(settings);
         token = new EtcdToken(settings);
         // All Akka nodes have the same list, so start at random to spread the load.
-        current = Random.Shared.GetItems(endpoints.Current, 1)[0];
+        currentEndpoint = Random.Shared.GetItems(endpoints.Current, 1)[0];
     }
 
     /// <summary>The endpoint that calls go to now.</summary>
@@ -38,9 +38,9 @@ public sealed class EtcdConnection : IDisposable
     {
         get
         {
-            if (Volatile.Read(ref current) is var last && Array.IndexOf(endpoints.Current, last) < 0)
+            if (Volatile.Read(ref currentEndpoint) is var last && Array.IndexOf(endpoints.Current, last) < 0)
                 Suspect(last);
-            return Volatile.Read(ref current);
+            return Volatile.Read(ref currentEndpoint);
         }
     }
 
@@ -69,7 +69,7 @@ public sealed class EtcdConnection : IDisposable
         var request = new RangeRequest
         {
             Key = prefix,
-            RangeEnd = EtcdKeys.EndOf(prefix),
+            RangeEnd = EtcdKeys.GetPrefixRangeEnd(prefix),
             Limit = pageSize,
             KeysOnly = keysOnly,
         };
@@ -79,7 +79,7 @@ public sealed class EtcdConnection : IDisposable
             yield return page;
             if (!page.More)
                 yield break;
-            request.Key = EtcdKeys.After(page.Kvs[^1].Key);
+            request.Key = EtcdKeys.GetNextKey(page.Kvs[^1].Key);
         }
     }
 
@@ -106,19 +106,19 @@ public sealed class EtcdConnection : IDisposable
             try
             {
                 var until = GetDeadline(isCutShort ? left : settings.AttemptTimeout);
-                headers = await token.HeadersAsync(endpoint, until, stop);
+                headers = await token.GetHeadersAsync(endpoint, until, stop);
                 using var call = start(endpoint, new CallOptions(headers, until, stop));
                 return await call.ResponseAsync;
             }
             catch (RpcException e) when (!stop.IsCancellationRequested)
             {
-                var isStaleToken = settings.HasUser && headers is not null && EtcdFaults.IsStaleToken(e);
+                var isStaleToken = settings.HasCredentials && headers is not null && EtcdFaults.IsStaleToken(e);
                 if (isStaleToken)
-                    token.Forget(headers);
+                    token.Invalidate(headers);
                 else if (EtcdFaults.IsTransient(e))
                     Suspect(endpoint);
                 else
-                    throw EtcdFaults.Describe(EtcdFaults.Classify(e), what, endpoint.ToString(), e, settings);
+                    throw EtcdFaults.CreateException(EtcdFaults.Classify(e), what, endpoint.ToString(), e, settings);
 
                 // Tokens expire in normal operation, so retry the first rejection immediately.
                 var pause = isStaleToken && refusedTokens++ == 0 ? TimeSpan.Zero : GetBackoff(attempt);
@@ -129,7 +129,7 @@ public sealed class EtcdConnection : IDisposable
                         isCutShort && EtcdFaults.Classify(e) == EtcdFault.TimedOut && previousError is not null
                             ? previousError
                             : e;
-                    throw EtcdFaults.Describe(
+                    throw EtcdFaults.CreateException(
                         EtcdFaults.Classify(reported),
                         what,
                         DescribeAttempts(attempt),
@@ -163,14 +163,14 @@ public sealed class EtcdConnection : IDisposable
             Metadata? headers = null;
             try
             {
-                headers = await token.HeadersAsync(endpoint, until, stop);
+                headers = await token.GetHeadersAsync(endpoint, until, stop);
                 using var call = start(endpoint, new CallOptions(headers, until, stop));
                 return (await call.ResponseAsync, null);
             }
             catch (RpcException e)
-                when (!isRepeated && headers is not null && settings.HasUser && EtcdFaults.IsStaleToken(e))
+                when (!isRepeated && headers is not null && settings.HasCredentials && EtcdFaults.IsStaleToken(e))
             {
-                token.Forget(headers);
+                token.Invalidate(headers);
             }
             catch (RpcException e)
             {
@@ -221,29 +221,29 @@ public sealed class EtcdConnection : IDisposable
 
     /// <summary>Returns the call options for a watch or keep-alive stream: the token, and no deadline.</summary>
     public async Task<CallOptions> StreamOptionsAsync(EtcdEndpoint endpoint, CancellationToken stop) =>
-        new(await token.HeadersAsync(endpoint, GetDeadline(settings.AttemptTimeout), stop), cancellationToken: stop);
+        new(await token.GetHeadersAsync(endpoint, GetDeadline(settings.AttemptTimeout), stop), cancellationToken: stop);
 
     /// <summary>Marks an endpoint as failed, so that the next call uses another.</summary>
     public void Suspect(EtcdEndpoint endpoint)
     {
         var present = endpoints.Current;
         Interlocked.CompareExchange(
-            ref current,
+            ref currentEndpoint,
             present[(Array.IndexOf(present, endpoint) + 1) % present.Length],
             endpoint
         );
     }
 
     /// <summary>Discards a token that etcd rejected, so that the next call authenticates again.</summary>
-    public void ForgetToken() => token.Forget();
+    public void ForgetToken() => token.Invalidate();
 
     /// <summary>Discards a rejected token, unless another call has already renewed it.</summary>
     /// <param name="refused">The headers of the call that was refused.</param>
-    internal void ForgetToken(Metadata? refused) => token.Forget(refused);
+    internal void ForgetToken(Metadata? refused) => token.Invalidate(refused);
 
     /// <summary>Converts a stream failure to the exception that a failed call would throw.</summary>
     public EtcdException Describe(string what, EtcdEndpoint endpoint, RpcException e) =>
-        EtcdFaults.Describe(EtcdFaults.Classify(e), what, endpoint.ToString(), e, settings);
+        EtcdFaults.CreateException(EtcdFaults.Classify(e), what, endpoint.ToString(), e, settings);
 
     /// <summary>Closes the connections to all endpoints.</summary>
     public void Dispose() => endpoints.Dispose();

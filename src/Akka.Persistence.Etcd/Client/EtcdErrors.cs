@@ -28,7 +28,7 @@ internal static class EtcdErrors
     private const string TokenRemedy =
         "etcd rejects the tokens it issues. Check the members' --auth-token setting, and whether they keep restarting.";
 
-    private static readonly EtcdError[] Known =
+    private static readonly EtcdError[] KnownErrors =
     [
         new("rpc not supported for learner", EtcdErrorScope.Member, EtcdFault.Unavailable, LearnerRemedy),
         new("no leader", EtcdErrorScope.Member, EtcdFault.Unavailable),
@@ -62,7 +62,7 @@ internal static class EtcdErrors
     ];
 
     public static EtcdError Classify(RpcException e) =>
-        Array.Find(Known, a => e.Status.Detail.Contains(a.MessagePart, StringComparison.Ordinal))
+        Array.Find(KnownErrors, a => e.Status.Detail.Contains(a.MessagePart, StringComparison.Ordinal))
         ?? ClassifyStatusCode(e.StatusCode);
 
     // Classifies errors from a proxy, gRPC or the network.

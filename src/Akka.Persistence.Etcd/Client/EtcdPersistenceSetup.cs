@@ -9,7 +9,7 @@ namespace Akka.Persistence.Etcd.Client;
 /// </summary>
 public sealed class EtcdPersistenceSetup : Setup
 {
-    private readonly ConcurrentDictionary<string, EtcdClientOptions> clients = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, EtcdClientOptions> clientOptionsByPath = new(StringComparer.Ordinal);
 
     /// <param name="path">A plugin path, such as <c>akka.persistence.journal.etcd</c>, or <c>akka.persistence.etcd</c>
     /// for all plugins without their own endpoints.</param>
@@ -17,9 +17,9 @@ public sealed class EtcdPersistenceSetup : Setup
     /// <returns>This setup.</returns>
     public EtcdPersistenceSetup With(string path, EtcdClientOptions client)
     {
-        clients[path] = client;
+        clientOptionsByPath[path] = client;
         return this;
     }
 
-    internal EtcdClientOptions? Find(string path) => clients.GetValueOrDefault(path);
+    internal EtcdClientOptions? FindClientOptions(string path) => clientOptionsByPath.GetValueOrDefault(path);
 }

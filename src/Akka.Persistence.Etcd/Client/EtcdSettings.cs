@@ -46,17 +46,18 @@ public sealed record EtcdSettings
     public EtcdClientOptions Client { get; init; } = EtcdClientOptions.None;
 
     /// <summary>The configuration path of these settings, for error messages.</summary>
-    internal string Path { get; init; } = Section;
+    internal string ConfigPath { get; init; } = Section;
 
     internal IReadOnlyList<Uri> CurrentEndpoints =>
         Client.Endpoints?.Invoke() is { Count: > 0 } present ? present : Endpoints;
 
-    internal bool HasUser => Username.Length > 0 || Client.Credentials is not null;
+    internal bool HasCredentials => Username.Length > 0 || Client.Credentials is not null;
 
     internal string UserDescription => Username.Length > 0 ? $"'{Username}'" : "the client's user";
 
     /// <summary>A key that is equal for settings that can share a connection.</summary>
-    internal object Identity => (string.Join(' ', Endpoints), this with { Endpoints = [], Path = "" });
+    internal object ConnectionSharingKey =>
+        (string.Join(' ', Endpoints), this with { Endpoints = [], ConfigPath = "" });
 
     /// <summary>Reads and checks the section.</summary>
     /// <param name="config">The section <c>akka.persistence.etcd</c>, reference.conf included.</param>
@@ -65,7 +66,7 @@ public sealed record EtcdSettings
 
     internal static EtcdSettings From(Config config, string path)
     {
-        ConfigCheck.RefuseUnknown(config, path, EtcdPersistence.DefaultConfiguration.GetConfig(Section));
+        ConfigCheck.RejectUnknownSettings(config, path, EtcdPersistence.DefaultConfiguration.GetConfig(Section));
         var settings = new EtcdSettings
         {
             Endpoints = [.. config.GetStringList("endpoints").Select(text => ParseEndpoint(text, path))],
@@ -80,7 +81,7 @@ public sealed record EtcdSettings
             KeepAliveTimeout = GetPositiveDuration(config, path, "keep-alive-timeout"),
             Quota = config.GetByteSize("quota")
                 ?? throw InvalidSetting(path, "quota is not a valid size, such as 2GiB."),
-            Path = path,
+            ConfigPath = path,
         };
         settings.Validate();
         return settings;
@@ -92,20 +93,26 @@ public sealed record EtcdSettings
     private void Validate()
     {
         if (Endpoints.Count == 0)
-            throw InvalidSetting(Path, "endpoints is empty: list the client address of every etcd member.");
+            throw InvalidSetting(ConfigPath, "endpoints is empty: list the client address of every etcd member.");
         if (Endpoints.Any(e => e.Scheme != Endpoints[0].Scheme))
-            throw InvalidSetting(Path, "endpoints mixes http:// and https://: use the same scheme for all endpoints.");
+            throw InvalidSetting(
+                ConfigPath,
+                "endpoints mixes http:// and https://: use the same scheme for all endpoints."
+            );
         if (KeyPrefix.Length == 0)
             throw InvalidSetting(
-                Path,
+                ConfigPath,
                 "key-prefix is empty: give this Akka cluster's keys a prefix such as \"akka/\"."
             );
         if (Username.Length == 0 != (Password.Length == 0))
-            throw InvalidSetting(Path, "username and password must be set together, or both be empty.");
+            throw InvalidSetting(ConfigPath, "username and password must be set together, or both be empty.");
         if (Tls.IsSet && Endpoints[0].Scheme != Uri.UriSchemeHttps)
-            throw InvalidSetting(Path, "tls is set, but the endpoints are http://: use https://.");
+            throw InvalidSetting(ConfigPath, "tls is set, but the endpoints are http://: use https://.");
         if (Deadline < AttemptTimeout)
-            throw InvalidSetting(Path, $"deadline ({Deadline}) is shorter than attempt-timeout ({AttemptTimeout}).");
+            throw InvalidSetting(
+                ConfigPath,
+                $"deadline ({Deadline}) is shorter than attempt-timeout ({AttemptTimeout})."
+            );
     }
 
     private static Uri ParseEndpoint(string text, string path) =>

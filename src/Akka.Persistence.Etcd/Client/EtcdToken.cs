@@ -8,23 +8,23 @@ internal sealed class EtcdToken(EtcdSettings settings)
 {
     private static readonly Metadata NoHeaders = [];
     private readonly SemaphoreSlim authenticationLock = new(1, 1);
-    private Metadata? headers = settings.HasUser ? null : NoHeaders;
+    private Metadata? cachedHeaders = settings.HasCredentials ? null : NoHeaders;
 
-    public ValueTask<Metadata> HeadersAsync(EtcdEndpoint endpoint, DateTime until, CancellationToken stop) =>
-        Volatile.Read(ref headers) is { } known ? new(known) : new(AuthenticateAsync(endpoint, until, stop));
+    public ValueTask<Metadata> GetHeadersAsync(EtcdEndpoint endpoint, DateTime until, CancellationToken stop) =>
+        Volatile.Read(ref cachedHeaders) is { } known ? new(known) : new(AuthenticateAsync(endpoint, until, stop));
 
     /// <summary>Discards a rejected token, unless another call has already renewed it.</summary>
     /// <param name="refused">The headers of the rejected call.</param>
-    public void Forget(Metadata? refused)
+    public void Invalidate(Metadata? refused)
     {
-        if (settings.HasUser && refused is not null)
-            Interlocked.CompareExchange(ref headers, null, refused);
+        if (settings.HasCredentials && refused is not null)
+            Interlocked.CompareExchange(ref cachedHeaders, null, refused);
     }
 
-    public void Forget()
+    public void Invalidate()
     {
-        if (settings.HasUser)
-            Volatile.Write(ref headers, null);
+        if (settings.HasCredentials)
+            Volatile.Write(ref cachedHeaders, null);
     }
 
     private async Task<Metadata> AuthenticateAsync(EtcdEndpoint endpoint, DateTime until, CancellationToken stop)
@@ -32,14 +32,14 @@ internal sealed class EtcdToken(EtcdSettings settings)
         await authenticationLock.WaitAsync(stop);
         try
         {
-            if (Volatile.Read(ref headers) is { } known)
+            if (Volatile.Read(ref cachedHeaders) is { } known)
                 return known;
 
             var user = await GetCredentialsAsync(stop);
             var request = new AuthenticateRequest { Name = user.Username, Password = user.Password };
             var answer = await endpoint.Auth.AuthenticateAsync(request, deadline: until, cancellationToken: stop);
             var fresh = new Metadata { { "authorization", answer.Token } };
-            Volatile.Write(ref headers, fresh);
+            Volatile.Write(ref cachedHeaders, fresh);
             return fresh;
         }
         finally

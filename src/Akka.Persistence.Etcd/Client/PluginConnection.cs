@@ -9,9 +9,9 @@ namespace Akka.Persistence.Etcd.Client;
 /// </summary>
 internal static class PluginConnection
 {
-    public const string Key = "connection";
+    public const string SectionName = "connection";
 
-    private static readonly Config NoSecrets = ConfigurationFactory.ParseString(
+    private static readonly Config EmptyCredentialsConfig = ConfigurationFactory.ParseString(
         """
         username = "", password = ""
         tls { ca-file = "", certificate-file = "", key-file = "" }
@@ -23,7 +23,7 @@ internal static class PluginConnection
     /// <param name="shared">The section <c>akka.persistence.etcd</c>, reference.conf included.</param>
     /// <returns>The settings and the section that they were read from.</returns>
     /// <exception cref="ConfigurationException">A setting is unknown or out of range; the message names it.</exception>
-    public static (EtcdSettings Settings, Config Section) Resolve(
+    public static (EtcdSettings Settings, Config Section) ResolveSettings(
         ActorSystem system,
         string path,
         Config? own,
@@ -32,13 +32,13 @@ internal static class PluginConnection
     {
         var setup = system.Settings.Setup.Get<EtcdPersistenceSetup>();
         var code = setup.HasValue ? setup.Value : new EtcdPersistenceSetup();
-        var common = code.Find(EtcdSettings.Section);
-        var connection = own is not null && own.HasPath(Key) ? own.GetConfig(Key) : null;
+        var common = code.FindClientOptions(EtcdSettings.Section);
+        var connection = own is not null && own.HasPath(SectionName) ? own.GetConfig(SectionName) : null;
         if (connection is null || connection.IsEmpty)
             return (
                 EtcdSettings.From(shared) with
                 {
-                    Client = code.Find(path) ?? common ?? EtcdClientOptions.None,
+                    Client = code.FindClientOptions(path) ?? common ?? EtcdClientOptions.None,
                 },
                 shared
             );
@@ -50,9 +50,9 @@ internal static class PluginConnection
                 .ToHashSet(StringComparer.Ordinal)
                 .SetEquals(shared.GetStringList("endpoints"));
         var section = hasOwnEndpoints
-            ? connection.WithFallback(NoSecrets).WithFallback(shared)
+            ? connection.WithFallback(EmptyCredentialsConfig).WithFallback(shared)
             : connection.WithFallback(shared);
-        var client = code.Find(path) ?? (hasOwnEndpoints ? null : common) ?? EtcdClientOptions.None;
-        return (EtcdSettings.From(section, $"{path}.{Key}") with { Client = client }, section);
+        var client = code.FindClientOptions(path) ?? (hasOwnEndpoints ? null : common) ?? EtcdClientOptions.None;
+        return (EtcdSettings.From(section, $"{path}.{SectionName}") with { Client = client }, section);
     }
 }

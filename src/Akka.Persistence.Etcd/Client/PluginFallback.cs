@@ -6,14 +6,14 @@ namespace Akka.Persistence.Etcd.Client;
 internal static class PluginFallback
 {
     // Akka accepts any keys in these sections. An empty object allows any content.
-    private const string Adapters = "event-adapters {}\nevent-adapter-bindings {}\nauto-initialize = off";
+    private const string EventAdapterHocon = "event-adapters {}\nevent-adapter-bindings {}\nauto-initialize = off";
 
-    public static Config Journal { get; } =
+    public static Config JournalConfig { get; } =
         ConfigurationFactory
-            .ParseString(Adapters)
+            .ParseString(EventAdapterHocon)
             .WithFallback(Persistence.DefaultConfig().GetConfig("akka.persistence.journal-plugin-fallback"));
 
-    public static Config SnapshotStore { get; } =
+    public static Config SnapshotStoreConfig { get; } =
         ConfigurationFactory
             .ParseString("auto-initialize = off")
             .WithFallback(Persistence.DefaultConfig().GetConfig("akka.persistence.snapshot-store-plugin-fallback"));

@@ -21,7 +21,7 @@ public static class EtcdConnectivityChecks
         IEnumerable<string>? tags = null
     )
     {
-        var id = (builder.Options as EtcdJournalOptions)?.Identifier ?? throw NotEtcdError("journal");
+        var id = (builder.Options as EtcdJournalOptions)?.Identifier ?? throw CreateNotEtcdPluginException("journal");
         return builder.WithCustomHealthCheck(CreateRegistration("journal", id, unHealthyStatus, name, tags));
     }
 
@@ -38,7 +38,8 @@ public static class EtcdConnectivityChecks
         IEnumerable<string>? tags = null
     )
     {
-        var id = (builder.Options as EtcdSnapshotOptions)?.Identifier ?? throw NotEtcdError("snapshot store");
+        var id = (builder.Options as EtcdSnapshotOptions)?.Identifier
+            ?? throw CreateNotEtcdPluginException("snapshot store");
         return builder.WithCustomHealthCheck(CreateRegistration("snapshot-store", id, unHealthyStatus, name, tags));
     }
 
@@ -56,26 +57,26 @@ public static class EtcdConnectivityChecks
             tags ?? ["akka", "persistence", "etcd", kind, "connectivity"]
         );
 
-    private static InvalidOperationException NotEtcdError(string what) =>
+    private static InvalidOperationException CreateNotEtcdPluginException(string what) =>
         new(
             $"This {what} does not use etcd. Call WithConnectivityCheck on the builder that WithEtcdPersistence provides."
         );
 
-    private sealed class PluginCheck(string kind, string id, HealthStatus unhealthy) : IAkkaHealthCheck
+    private sealed class PluginCheck(string pluginKind, string pluginId, HealthStatus failureStatus) : IAkkaHealthCheck
     {
         public async Task<HealthCheckResult> CheckHealthAsync(
             AkkaHealthCheckContext context,
             CancellationToken cancellationToken = default
         )
         {
-            var path = $"akka.persistence.{kind}.{id}";
+            var path = $"akka.persistence.{pluginKind}.{pluginId}";
             var found = await EtcdPersistence
                 .Get(context.ActorSystem)
                 .GetAccess(path, context.ActorSystem.Settings.Config.GetConfig(path))
-                .CheckPluginAsync($"{kind} '{id}'", cancellationToken);
+                .CheckPluginHealthAsync($"{pluginKind} '{pluginId}'", cancellationToken);
             return found.Status == PersistenceHealthStatus.Healthy
                 ? HealthCheckResult.Healthy(found.Description)
-                : new HealthCheckResult(unhealthy, found.Description, found.Exception);
+                : new HealthCheckResult(failureStatus, found.Description, found.Exception);
         }
     }
 }

@@ -16,7 +16,7 @@ public sealed class EtcdLeaseOption : LeaseOptionBase
     public static EtcdLeaseOption Instance { get; } = new();
 
     /// <inheritdoc/>
-    public override string ConfigPath => EtcdLease.Path;
+    public override string ConfigPath => EtcdLease.ConfigPath;
 
     /// <inheritdoc/>
     public override Type Class => typeof(EtcdLease);

@@ -8,7 +8,7 @@ namespace Akka.Persistence.Etcd.Hosting;
 /// <summary>Akka.Hosting extensions that store an actor system's journal and snapshots in etcd.</summary>
 public static class EtcdPersistenceHosting
 {
-    private static readonly ConditionalWeakTable<AkkaConfigurationBuilder, EtcdPersistenceSetup> Setups = [];
+    private static readonly ConditionalWeakTable<AkkaConfigurationBuilder, EtcdPersistenceSetup> SetupsByBuilder = [];
 
     /// <summary>Adds the journal, the snapshot store or both, with default options.</summary>
     /// <param name="builder">The actor system's configuration builder.</param>
@@ -66,7 +66,7 @@ public static class EtcdPersistenceHosting
         if (snapshots is null && snapshotBuilder is not null)
             throw new ArgumentException("A snapshot builder requires snapshot store options.", nameof(snapshotBuilder));
 
-        string[] plugins = [.. JournalPath(journal), .. SnapshotPath(snapshots)];
+        string[] plugins = [.. GetJournalConfigPaths(journal), .. GetSnapshotConfigPaths(snapshots)];
         ConfigureConnection(builder, connection, plugins);
         if (journal is not null)
             builder.WithJournal(journal, journalBuilder ?? (_ => { }));
@@ -83,10 +83,10 @@ public static class EtcdPersistenceHosting
         string[] plugins
     )
     {
-        var isFirst = !Setups.TryGetValue(builder, out var setup);
+        var isFirst = !SetupsByBuilder.TryGetValue(builder, out var setup);
         if (isFirst)
         {
-            Setups.Add(builder, setup = new EtcdPersistenceSetup());
+            SetupsByBuilder.Add(builder, setup = new EtcdPersistenceSetup());
             builder.AddSetup(setup);
             builder.AddHocon(connection.ToConfig(EtcdSettings.Section), HoconAddMode.Prepend);
             if (connection.Client is not null)
@@ -96,15 +96,15 @@ public static class EtcdPersistenceHosting
 
         foreach (var path in plugins)
         {
-            builder.AddHocon(connection.ToConfig($"{path}.{PluginConnection.Key}"), HoconAddMode.Prepend);
+            builder.AddHocon(connection.ToConfig($"{path}.{PluginConnection.SectionName}"), HoconAddMode.Prepend);
             if (connection.Client is not null)
                 setup!.With(path, connection.Client);
         }
     }
 
-    private static string[] JournalPath(EtcdJournalOptions? journal) =>
+    private static string[] GetJournalConfigPaths(EtcdJournalOptions? journal) =>
         journal is null ? [] : [$"akka.persistence.journal.{journal.Identifier}"];
 
-    private static string[] SnapshotPath(EtcdSnapshotOptions? snapshots) =>
+    private static string[] GetSnapshotConfigPaths(EtcdSnapshotOptions? snapshots) =>
         snapshots is null ? [] : [$"akka.persistence.snapshot-store.{snapshots.Identifier}"];
 }

@@ -27,7 +27,7 @@ public static class EtcdReadHosting
     )
     {
         if (writePlugin is not null)
-            builder.Set($"{EtcdReadJournal.Identifier}.write-plugin", writePlugin);
+            builder.SetHoconValue($"{EtcdReadJournal.Identifier}.write-plugin", writePlugin);
         return builder.WithDefaults();
     }
 
@@ -43,11 +43,11 @@ public static class EtcdReadHosting
         string identifier
     ) =>
         builder
-            .Set(
+            .SetHoconValue(
                 $"akka.persistence.query.journal.{identifier}.class",
                 $"{typeof(EtcdReadJournalProvider).FullName}, {typeof(EtcdReadJournalProvider).Assembly.GetName().Name}"
             )
-            .Set($"akka.persistence.query.journal.{identifier}.write-plugin", writePlugin)
+            .SetHoconValue($"akka.persistence.query.journal.{identifier}.write-plugin", writePlugin)
             .WithDefaults();
 
     /// <summary>
@@ -64,7 +64,7 @@ public static class EtcdReadHosting
     )
     {
         if (timeToLive is { } time)
-            builder.Set($"{EtcdLease.Path}.heartbeat-timeout", Millis(time));
+            builder.SetHoconValue($"{EtcdLease.ConfigPath}.heartbeat-timeout", FormatMilliseconds(time));
         return builder.WithDefaults();
     }
 
@@ -77,7 +77,10 @@ public static class EtcdReadHosting
     public static AkkaConfigurationBuilder WithEtcdCompaction(
         this AkkaConfigurationBuilder builder,
         TimeSpan interval
-    ) => builder.Set($"{EtcdSettings.Section}.compaction.interval", Millis(interval)).WithDefaults();
+    ) =>
+        builder
+            .SetHoconValue($"{EtcdSettings.Section}.compaction.interval", FormatMilliseconds(interval))
+            .WithDefaults();
 
     /// <summary>
     /// Adds a health check that reports unreachable, leaderless and full members. See <see cref="EtcdHealth"/>.
@@ -97,9 +100,12 @@ public static class EtcdReadHosting
     private static AkkaConfigurationBuilder WithDefaults(this AkkaConfigurationBuilder builder) =>
         builder.AddHocon(EtcdPersistence.DefaultConfiguration, HoconAddMode.Append);
 
-    private static AkkaConfigurationBuilder Set(this AkkaConfigurationBuilder builder, string path, string value) =>
-        builder.AddHocon(ConfigurationFactory.ParseString($"{path} = {value.ToHocon()}"), HoconAddMode.Prepend);
+    private static AkkaConfigurationBuilder SetHoconValue(
+        this AkkaConfigurationBuilder builder,
+        string path,
+        string value
+    ) => builder.AddHocon(ConfigurationFactory.ParseString($"{path} = {value.ToHocon()}"), HoconAddMode.Prepend);
 
-    private static string Millis(TimeSpan time) =>
+    private static string FormatMilliseconds(TimeSpan time) =>
         string.Create(CultureInfo.InvariantCulture, $"{time.TotalMilliseconds}ms");
 }

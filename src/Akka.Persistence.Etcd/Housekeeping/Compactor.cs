@@ -16,36 +16,36 @@ internal sealed class Compactor(EtcdConnection connection, EtcdKeys keys, ILoggi
         + "Enable auto-compaction (--auto-compaction-mode=periodic --auto-compaction-retention=10m on every member) and set compaction.interval = off, or "
         + "grant the user the root role.";
 
-    private long revision;
+    private long lastReadRevision;
     private long compactedRevision;
     private long deniedRevision;
     private bool isCompactedExternally;
 
     /// <summary>Why compaction is failing, or null if no problem is known.</summary>
-    public string? Problem { get; private set; }
+    public string? FailureMessage { get; private set; }
 
     /// <summary>Compacts up to the revision that the previous call read. Call it once per interval.</summary>
     public async Task CompactAsync(CancellationToken stop)
     {
         try
         {
-            var last = revision;
-            revision = (
+            var last = lastReadRevision;
+            lastReadRevision = (
                 await connection.RangeAsync(
                     "Reading the current revision",
-                    new RangeRequest { Key = keys.PersistenceIds, KeysOnly = true },
+                    new RangeRequest { Key = keys.PersistenceIdsPrefix, KeysOnly = true },
                     stop
                 )
             )
                 .Header
                 .Revision;
-            ReportProblem(
+            SetAndLogFailure(
                 last <= compactedRevision || await TryCompactAsync(last, stop) ? null : PermissionDeniedMessage
             );
         }
         catch (EtcdException e)
         {
-            ReportProblem($"Compacting etcd failed and will be retried at each interval. {e.Message}");
+            SetAndLogFailure($"Compacting etcd failed and will be retried at each interval. {e.Message}");
         }
     }
 
@@ -95,7 +95,7 @@ internal sealed class Compactor(EtcdConnection connection, EtcdKeys keys, ILoggi
                 "Reading an old revision",
                 new RangeRequest
                 {
-                    Key = keys.PersistenceIds,
+                    Key = keys.PersistenceIdsPrefix,
                     KeysOnly = true,
                     Revision = at,
                 },
@@ -109,12 +109,12 @@ internal sealed class Compactor(EtcdConnection connection, EtcdKeys keys, ILoggi
         }
     }
 
-    private void ReportProblem(string? problem)
+    private void SetAndLogFailure(string? problem)
     {
-        if (problem is null && Problem is not null)
+        if (problem is null && FailureMessage is not null)
             log.Info("etcd compaction has resumed");
-        else if (problem is not null && Problem is null)
+        else if (problem is not null && FailureMessage is null)
             log.Warning("{0}", problem);
-        Problem = problem;
+        FailureMessage = problem;
     }
 }

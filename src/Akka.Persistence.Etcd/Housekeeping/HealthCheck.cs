@@ -10,7 +10,7 @@ internal sealed class HealthCheck(EtcdConnection connection, EtcdKeys keys, Etcd
 {
     private static readonly TimeSpan MaxTimeout = TimeSpan.FromSeconds(2);
 
-    private static readonly AlarmRequest ListAlarms = new() { Action = AlarmRequest.Types.AlarmAction.Get };
+    private static readonly AlarmRequest ListAlarmsRequest = new() { Action = AlarmRequest.Types.AlarmAction.Get };
 
     private readonly TimeSpan timeout = settings.AttemptTimeout < MaxTimeout ? settings.AttemptTimeout : MaxTimeout;
 
@@ -20,7 +20,7 @@ internal sealed class HealthCheck(EtcdConnection connection, EtcdKeys keys, Etcd
         var listing = connection.TryCallAnyEndpointAsync(
             "Listing alarms",
             timeout,
-            (e, o) => e.Maintenance.AlarmAsync(ListAlarms, o),
+            (e, o) => e.Maintenance.AlarmAsync(ListAlarmsRequest, o),
             stop
         );
         var states = await Task.WhenAll(connection.Endpoints.Select(e => GetMemberStateAsync(e, stop)));
@@ -41,13 +41,13 @@ internal sealed class HealthCheck(EtcdConnection connection, EtcdKeys keys, Etcd
             failure is not null || alarms.Count > 0 ? EtcdCondition.Unhealthy
             : problems.Count > 0 ? EtcdCondition.Degraded
             : EtcdCondition.Healthy;
-        var hint = Array.Exists(states, s => s.IsStatusDenied)
+        var hint = Array.Exists(states, s => s.IsStatusPermissionDenied)
             ? "etcd reports its database size only to root, so this client cannot warn before it fills up. "
                 + $"Grant {settings.UserDescription} the root role (etcdctl user grant-role), or monitor etcd's metric etcd_mvcc_db_total_size_in_bytes."
             : "";
         return new EtcdHealth(
             condition,
-            problems.Count > 0 ? string.Join(' ', problems) : DescribeHealthy(members),
+            problems.Count > 0 ? string.Join(' ', problems) : DescribeHealthyCluster(members),
             members
         )
         {
@@ -58,7 +58,7 @@ internal sealed class HealthCheck(EtcdConnection connection, EtcdKeys keys, Etcd
     /// <summary>Returns the failure of a quorum read, or null if the read succeeds.</summary>
     public async Task<EtcdException?> CheckQuorumReadAsync(string what, CancellationToken stop)
     {
-        var read = new RangeRequest { Key = keys.PersistenceIds, KeysOnly = true };
+        var read = new RangeRequest { Key = keys.PersistenceIdsPrefix, KeysOnly = true };
         return (
             await connection.TryCallAnyEndpointAsync(what, timeout, (e, o) => e.Kv.RangeAsync(read, o), stop)
         ).Failure;
@@ -80,17 +80,17 @@ internal sealed class HealthCheck(EtcdConnection connection, EtcdKeys keys, Etcd
                 new EtcdMember(endpoint.Address, "", IsLeader: false, "", 0, 0),
                 0,
                 IsServing: true,
-                IsStatusDenied: true
+                IsStatusPermissionDenied: true
             );
         if (status is null)
             return new MemberState(
                 new EtcdMember(endpoint.Address, "", IsLeader: false, failure!.Message, 0, 0),
                 0,
                 IsServing: false,
-                IsStatusDenied: false
+                IsStatusPermissionDenied: false
             );
 
-        var unable = WhyCannotServe(endpoint, status);
+        var unable = GetUnavailabilityReason(endpoint, status);
         var member = new EtcdMember(
             endpoint.Address,
             status.Version,
@@ -99,14 +99,19 @@ internal sealed class HealthCheck(EtcdConnection connection, EtcdKeys keys, Etcd
             status.DbSize,
             status.DbSizeInUse
         );
-        return new MemberState(member, status.Header.MemberId, IsServing: unable is null, IsStatusDenied: false);
+        return new MemberState(
+            member,
+            status.Header.MemberId,
+            IsServing: unable is null,
+            IsStatusPermissionDenied: false
+        );
     }
 
-    private static string? WhyCannotServe(EtcdEndpoint endpoint, StatusResponse status)
+    private static string? GetUnavailabilityReason(EtcdEndpoint endpoint, StatusResponse status)
     {
         if (status.IsLearner)
             return $"etcd at {endpoint} is a learner and cannot serve requests yet. "
-                + $"Promote it (etcdctl member promote {Hex(status.Header.MemberId)}), or remove it from the endpoints until it is promoted.";
+                + $"Promote it (etcdctl member promote {FormatMemberId(status.Header.MemberId)}), or remove it from the endpoints until it is promoted.";
         if (status.Leader == 0)
             return $"etcd at {endpoint} has no leader: it cannot reach a majority of the members. "
                 + "Check that they are running and reachable from it.";
@@ -124,14 +129,14 @@ internal sealed class HealthCheck(EtcdConnection connection, EtcdKeys keys, Etcd
             status.DbSizeInUse < quota * WarningRatio / 2
                 ? "Most of the file is free space: run 'etcdctl defrag' on each member, one at a time."
                 : "Check that compaction is enabled and what is using the space, then run 'etcdctl defrag' on each member; or raise --quota-backend-bytes.";
-        return $"The etcd database at {endpoint} is at {100 * status.DbSize / quota}% of its {MiB(quota)} quota. "
+        return $"The etcd database at {endpoint} is at {100 * status.DbSize / quota}% of its {FormatMebibytes(quota)} quota. "
             + $"When it is full, all members reject writes. {remedy}";
     }
 
     private static string DescribeAlarm(AlarmMember alarm, EtcdMember? member)
     {
         var where = member is null
-            ? $"member {Hex(alarm.MemberID)}"
+            ? $"member {FormatMemberId(alarm.MemberID)}"
             : $"etcd at {member.Endpoint.GetLeftPart(UriPartial.Authority)}";
         return alarm.Alarm switch
         {
@@ -144,20 +149,20 @@ internal sealed class HealthCheck(EtcdConnection connection, EtcdKeys keys, Etcd
         };
     }
 
-    private static string DescribeHealthy(List<EtcdMember> members)
+    private static string DescribeHealthyCluster(List<EtcdMember> members)
     {
         var largest = members.Max(m => m.DatabaseSize);
         var sizes =
             largest == 0
                 ? ""
-                : $"; the largest database is {MiB(largest)}, with {MiB(members.Max(m => m.DatabaseSizeInUse))} in use";
+                : $"; the largest database is {FormatMebibytes(largest)}, with {FormatMebibytes(members.Max(m => m.DatabaseSizeInUse))} in use";
         return string.Create(CultureInfo.InvariantCulture, $"All {members.Count} etcd endpoints are healthy{sizes}.");
     }
 
-    private static string MiB(long bytes) =>
+    private static string FormatMebibytes(long bytes) =>
         string.Create(CultureInfo.InvariantCulture, $"{bytes / 1048576.0:0.0} MiB");
 
-    private static string Hex(ulong member) => member.ToString("x", CultureInfo.InvariantCulture);
+    private static string FormatMemberId(ulong member) => member.ToString("x", CultureInfo.InvariantCulture);
 
-    private sealed record MemberState(EtcdMember Member, ulong Id, bool IsServing, bool IsStatusDenied);
+    private sealed record MemberState(EtcdMember Member, ulong Id, bool IsServing, bool IsStatusPermissionDenied);
 }

@@ -7,11 +7,11 @@ namespace Akka.Persistence.Etcd.Housekeeping;
 /// <summary>Runs periodic etcd compaction and health checks for one actor system.</summary>
 internal sealed class Housekeeper : IDisposable
 {
-    private readonly HealthCheck health;
+    private readonly HealthCheck healthCheck;
     private readonly Compactor compactor;
     private readonly ILoggingAdapter log;
-    private readonly CancellationTokenSource shutdown = new();
-    private EtcdHealth? latest;
+    private readonly CancellationTokenSource shutdownSource = new();
+    private EtcdHealth? latestHealth;
     private string loggedProblem = "";
     private string loggedHint = "";
 
@@ -24,26 +24,27 @@ internal sealed class Housekeeper : IDisposable
         TimeProvider clock
     )
     {
-        this.health = health;
+        this.healthCheck = health;
         this.log = log;
         compactor = new Compactor(connection, keys, log);
         if (settings.CompactionInterval is { } compaction)
-            _ = RunPeriodicallyAsync(compaction, compactor.CompactAsync, clock, shutdown.Token);
-        if (settings.StatusInterval is { } status)
-            _ = RunPeriodicallyAsync(status, CheckAndLogHealthAsync, clock, shutdown.Token);
+            _ = RunPeriodicallyAsync(compaction, compactor.CompactAsync, clock, shutdownSource.Token);
+        if (settings.HealthCheckInterval is { } status)
+            _ = RunPeriodicallyAsync(status, CheckAndLogHealthAsync, clock, shutdownSource.Token);
     }
 
     /// <summary>The last health check result. Null before the first check, or if checks are disabled.</summary>
-    public EtcdHealth? Latest => Volatile.Read(ref latest) is { } found ? WithCompactionProblem(found) : null;
+    public EtcdHealth? LatestHealth =>
+        Volatile.Read(ref latestHealth) is { } found ? WithCompactionProblem(found) : null;
 
     public async Task<EtcdHealth> CheckHealthAsync(CancellationToken stop) =>
-        WithCompactionProblem(await health.RunAsync(stop));
+        WithCompactionProblem(await healthCheck.RunAsync(stop));
 
-    public void Dispose() => shutdown.Cancel();
+    public void Dispose() => shutdownSource.Cancel();
 
     private EtcdHealth WithCompactionProblem(EtcdHealth found)
     {
-        if (compactor.Problem is not { } problem)
+        if (compactor.FailureMessage is not { } problem)
             return found;
         return found.Condition == EtcdCondition.Healthy
             ? found with
@@ -60,8 +61,8 @@ internal sealed class Housekeeper : IDisposable
     // Logs only when a problem appears, changes or is resolved.
     private async Task CheckAndLogHealthAsync(CancellationToken stop)
     {
-        var found = await health.RunAsync(stop);
-        Volatile.Write(ref latest, found);
+        var found = await healthCheck.RunAsync(stop);
+        Volatile.Write(ref latestHealth, found);
         foreach (var member in found.Members.Where(m => m.DatabaseSize > 0))
             EtcdMetrics.RecordDatabaseSize(member);
 

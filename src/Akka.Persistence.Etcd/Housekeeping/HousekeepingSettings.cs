@@ -4,8 +4,8 @@ namespace Akka.Persistence.Etcd.Housekeeping;
 
 /// <summary>The intervals of periodic etcd maintenance, documented in reference.conf.</summary>
 /// <param name="CompactionInterval">Null if compaction is disabled.</param>
-/// <param name="StatusInterval">Null if health checks are disabled.</param>
-internal sealed record HousekeepingSettings(TimeSpan? CompactionInterval, TimeSpan? StatusInterval)
+/// <param name="HealthCheckInterval">Null if health checks are disabled.</param>
+internal sealed record HousekeepingSettings(TimeSpan? CompactionInterval, TimeSpan? HealthCheckInterval)
 {
     private static readonly TimeSpan MinInterval = TimeSpan.FromSeconds(1);
 

@@ -8,8 +8,8 @@ namespace Akka.Persistence.Etcd.Journal;
 internal sealed class Commit(
     EtcdConnection connection,
     EtcdKeys keys,
-    LargeWrites large,
-    TagMarks marks,
+    LargeWrites largeWrites,
+    TagMarks tagMarks,
     TimeProvider time
 )
 {
@@ -20,8 +20,8 @@ internal sealed class Commit(
         var outcomes = new Exception?[transaction.Parts.Count];
         try
         {
-            if (transaction.IsLarge)
-                await large.CommitAsync(transaction.Parts[0]);
+            if (transaction.IsLargeWrite)
+                await largeWrites.CommitAsync(transaction.Parts[0]);
             else if (!await TryCommitAsync(transaction.Parts))
                 outcomes = await CommitIndividuallyAsync(transaction.Parts);
         }
@@ -35,8 +35,8 @@ internal sealed class Commit(
         }
 
         EtcdMetrics.CommitDuration.Record(time.GetElapsedTime(began).TotalSeconds);
-        EtcdMetrics.CommitEvents.Record(transaction.EventCount);
-        EtcdMetrics.CommittedBytes.Add(transaction.Bytes);
+        EtcdMetrics.EventsPerCommit.Record(transaction.EventCount);
+        EtcdMetrics.CommittedBytes.Add(transaction.EstimatedBytes);
         return outcomes;
     }
 
@@ -50,7 +50,7 @@ internal sealed class Commit(
             if (await TryCommitAsync([part]) || await IsStoredAsync(part))
                 return null;
 
-            EtcdMetrics.Conflicts.Add(1);
+            EtcdMetrics.WriteConflicts.Add(1);
             return Conflict.CreateException(part);
         }
         catch (Exception e)
@@ -61,10 +61,13 @@ internal sealed class Commit(
 
     private async Task<bool> TryCommitAsync(IReadOnlyList<Part> parts)
     {
-        var answer = await connection.TxnAsync(Describe(parts), Transaction.BuildRequest(parts, keys, marks));
+        var answer = await connection.TxnAsync(
+            DescribeOperation(parts),
+            Transaction.BuildRequest(parts, keys, tagMarks)
+        );
         if (answer.Succeeded)
             foreach (var part in parts)
-                marks.Add(part.Write.PersistenceId, Transaction.GetTags(part));
+                tagMarks.Add(part.Write.PersistenceId, Transaction.GetTags(part));
         return answer.Succeeded;
     }
 
@@ -72,28 +75,28 @@ internal sealed class Commit(
     private async Task<bool> IsStoredAsync(Part part)
     {
         var stored = await connection.RangeAsync(
-            Describe([part]),
+            DescribeOperation([part]),
             new RangeRequest
             {
-                Key = part.First.Key,
-                RangeEnd = keys.EndOfEvents(part.Write.PersistenceId),
-                Limit = part.Count + 1,
+                Key = part.FirstRecord.Key,
+                RangeEnd = keys.EventsRangeEnd(part.Write.PersistenceId),
+                Limit = part.RecordCount + 1,
             }
         );
-        if (stored.Kvs.Count != part.Count)
+        if (stored.Kvs.Count != part.RecordCount)
             return false;
 
-        for (var i = 0; i < part.Count; i++)
+        for (var i = 0; i < part.RecordCount; i++)
             if (
-                stored.Kvs[i].Key != part.Write.Records[part.From + i].Key
-                || stored.Kvs[i].Value != part.Write.Records[part.From + i].Value
+                stored.Kvs[i].Key != part.Write.Records[part.StartIndex + i].Key
+                || stored.Kvs[i].Value != part.Write.Records[part.StartIndex + i].Value
             )
                 return false;
         return true;
     }
 
-    private static string Describe(IReadOnlyList<Part> parts) =>
+    private static string DescribeOperation(IReadOnlyList<Part> parts) =>
         parts.Count == 1
-            ? $"Persisting '{parts[0].Write.PersistenceId}' (sequence numbers {parts[0].First.SequenceNr} to {parts[0].Last.SequenceNr})"
-            : $"Persisting {parts.Sum(p => p.Count)} events for {parts.Count} persistence ids (including '{parts[0].Write.PersistenceId}')";
+            ? $"Persisting '{parts[0].Write.PersistenceId}' (sequence numbers {parts[0].FirstRecord.SequenceNr} to {parts[0].LastRecord.SequenceNr})"
+            : $"Persisting {parts.Sum(p => p.RecordCount)} events for {parts.Count} persistence ids (including '{parts[0].Write.PersistenceId}')";
 }

@@ -9,11 +9,11 @@ namespace Akka.Persistence.Etcd.Journal;
 internal sealed class Committer(JournalSettings settings, Commit commit)
 {
     // With this many transactions in flight, only full transactions are sent.
-    private const int BatchingThreshold = 2;
+    private const int InFlightThresholdForBatching = 2;
 
     private readonly Lock gate = new();
     private readonly Lanes lanes = new(settings);
-    private int inFlight;
+    private int transactionsInFlight;
     private bool isSendScheduled;
 
     /// <returns>A task that completes when the entire write is stored.</returns>
@@ -24,10 +24,10 @@ internal sealed class Committer(JournalSettings settings, Commit commit)
         lock (gate)
             accepted = lanes.TryAdd(write);
         if (!accepted)
-            return Task.FromException(EarlierWriteFailedError(write));
+            return Task.FromException(CreateEarlierWriteFailedException(write));
 
         ScheduleSend();
-        return write.Done;
+        return write.Completion;
     }
 
     /// <summary>Completes when the persistence id has no pending or in-flight write.</summary>
@@ -37,7 +37,7 @@ internal sealed class Committer(JournalSettings settings, Commit commit)
             return lanes.WaitUntilIdleAsync(persistenceId);
     }
 
-    private static EtcdException EarlierWriteFailedError(Write write) =>
+    private static EtcdException CreateEarlierWriteFailedException(Write write) =>
         new(
             EtcdFault.Conflict,
             $"Persisting '{write.PersistenceId}' from sequence number {write.Records[0].SequenceNr} was not attempted: an earlier persist by this "
@@ -50,47 +50,47 @@ internal sealed class Committer(JournalSettings settings, Commit commit)
     {
         lock (gate)
         {
-            if (isSendScheduled || !MaySend())
+            if (isSendScheduled || !CanSendTransaction())
                 return;
             isSendScheduled = true;
         }
-        ThreadPool.UnsafeQueueUserWorkItem(static c => c.Send(), this, preferLocal: false);
+        ThreadPool.UnsafeQueueUserWorkItem(static c => c.SendReadyTransactions(), this, preferLocal: false);
     }
 
-    private void Send()
+    private void SendReadyTransactions()
     {
         while (true)
         {
             Transaction? transaction;
             lock (gate)
             {
-                transaction = MaySend() ? lanes.DequeueTransaction() : null;
+                transaction = CanSendTransaction() ? lanes.DequeueTransaction() : null;
                 if (transaction is null)
                 {
                     isSendScheduled = false;
                     return;
                 }
-                inFlight++;
+                transactionsInFlight++;
             }
-            _ = RunAsync(transaction);
+            _ = CommitAndCompleteWritesAsync(transaction);
         }
     }
 
-    private bool MaySend() =>
+    private bool CanSendTransaction() =>
         lanes.ReadyEventCount > 0
-        && inFlight < settings.MaxInFlight
-        && (inFlight < BatchingThreshold || lanes.ReadyEventCount >= settings.MaxOperations);
+        && transactionsInFlight < settings.MaxTransactionsInFlight
+        && (transactionsInFlight < InFlightThresholdForBatching || lanes.ReadyEventCount >= settings.MaxOperations);
 
-    private async Task RunAsync(Transaction transaction)
+    private async Task CommitAndCompleteWritesAsync(Transaction transaction)
     {
-        EtcdMetrics.InFlight.Add(1);
+        EtcdMetrics.TransactionsInFlight.Add(1);
         var outcomes = await commit.RunAsync(transaction);
-        EtcdMetrics.InFlight.Add(-1);
+        EtcdMetrics.TransactionsInFlight.Add(-1);
 
         List<(Write Write, Exception? Reason)> ended = [];
         lock (gate)
         {
-            inFlight--;
+            transactionsInFlight--;
             for (var i = 0; i < outcomes.Length; i++)
                 foreach (var write in lanes.CompletePart(transaction.Parts[i], outcomes[i]))
                     ended.Add((write, outcomes[i]));
@@ -99,11 +99,11 @@ internal sealed class Committer(JournalSettings settings, Commit commit)
         ScheduleSend();
         foreach (var (write, reason) in ended)
             if (reason is null)
-                write.Succeed();
+                write.MarkSucceeded();
             else
             {
-                EtcdMetrics.Failures.Add(1);
-                write.Fail(reason);
+                EtcdMetrics.WriteFailures.Add(1);
+                write.MarkFailed(reason);
             }
     }
 }

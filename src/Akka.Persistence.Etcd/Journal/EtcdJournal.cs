@@ -19,12 +19,12 @@ public sealed class EtcdJournal : AsyncWriteJournal
     private readonly EventSerializer serializer;
     private readonly Committer committer;
     private readonly EventReader reader;
-    private readonly HighestSequenceNr highest;
+    private readonly HighestSequenceNr highestSequenceNrReader;
     private readonly EventDeletion deletion;
 
     // Each writer's first rejected sequence number since its last write. Its next write is fenced from that number,
     // because another writer may have used it meanwhile and only one of the two may continue.
-    private readonly Dictionary<(string PersistenceId, string? Writer), long> rejected = [];
+    private readonly Dictionary<(string PersistenceId, string? Writer), long> firstRejectedSequenceNrs = [];
 
     /// <param name="config">The plugin's section.</param>
     /// <exception cref="ConfigurationException">A setting is unknown or out of range; the message names it.</exception>
@@ -42,12 +42,12 @@ public sealed class EtcdJournal : AsyncWriteJournal
         );
 
         var marks = new TagMarks();
-        var chunks = new ChunkStore(connection, settings.MaxInFlight);
+        var chunks = new ChunkStore(connection, settings.MaxTransactionsInFlight);
         var large = new LargeWrites(connection, keys, chunks, marks, settings.ChunkSize);
         committer = new Committer(settings, new Commit(connection, keys, large, marks, TimeProvider.System));
-        reader = new EventReader(connection, keys, chunks, settings.ReplayPageEvents, settings.ReplayPageSize);
-        highest = new HighestSequenceNr(connection, keys);
-        deletion = new EventDeletion(connection, keys, highest, settings.MaxOperations);
+        reader = new EventReader(connection, keys, chunks, settings.MaxReplayPageEvents, settings.ReplayPageBytes);
+        highestSequenceNrReader = new HighestSequenceNr(connection, keys);
+        deletion = new EventDeletion(connection, keys, highestSequenceNrReader, settings.MaxOperations);
     }
 
     /// <inheritdoc/>
@@ -76,12 +76,12 @@ public sealed class EtcdJournal : AsyncWriteJournal
             if (rejection is not null)
             {
                 (rejections ??= [.. new Exception?[count]]).Add(rejection);
-                rejected.TryAdd((id, writer), message.LowestSequenceNr);
+                firstRejectedSequenceNrs.TryAdd((id, writer), message.LowestSequenceNr);
             }
             else
             {
                 rejections?.Add(null);
-                if (!rejected.Remove((id, writer), out var free))
+                if (!firstRejectedSequenceNrs.Remove((id, writer), out var free))
                     free = message.LowestSequenceNr;
                 if (isFirst)
                     firstFree = free;
@@ -110,7 +110,7 @@ public sealed class EtcdJournal : AsyncWriteJournal
     {
         // A restarting actor reads this while its last write may still be in flight.
         await committer.WaitUntilIdleAsync(persistenceId).WaitAsync(cancellationToken);
-        return await highest.ReadAsync(persistenceId, fromSequenceNr, cancellationToken);
+        return await highestSequenceNrReader.ReadAsync(persistenceId, fromSequenceNr, cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -149,7 +149,7 @@ public sealed class EtcdJournal : AsyncWriteJournal
     /// <summary>Healthy while a quorum read from etcd succeeds.</summary>
     public override Task<PersistenceHealthCheckResult> CheckHealthAsync(
         CancellationToken cancellationToken = default
-    ) => etcd.CheckPluginAsync("journal", cancellationToken);
+    ) => etcd.CheckPluginHealthAsync("journal", cancellationToken);
 
     // Adds all events of the atomic write, or none.
     private Exception? TryAddRecords(AtomicWrite write, List<EventRecord> records)
@@ -158,7 +158,7 @@ public sealed class EtcdJournal : AsyncWriteJournal
         try
         {
             serializer.AddRecords(write, records);
-            CheckLimits(write, records, before);
+            CheckAtomicWriteLimits(write, records, before);
             return null;
         }
         catch (Exception e)
@@ -168,7 +168,7 @@ public sealed class EtcdJournal : AsyncWriteJournal
         }
     }
 
-    private void CheckLimits(AtomicWrite write, List<EventRecord> records, int from)
+    private void CheckAtomicWriteLimits(AtomicWrite write, List<EventRecord> records, int from)
     {
         if (records.Count - from == 1 && records[from].Tags.Count == 0)
             return;
@@ -178,7 +178,7 @@ public sealed class EtcdJournal : AsyncWriteJournal
                 $"The atomic write of '{write.PersistenceId}' has {records.Count - from} events; the etcd journal supports at most {LargeWrites.MaxEvents}."
             );
 
-        var most = LargeWrites.MaxTags(settings.MaxOperations);
+        var most = LargeWrites.GetMaxTagCount(settings.MaxOperations);
         var tags = records.Skip(from).SelectMany(r => r.Tags).Distinct().Count();
         if (tags > most)
             throw new NotSupportedException(

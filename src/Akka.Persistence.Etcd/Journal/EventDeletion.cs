@@ -11,14 +11,14 @@ namespace Akka.Persistence.Etcd.Journal;
 internal sealed class EventDeletion(
     EtcdConnection connection,
     EtcdKeys keys,
-    HighestSequenceNr highest,
+    HighestSequenceNr highestSequenceNrReader,
     int maxOperations
 )
 {
     // Deleting millions of keys in one transaction would block all other etcd writers.
     private const int BatchSize = 10_000;
 
-    private const int OtherOperations = 5;
+    private const int NonTagOperationCount = 5;
 
     /// <exception cref="EtcdException">The deletion failed. The oldest events may already be deleted.</exception>
     public async Task DeleteAsync(string persistenceId, long to, CancellationToken stop)
@@ -29,7 +29,7 @@ internal sealed class EventDeletion(
             return;
 
         var last = beyond is null
-            ? await highest.ReadAsync(persistenceId, EtcdKeys.ParseSequenceNr(first.Key), stop)
+            ? await highestSequenceNrReader.ReadAsync(persistenceId, EtcdKeys.ParseSequenceNr(first.Key), stop)
             : long.MaxValue;
         var bound = Math.Min(to, last);
         for (var at = EtcdKeys.ParseSequenceNr(first.Key); at < bound; )
@@ -52,15 +52,27 @@ internal sealed class EventDeletion(
     )
     {
         var request = BuildDeleteRequest(persistenceId, tags, bound, all);
-        if (FindLargeWriteAcrossBound(beyond, bound) is not { } large)
+        if (FindPartlyDeletedLargeWrite(beyond, bound) is not { } large)
         {
-            AddDelete(request, keys.Chunks(persistenceId, 0), keys.Chunks(persistenceId, bound + 1));
+            AddDelete(
+                request,
+                keys.EventChunksPrefix(persistenceId, 0),
+                keys.EventChunksPrefix(persistenceId, bound + 1)
+            );
             await connection.TxnAsync(what, request, stop);
             return;
         }
 
-        AddDelete(request, keys.Chunks(persistenceId, 0), keys.Chunks(persistenceId, large.First));
-        AddDelete(request, keys.Chunks(persistenceId, large.First + 1), keys.Chunks(persistenceId, bound + 1));
+        AddDelete(
+            request,
+            keys.EventChunksPrefix(persistenceId, 0),
+            keys.EventChunksPrefix(persistenceId, large.First)
+        );
+        AddDelete(
+            request,
+            keys.EventChunksPrefix(persistenceId, large.First + 1),
+            keys.EventChunksPrefix(persistenceId, bound + 1)
+        );
         large.DeletedTo = Math.Max(large.DeletedTo, bound);
         Transaction.AddPut(request, beyond!.Key, new Proto.Entry { Large = large }.ToByteString());
         request.Compare.Add(
@@ -85,14 +97,14 @@ internal sealed class EventDeletion(
         CancellationToken stop
     )
     {
-        var end = keys.EndOfEvents(persistenceId);
-        var marks = keys.TagMarks(persistenceId);
+        var end = keys.EventsRangeEnd(persistenceId);
+        var marks = keys.TagMarkersPrefix(persistenceId);
         var request = new TxnRequest();
         AddRead(
             request,
             new RangeRequest
             {
-                Key = keys.Event(persistenceId, 0),
+                Key = keys.EventKey(persistenceId, 0),
                 RangeEnd = end,
                 Limit = 1,
                 KeysOnly = true,
@@ -103,7 +115,7 @@ internal sealed class EventDeletion(
             new RangeRequest
             {
                 Key = marks,
-                RangeEnd = EtcdKeys.EndOf(marks),
+                RangeEnd = EtcdKeys.GetPrefixRangeEnd(marks),
                 KeysOnly = true,
             }
         );
@@ -112,7 +124,7 @@ internal sealed class EventDeletion(
                 request,
                 new RangeRequest
                 {
-                    Key = keys.Event(persistenceId, to + 1),
+                    Key = keys.EventKey(persistenceId, to + 1),
                     RangeEnd = end,
                     Limit = 1,
                 }
@@ -126,27 +138,27 @@ internal sealed class EventDeletion(
 
     private TxnRequest BuildDeleteRequest(string persistenceId, IReadOnlyList<string> tags, long to, bool tombstone)
     {
-        if (tags.Count > maxOperations - OtherOperations)
+        if (tags.Count > maxOperations - NonTagOperationCount)
             throw new EtcdException(
                 EtcdFault.TooLarge,
-                $"'{persistenceId}' has used {tags.Count} distinct tags; deletion supports at most {maxOperations - OtherOperations}. "
+                $"'{persistenceId}' has used {tags.Count} distinct tags; deletion supports at most {maxOperations - NonTagOperationCount}. "
                     + "Raise etcd's --max-txn-ops and the journal's max-operations."
             );
 
         var request = new TxnRequest();
-        AddDelete(request, keys.Event(persistenceId, 0), keys.Event(persistenceId, tombstone ? to : to + 1));
+        AddDelete(request, keys.EventKey(persistenceId, 0), keys.EventKey(persistenceId, tombstone ? to : to + 1));
         if (tombstone)
             Transaction.AddPut(
                 request,
-                keys.Event(persistenceId, to),
+                keys.EventKey(persistenceId, to),
                 new Proto.Entry { Tombstone = new Proto.Tombstone() }.ToByteString()
             );
         foreach (var tag in tags)
-            AddDelete(request, keys.Tag(tag, persistenceId, 0), keys.Tag(tag, persistenceId, to + 1));
+            AddDelete(request, keys.TagIndexKey(tag, persistenceId, 0), keys.TagIndexKey(tag, persistenceId, to + 1));
         return request;
     }
 
-    private static Proto.Large? FindLargeWriteAcrossBound(KeyValue? beyond, long bound) =>
+    private static Proto.Large? FindPartlyDeletedLargeWrite(KeyValue? beyond, long bound) =>
         beyond is not null && Proto.Entry.Parser.ParseFrom(beyond.Value).Large is { } large && large.First <= bound
             ? large
             : null;

@@ -13,12 +13,12 @@ internal sealed class EventReader(
     EtcdConnection connection,
     EtcdKeys keys,
     ChunkStore chunks,
-    int pageEvents,
-    int pageSize
+    int maxPageEvents,
+    int targetPageBytes
 )
 {
     // Start small, because one event can be a megabyte.
-    private const int InitialPageSize = 32;
+    private const int InitialPageEvents = 32;
     private const int PageGrowthFactor = 4;
 
     /// <param name="from">The first sequence number; may be below the first that exists.</param>
@@ -32,7 +32,7 @@ internal sealed class EventReader(
     )
     {
         using var stopAhead = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var size = Math.Min(InitialPageSize, pageEvents);
+        var size = Math.Min(InitialPageEvents, maxPageEvents);
         var start = Math.Max(0, from);
         Task<RangeResponse>? ahead = null;
         try
@@ -42,7 +42,7 @@ internal sealed class EventReader(
                 // Bound the range by sequence number: with a limit, etcd would scan to the stream's end.
                 var end = GetPageEnd(start, size, to);
                 var page = await TryAwaitPageAsync(
-                    ahead ?? ReadAsync(persistenceId, start, end, stopAhead.Token),
+                    ahead ?? ReadEntryRangeAsync(persistenceId, start, end, stopAhead.Token),
                     size
                 );
                 ahead = null;
@@ -57,7 +57,7 @@ internal sealed class EventReader(
                     var next = await FindFirstEntryAsync(persistenceId, end, stop);
                     if (next is null || EtcdKeys.ParseSequenceNr(next.Key) is var found && found > to)
                     {
-                        await foreach (var rest in ExpandAsync(persistenceId, from, to, SingleOrEmpty(next), stop))
+                        await foreach (var rest in DecodeEntriesAsync(persistenceId, from, to, WrapInArray(next), stop))
                             yield return rest;
                         yield break;
                     }
@@ -67,15 +67,15 @@ internal sealed class EventReader(
 
                 size = GetNextPageSize(size, page);
                 if (end <= to)
-                    ahead = ReadAsync(persistenceId, end, GetPageEnd(end, size, to), stopAhead.Token);
-                await foreach (var events in ExpandAsync(persistenceId, from, to, page.Kvs, stop))
+                    ahead = ReadEntryRangeAsync(persistenceId, end, GetPageEnd(end, size, to), stopAhead.Token);
+                await foreach (var events in DecodeEntriesAsync(persistenceId, from, to, page.Kvs, stop))
                     yield return events;
 
                 // A large write that spans the upper bound has its key beyond the bound.
                 if (end > to && to < long.MaxValue && EtcdKeys.ParseSequenceNr(page.Kvs[^1].Key) < to)
                 {
                     var next = await FindFirstEntryAsync(persistenceId, end, stop);
-                    await foreach (var rest in ExpandAsync(persistenceId, from, to, SingleOrEmpty(next), stop))
+                    await foreach (var rest in DecodeEntriesAsync(persistenceId, from, to, WrapInArray(next), stop))
                         yield return rest;
                 }
                 start = end;
@@ -89,7 +89,7 @@ internal sealed class EventReader(
 
     /// <summary>Decodes journal entries into events, reading large writes from their chunks.</summary>
     /// <param name="entries">Keys j/{persistence id}/... with their values, in order.</param>
-    public async IAsyncEnumerable<IReadOnlyList<StoredEvent>> ExpandAsync(
+    public async IAsyncEnumerable<IReadOnlyList<StoredEvent>> DecodeEntriesAsync(
         string persistenceId,
         long from,
         long to,
@@ -100,7 +100,7 @@ internal sealed class EventReader(
         var events = new List<StoredEvent>(entries.Count);
         foreach (var kv in entries)
         {
-            var entry = Parse(kv);
+            var entry = ParseEntry(kv);
             if (entry.KindCase == Proto.Entry.KindOneofCase.Event)
             {
                 var sequenceNr = EtcdKeys.ParseSequenceNr(kv.Key);
@@ -139,7 +139,7 @@ internal sealed class EventReader(
         await foreach (
             var chunk in chunks.ReadAsync(
                 what,
-                n => keys.Chunk(persistenceId, large.First, large.Write, n),
+                n => keys.EventChunkKey(persistenceId, large.First, large.Write, n),
                 large.Chunks,
                 revision: 0,
                 stop
@@ -149,16 +149,16 @@ internal sealed class EventReader(
             if (chunk is null)
             {
                 // Either the write was deleted after its key was read, or a chunk is lost.
-                if (!await StillExistsAsync(what, kv, stop))
+                if (!await KeyStillExistsAsync(what, kv, stop))
                     yield break;
                 throw new EtcdException(
                     EtcdFault.Damaged,
-                    $"{what} failed: one of its {large.Chunks} chunks is missing under {keys.ChunksOfWrite(persistenceId, large.First, large.Write).ToStringUtf8()}. Restore etcd from a backup."
+                    $"{what} failed: one of its {large.Chunks} chunks is missing under {keys.EventChunksPrefixForWrite(persistenceId, large.First, large.Write).ToStringUtf8()}. Restore etcd from a backup."
                 );
             }
 
             var events = new List<StoredEvent>();
-            foreach (var (sequenceNr, entry) in parser.Feed(chunk))
+            foreach (var (sequenceNr, entry) in parser.ParseChunk(chunk))
                 if (sequenceNr >= least && sequenceNr <= to)
                     events.Add(new StoredEvent(persistenceId, sequenceNr, entry.Event, kv.ModRevision));
             if (events.Count > 0)
@@ -166,7 +166,7 @@ internal sealed class EventReader(
         }
     }
 
-    private async Task<bool> StillExistsAsync(string what, KeyValue kv, CancellationToken stop)
+    private async Task<bool> KeyStillExistsAsync(string what, KeyValue kv, CancellationToken stop)
     {
         var now = await connection.RangeAsync(what, new RangeRequest { Key = kv.Key, KeysOnly = true }, stop);
         return now.Kvs.Count == 1 && now.Kvs[0].CreateRevision == kv.CreateRevision;
@@ -176,18 +176,23 @@ internal sealed class EventReader(
     {
         var request = new RangeRequest
         {
-            Key = keys.Event(persistenceId, sequenceNr),
-            RangeEnd = keys.EndOfEvents(persistenceId),
+            Key = keys.EventKey(persistenceId, sequenceNr),
+            RangeEnd = keys.EventsRangeEnd(persistenceId),
             Limit = 1,
         };
         var answer = await connection.RangeAsync($"Replaying '{persistenceId}'", request, stop);
         return answer.Kvs.Count == 0 ? null : answer.Kvs[0];
     }
 
-    private Task<RangeResponse> ReadAsync(string persistenceId, long from, long end, CancellationToken stop) =>
+    private Task<RangeResponse> ReadEntryRangeAsync(
+        string persistenceId,
+        long from,
+        long end,
+        CancellationToken stop
+    ) =>
         connection.RangeAsync(
             $"Replaying '{persistenceId}'",
-            new RangeRequest { Key = keys.Event(persistenceId, from), RangeEnd = keys.Event(persistenceId, end) },
+            new RangeRequest { Key = keys.EventKey(persistenceId, from), RangeEnd = keys.EventKey(persistenceId, end) },
             stop
         );
 
@@ -207,10 +212,10 @@ internal sealed class EventReader(
     private int GetNextPageSize(int size, RangeResponse page)
     {
         var each = Math.Max(1, page.CalculateSize() / page.Kvs.Count);
-        return Math.Clamp(Math.Min(pageSize / each, size * PageGrowthFactor), 1, pageEvents);
+        return Math.Clamp(Math.Min(targetPageBytes / each, size * PageGrowthFactor), 1, maxPageEvents);
     }
 
-    private Proto.Entry Parse(KeyValue kv)
+    private Proto.Entry ParseEntry(KeyValue kv)
     {
         try
         {
@@ -235,5 +240,5 @@ internal sealed class EventReader(
         return to == long.MaxValue ? to : to + 1;
     }
 
-    private static KeyValue[] SingleOrEmpty(KeyValue? kv) => kv is null ? [] : [kv];
+    private static KeyValue[] WrapInArray(KeyValue? kv) => kv is null ? [] : [kv];
 }

@@ -77,7 +77,7 @@ internal sealed class EventSerializer(
         var value = new Proto.Entry { Event = entry }.ToByteString();
         return new EventRecord(
             representation.SequenceNr,
-            keys.Event(representation.PersistenceId, representation.SequenceNr),
+            keys.EventKey(representation.PersistenceId, representation.SequenceNr),
             value,
             tags,
             endsAtomicWrite

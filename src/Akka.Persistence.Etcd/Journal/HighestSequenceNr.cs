@@ -10,7 +10,7 @@ namespace Akka.Persistence.Etcd.Journal;
 internal sealed class HighestSequenceNr(EtcdConnection connection, EtcdKeys keys)
 {
     private const int PageSize = 1000;
-    private const int MaxJumps = 4;
+    private const int MaxJumpsBeforeSorting = 4;
 
     /// <param name="hint">A likely lower bound for the highest sequence number.</param>
     /// <returns>The highest sequence number, or 0 if nothing was ever written.</returns>
@@ -21,13 +21,13 @@ internal sealed class HighestSequenceNr(EtcdConnection connection, EtcdKeys keys
         {
             var request = new RangeRequest
             {
-                Key = keys.Event(persistenceId, from),
-                RangeEnd = keys.EndOfEvents(persistenceId),
+                Key = keys.EventKey(persistenceId, from),
+                RangeEnd = keys.EventsRangeEnd(persistenceId),
                 KeysOnly = true,
                 Limit = PageSize,
             };
             // Wide gaps in the sequence numbers make jumping slow, so fall back to sorting in etcd.
-            var sorted = jumps == MaxJumps;
+            var sorted = jumps == MaxJumpsBeforeSorting;
             if (sorted)
             {
                 request.Limit = 1;

@@ -12,10 +12,10 @@ internal sealed record JournalSettings
     public required string Serializer { get; init; }
     public required int MaxOperations { get; init; }
     public required int MaxTransactionSize { get; init; }
-    public required int MaxInFlight { get; init; }
+    public required int MaxTransactionsInFlight { get; init; }
     public required int ChunkSize { get; init; }
-    public required int ReplayPageEvents { get; init; }
-    public required int ReplayPageSize { get; init; }
+    public required int MaxReplayPageEvents { get; init; }
+    public required int ReplayPageBytes { get; init; }
 
     /// <param name="config">The plugin's section, with Akka's fallback for journals.</param>
     /// <exception cref="ConfigurationException">A setting is unknown or out of range; the message names it.</exception>
@@ -26,17 +26,17 @@ internal sealed record JournalSettings
     public static JournalSettings From(Config config, string path)
     {
         var reference = EtcdPersistence.DefaultConfiguration.GetConfig(Section);
-        ConfigCheck.RefuseUnknown(config, path, reference, PluginFallback.Journal);
+        ConfigCheck.RejectUnknownSettings(config, path, reference, PluginFallback.JournalConfig);
         var whole = config.WithFallback(reference);
         return new JournalSettings
         {
             Serializer = whole.GetString("serializer"),
             MaxOperations = ConfigCheck.GetIntInRange(whole, path, "max-operations", 8, 100_000),
-            MaxTransactionSize = ConfigCheck.GetSize(whole, path, "max-transaction-size", MinChunkSize),
-            MaxInFlight = ConfigCheck.GetIntInRange(whole, path, "max-in-flight", 1, 64),
-            ChunkSize = ConfigCheck.GetSize(whole, path, "chunk-size", MinChunkSize),
-            ReplayPageEvents = ConfigCheck.GetIntInRange(whole, path, "replay-page-events", 1, 100_000),
-            ReplayPageSize = ConfigCheck.GetSize(whole, path, "replay-page-size", MinChunkSize),
+            MaxTransactionSize = ConfigCheck.GetByteSize(whole, path, "max-transaction-size", MinChunkSize),
+            MaxTransactionsInFlight = ConfigCheck.GetIntInRange(whole, path, "max-in-flight", 1, 64),
+            ChunkSize = ConfigCheck.GetByteSize(whole, path, "chunk-size", MinChunkSize),
+            MaxReplayPageEvents = ConfigCheck.GetIntInRange(whole, path, "replay-page-events", 1, 100_000),
+            ReplayPageBytes = ConfigCheck.GetByteSize(whole, path, "replay-page-size", MinChunkSize),
         };
     }
 }

@@ -6,8 +6,8 @@ namespace Akka.Persistence.Etcd.Journal;
 /// </summary>
 internal sealed class Lanes(JournalSettings settings)
 {
-    private readonly Dictionary<string, Lane> lanes = [];
-    private readonly Queue<Lane> ready = new();
+    private readonly Dictionary<string, Lane> lanesByPersistenceId = [];
+    private readonly Queue<Lane> readyLanes = new();
 
     /// <summary>
     /// The last failed writer of each persistence id. Its later writes must fail too, or they would leave a gap.
@@ -26,24 +26,24 @@ internal sealed class Lanes(JournalSettings settings)
             failedWriters.Remove(write.PersistenceId);
         }
 
-        if (!lanes.TryGetValue(write.PersistenceId, out var lane))
-            lanes.Add(write.PersistenceId, lane = new Lane());
+        if (!lanesByPersistenceId.TryGetValue(write.PersistenceId, out var lane))
+            lanesByPersistenceId.Add(write.PersistenceId, lane = new Lane());
         lane.Writes.Enqueue(write);
         if (lane.Writes.Count == 1)
-            MakeReady(lane);
+            EnqueueReadyLane(lane);
         return true;
     }
 
     /// <summary>Builds the next transaction, or returns null if nothing is ready to send.</summary>
     public Transaction? DequeueTransaction()
     {
-        if (ready.Count == 0)
+        if (readyLanes.Count == 0)
             return null;
 
         var transaction = new Transaction(settings);
-        while (ready.Count > 0 && !transaction.IsFull && transaction.TryAdd(ready.Peek().Writes.Peek()))
+        while (readyLanes.Count > 0 && !transaction.IsFull && transaction.TryAdd(readyLanes.Peek().Writes.Peek()))
         {
-            var lane = ready.Dequeue();
+            var lane = readyLanes.Dequeue();
             ReadyEventCount -= CountUncommittedEvents(lane);
         }
         return transaction;
@@ -54,13 +54,13 @@ internal sealed class Lanes(JournalSettings settings)
     public IEnumerable<Write> CompletePart(Part part, Exception? reason)
     {
         var write = part.Write;
-        var lane = lanes[write.PersistenceId];
+        var lane = lanesByPersistenceId[write.PersistenceId];
         if (reason is null)
         {
-            write.Committed = part.To;
+            write.CommittedRecordCount = part.EndIndex;
             if (!write.IsComplete)
             {
-                MakeReady(lane);
+                EnqueueReadyLane(lane);
                 return [];
             }
         }
@@ -74,33 +74,33 @@ internal sealed class Lanes(JournalSettings settings)
         }
 
         if (lane.Writes.Count > 0)
-            MakeReady(lane);
+            EnqueueReadyLane(lane);
         else
         {
-            lanes.Remove(write.PersistenceId);
-            lane.Idle?.SetResult();
+            lanesByPersistenceId.Remove(write.PersistenceId);
+            lane.IdleSignal?.SetResult();
         }
         return ended;
     }
 
     /// <summary>Completes when the persistence id has no pending or in-flight write.</summary>
     public Task WaitUntilIdleAsync(string persistenceId) =>
-        lanes.TryGetValue(persistenceId, out var lane)
-            ? (lane.Idle ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).Task
+        lanesByPersistenceId.TryGetValue(persistenceId, out var lane)
+            ? (lane.IdleSignal ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).Task
             : Task.CompletedTask;
 
     private static int CountUncommittedEvents(Lane lane) =>
-        lane.Writes.Peek() is { } write ? write.Records.Count - write.Committed : 0;
+        lane.Writes.Peek() is { } write ? write.Records.Count - write.CommittedRecordCount : 0;
 
-    private void MakeReady(Lane lane)
+    private void EnqueueReadyLane(Lane lane)
     {
-        ready.Enqueue(lane);
+        readyLanes.Enqueue(lane);
         ReadyEventCount += CountUncommittedEvents(lane);
     }
 
     private sealed class Lane
     {
         public Queue<Write> Writes { get; } = new();
-        public TaskCompletionSource? Idle { get; set; }
+        public TaskCompletionSource? IdleSignal { get; set; }
     }
 }

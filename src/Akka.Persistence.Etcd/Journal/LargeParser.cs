@@ -7,23 +7,23 @@ namespace Akka.Persistence.Etcd.Journal;
 internal sealed class LargeParser
 {
     private byte[] buffer = [];
-    private int start;
-    private int end;
+    private int readPosition;
+    private int writePosition;
 
-    public IEnumerable<(long SequenceNr, Proto.Entry Entry)> Feed(ByteString chunk)
+    public IEnumerable<(long SequenceNr, Proto.Entry Entry)> ParseChunk(ByteString chunk)
     {
         Append(chunk.Span);
-        while (TryReadHeader(out var sequenceNr, out var length, out var at) && end - at >= length)
+        while (TryReadHeader(out var sequenceNr, out var length, out var at) && writePosition - at >= length)
         {
             var entry = Proto.Entry.Parser.ParseFrom(buffer, at, length);
-            start = at + length;
+            readPosition = at + length;
             yield return (sequenceNr, entry);
         }
     }
 
     private void Append(ReadOnlySpan<byte> bytes)
     {
-        var rest = buffer.AsSpan(start, end - start);
+        var rest = buffer.AsSpan(readPosition, writePosition - readPosition);
         if (rest.Length + bytes.Length > buffer.Length)
         {
             var larger = new byte[(int)BitOperations.RoundUpToPowerOf2((uint)(rest.Length + bytes.Length))];
@@ -34,15 +34,15 @@ internal sealed class LargeParser
         {
             rest.CopyTo(buffer);
         }
-        start = 0;
-        end = rest.Length;
-        bytes.CopyTo(buffer.AsSpan(end));
-        end += bytes.Length;
+        readPosition = 0;
+        writePosition = rest.Length;
+        bytes.CopyTo(buffer.AsSpan(writePosition));
+        writePosition += bytes.Length;
     }
 
     private bool TryReadHeader(out long sequenceNr, out int length, out int at)
     {
-        at = start;
+        at = readPosition;
         length = 0;
         if (!TryReadVarint(ref at, out sequenceNr) || !TryReadVarint(ref at, out var number))
             return false;
@@ -54,7 +54,7 @@ internal sealed class LargeParser
     private bool TryReadVarint(ref int at, out long number)
     {
         number = 0;
-        for (var shift = 0; at < end; shift += 7)
+        for (var shift = 0; at < writePosition; shift += 7)
         {
             var b = buffer[at++];
             number |= (long)(b & 0x7f) << shift;

@@ -14,30 +14,30 @@ internal sealed class LargeWrites(
     EtcdConnection connection,
     EtcdKeys keys,
     ChunkStore chunks,
-    TagMarks marks,
+    TagMarks tagMarks,
     int chunkSize
 )
 {
     /// <summary>The maximum number of events in a large write, which keeps their offsets unique.</summary>
-    public const int MaxEvents = 1 << EtcdKeys.OffsetBits;
+    public const int MaxEvents = 1 << EtcdKeys.OffsetIndexBits;
 
     /// <exception cref="EtcdException">The write failed, or its outcome is unknown.</exception>
     public async Task CommitAsync(Part part)
     {
         var write = Guid.NewGuid().ToString("N");
         var what =
-            $"Persisting '{part.Write.PersistenceId}' (sequence numbers {part.First.SequenceNr} to {part.Last.SequenceNr} in one atomic write)";
+            $"Persisting '{part.Write.PersistenceId}' (sequence numbers {part.FirstRecord.SequenceNr} to {part.LastRecord.SequenceNr} in one atomic write)";
         var count = await chunks.PutAsync(
             what,
             CreateChunkKeyFactory(part, write),
-            ChunkCutter.Cut(EncodeRecords(part), chunkSize),
+            ChunkCutter.CopyIntoChunks(EncodeRecords(part), chunkSize),
             CancellationToken.None
         );
 
         var large = new Proto.Large
         {
-            First = part.First.SequenceNr,
-            Last = part.Last.SequenceNr,
+            First = part.FirstRecord.SequenceNr,
+            Last = part.LastRecord.SequenceNr,
             Chunks = count,
             Write = write,
             Writer = part.Write.Writer,
@@ -45,56 +45,59 @@ internal sealed class LargeWrites(
         var answer = await connection.TxnAsync(what, BuildRequest(part, large));
         if (!answer.Succeeded && !await IsStoredAsync(what, part, write))
         {
-            EtcdMetrics.Conflicts.Add(1);
+            EtcdMetrics.WriteConflicts.Add(1);
             await DeleteChunksAsync(what, part, write);
             throw Conflict.CreateException(part);
         }
-        marks.Add(part.Write.PersistenceId, Transaction.GetTags(part));
+        tagMarks.Add(part.Write.PersistenceId, Transaction.GetTags(part));
     }
 
     /// <summary>The maximum number of distinct tags in one large write.</summary>
-    public static int MaxTags(int maxOperations) => (maxOperations - 2) / 2;
+    public static int GetMaxTagCount(int maxOperations) => (maxOperations - 2) / 2;
 
     private TxnRequest BuildRequest(Part part, Proto.Large large)
     {
         var id = part.Write.PersistenceId;
-        var request = new TxnRequest { Compare = { Transaction.CreateFence(part, keys) } };
-        Transaction.AddPut(request, part.Last.Key, new Proto.Entry { Large = large }.ToByteString());
-        if (part.From == 0 && part.Write.RegistersPersistenceId)
-            Transaction.AddPut(request, keys.PersistenceId(id), ByteString.Empty);
+        var request = new TxnRequest { Compare = { Transaction.CreateFencingCondition(part, keys) } };
+        Transaction.AddPut(request, part.LastRecord.Key, new Proto.Entry { Large = large }.ToByteString());
+        if (part.StartIndex == 0 && part.Write.RegistersPersistenceId)
+            Transaction.AddPut(request, keys.PersistenceIdKey(id), ByteString.Empty);
         foreach (var tag in Transaction.GetTags(part))
         {
             Transaction.AddPut(
                 request,
-                keys.Tag(tag, id, large.Last),
+                keys.TagIndexKey(tag, id, large.Last),
                 new Proto.Tagged { Large = true }.ToByteString()
             );
-            if (!marks.Has(id, tag))
-                Transaction.AddPut(request, keys.TagMark(id, tag), ByteString.Empty);
+            if (!tagMarks.Contains(id, tag))
+                Transaction.AddPut(request, keys.TagMarkerKey(id, tag), ByteString.Empty);
         }
         return request;
     }
 
     private async Task<bool> IsStoredAsync(string what, Part part, string write)
     {
-        var stored = await connection.RangeAsync(what, new RangeRequest { Key = part.Last.Key });
+        var stored = await connection.RangeAsync(what, new RangeRequest { Key = part.LastRecord.Key });
         return stored.Kvs.Count == 1 && Proto.Entry.Parser.ParseFrom(stored.Kvs[0].Value).Large?.Write == write;
     }
 
     private async Task DeleteChunksAsync(string what, Part part, string write)
     {
-        var start = keys.ChunksOfWrite(part.Write.PersistenceId, part.First.SequenceNr, write);
+        var start = keys.EventChunksPrefixForWrite(part.Write.PersistenceId, part.FirstRecord.SequenceNr, write);
         await connection.CallAsync(what, (e, o) =>
-            e.Kv.DeleteRangeAsync(new DeleteRangeRequest { Key = start, RangeEnd = EtcdKeys.EndOf(start) }, o)
+            e.Kv.DeleteRangeAsync(
+                new DeleteRangeRequest { Key = start, RangeEnd = EtcdKeys.GetPrefixRangeEnd(start) },
+                o
+            )
         );
     }
 
     private Func<int, ByteString> CreateChunkKeyFactory(Part part, string write) =>
-        number => keys.Chunk(part.Write.PersistenceId, part.First.SequenceNr, write, number);
+        number => keys.EventChunkKey(part.Write.PersistenceId, part.FirstRecord.SequenceNr, write, number);
 
     private static IEnumerable<ReadOnlyMemory<byte>> EncodeRecords(Part part)
     {
-        for (var i = part.From; i < part.To; i++)
+        for (var i = part.StartIndex; i < part.EndIndex; i++)
         {
             var record = part.Write.Records[i];
             yield return EncodeHeader(record.SequenceNr, record.Value.Length);

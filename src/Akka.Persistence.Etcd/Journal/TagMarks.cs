@@ -6,16 +6,16 @@ namespace Akka.Persistence.Etcd.Journal;
 internal sealed class TagMarks
 {
     private const int MaxEntries = 50_000;
-    private readonly ConcurrentDictionary<(string PersistenceId, string Tag), byte> known = new();
+    private readonly ConcurrentDictionary<(string PersistenceId, string Tag), byte> writtenMarkers = new();
 
-    public bool Has(string persistenceId, string tag) => known.ContainsKey((persistenceId, tag));
+    public bool Contains(string persistenceId, string tag) => writtenMarkers.ContainsKey((persistenceId, tag));
 
     public void Add(string persistenceId, IEnumerable<string> tags)
     {
         // An evicted marker is written again, which is harmless.
-        if (known.Count > MaxEntries)
-            known.Clear();
+        if (writtenMarkers.Count > MaxEntries)
+            writtenMarkers.Clear();
         foreach (var tag in tags)
-            known.TryAdd((persistenceId, tag), 0);
+            writtenMarkers.TryAdd((persistenceId, tag), 0);
     }
 }

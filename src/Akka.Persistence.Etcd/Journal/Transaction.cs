@@ -10,42 +10,42 @@ namespace Akka.Persistence.Etcd.Journal;
 internal sealed class Transaction(JournalSettings settings)
 {
     // The approximate wire overhead of a key or operation, in bytes.
-    private const int Overhead = 24;
+    private const int OperationOverheadBytes = 24;
 
     private readonly List<Part> parts = [];
-    private int operations;
+    private int operationCount;
 
     public IReadOnlyList<Part> Parts => parts;
 
     /// <summary>Whether the only part is an atomic write that exceeds the transaction limits.</summary>
-    public bool IsLarge { get; private set; }
+    public bool IsLargeWrite { get; private set; }
 
     public int EventCount { get; private set; }
 
     /// <summary>The approximate size of the keys and values.</summary>
-    public long Bytes { get; private set; }
+    public long EstimatedBytes { get; private set; }
 
-    public bool IsFull => IsLarge || operations >= settings.MaxOperations;
+    public bool IsFull => IsLargeWrite || operationCount >= settings.MaxOperations;
 
     /// <summary>Adds as many of the write's remaining atomic writes as fit.</summary>
     /// <returns>False if none fits.</returns>
     public bool TryAdd(Write write)
     {
-        var from = write.Committed;
+        var from = write.CommittedRecordCount;
         var to = from;
         while (to < write.Records.Count)
         {
             var (end, cost, size) = MeasureAtomicWrite(write, to);
-            if (operations + cost > settings.MaxOperations || Bytes + size > settings.MaxTransactionSize)
+            if (operationCount + cost > settings.MaxOperations || EstimatedBytes + size > settings.MaxTransactionSize)
             {
                 if (parts.Count > 0 || to > from)
                     break;
-                IsLarge = true;
+                IsLargeWrite = true;
             }
             to = end;
-            operations += cost;
-            Bytes += size;
-            if (IsLarge)
+            operationCount += cost;
+            EstimatedBytes += size;
+            if (IsLargeWrite)
                 break;
         }
         if (to == from)
@@ -56,9 +56,8 @@ internal sealed class Transaction(JournalSettings settings)
         return true;
     }
 
-    /// <summary>
-    /// Builds a request that creates the parts' keys, provided that every part passes its <see cref="CreateFence"/>.
-    /// </summary>
+    /// <summary>Builds a request that creates the parts' keys, provided that every part passes its
+    /// <see cref="CreateFencingCondition"/>.</summary>
     public static TxnRequest BuildRequest(IReadOnlyList<Part> parts, EtcdKeys keys, TagMarks marks)
     {
         var request = new TxnRequest();
@@ -66,33 +65,33 @@ internal sealed class Transaction(JournalSettings settings)
         var index = 0;
         foreach (var part in parts)
         {
-            request.Compare.Add(CreateFence(part, keys));
-            if (part.From == 0 && part.Write.RegistersPersistenceId)
-                AddPut(request, keys.PersistenceId(part.Write.PersistenceId), ByteString.Empty);
-            for (var i = part.From; i < part.To; i++, index++)
+            request.Compare.Add(CreateFencingCondition(part, keys));
+            if (part.StartIndex == 0 && part.Write.RegistersPersistenceId)
+                AddPut(request, keys.PersistenceIdKey(part.Write.PersistenceId), ByteString.Empty);
+            for (var i = part.StartIndex; i < part.EndIndex; i++, index++)
             {
                 var record = part.Write.Records[i];
                 AddPut(request, record.Key, record.Value);
                 foreach (var tag in record.Tags)
                     AddPut(
                         request,
-                        keys.Tag(tag, part.Write.PersistenceId, record.SequenceNr),
+                        keys.TagIndexKey(tag, part.Write.PersistenceId, record.SequenceNr),
                         new Proto.Tagged { Index = index }.ToByteString()
                     );
             }
-            foreach (var tag in GetTags(part).Where(t => !marks.Has(part.Write.PersistenceId, t)))
-                AddPut(request, keys.TagMark(part.Write.PersistenceId, tag), ByteString.Empty);
+            foreach (var tag in GetTags(part).Where(t => !marks.Contains(part.Write.PersistenceId, t)))
+                AddPut(request, keys.TagMarkerKey(part.Write.PersistenceId, tag), ByteString.Empty);
         }
         return request;
     }
 
     /// <summary>The condition that no event key exists at or after the first free sequence number. Only one of two
     /// competing writers can pass it, even after all events were deleted.</summary>
-    public static Compare CreateFence(Part part, EtcdKeys keys) =>
+    public static Compare CreateFencingCondition(Part part, EtcdKeys keys) =>
         new()
         {
-            Key = keys.Event(part.Write.PersistenceId, part.FirstFree),
-            RangeEnd = keys.EndOfEvents(part.Write.PersistenceId),
+            Key = keys.EventKey(part.Write.PersistenceId, part.FirstFreeSequenceNr),
+            RangeEnd = keys.EventsRangeEnd(part.Write.PersistenceId),
             Target = Compare.Types.CompareTarget.Version,
             Result = Compare.Types.CompareResult.Equal,
             Version = 0,
@@ -102,7 +101,7 @@ internal sealed class Transaction(JournalSettings settings)
     public static IEnumerable<string> GetTags(Part part)
     {
         HashSet<string>? tags = null;
-        for (var i = part.From; i < part.To; i++)
+        for (var i = part.StartIndex; i < part.EndIndex; i++)
             if (part.Write.Records[i].Tags is { Count: > 0 } some)
                 (tags ??= []).UnionWith(some);
         return tags ?? (IEnumerable<string>)[];
@@ -128,9 +127,9 @@ internal sealed class Transaction(JournalSettings settings)
             ends = record.EndsAtomicWrite;
             // Each tag costs an index key and possibly a marker key.
             operations += 1 + 2 * record.Tags.Count;
-            bytes += record.Key.Length + record.Value.Length + Overhead;
+            bytes += record.Key.Length + record.Value.Length + OperationOverheadBytes;
             foreach (var tag in record.Tags)
-                bytes += 2 * (record.Key.Length + tag.Length + Overhead);
+                bytes += 2 * (record.Key.Length + tag.Length + OperationOverheadBytes);
         } while (!ends);
         return (end, operations, bytes);
     }

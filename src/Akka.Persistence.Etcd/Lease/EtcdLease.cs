@@ -15,20 +15,20 @@ namespace Akka.Persistence.Etcd.Lease;
 public sealed class EtcdLease : Coordination.Lease
 {
     /// <summary>The configuration path that selects this lease implementation.</summary>
-    internal const string Path = "akka.coordination.lease.etcd";
+    internal const string ConfigPath = "akka.coordination.lease.etcd";
 
     private const int MaxPutAttempts = 5;
 
-    private readonly LeaseCalls calls;
+    private readonly LeaseCalls leaseCalls;
     private readonly TimeProvider clock;
     private readonly ILoggingAdapter log;
     private readonly SemaphoreSlim operationLock = new(1);
 
-    private HeldLease? held;
-    private Action<Exception?>? onLost;
+    private HeldLease? heldLease;
+    private Action<Exception?>? onLeaseLost;
 
     // Set even if the acquisition's response was lost, so that Release can still revoke it.
-    private long? lastGranted;
+    private long? lastGrantedLeaseId;
 
     /// <summary>
     /// Called by Akka.Coordination, which finds the class at <c>akka.coordination.lease.etcd.lease-class</c>.
@@ -39,7 +39,7 @@ public sealed class EtcdLease : Coordination.Lease
             EtcdPersistence.Get(system),
             Logging.GetLogger(system, typeof(EtcdLease)),
             TimeProvider.System
-        ) => system.RegisterOnTermination(() => held?.Dispose());
+        ) => system.RegisterOnTermination(() => heldLease?.Dispose());
 
     internal EtcdLease(LeaseSettings settings, EtcdPersistence etcd, ILoggingAdapter log, TimeProvider clock)
         : base(settings)
@@ -50,10 +50,10 @@ public sealed class EtcdLease : Coordination.Lease
                     + "whole seconds, at least 2.",
                 nameof(settings)
             );
-        var access = etcd.GetAccess(Path, settings.LeaseConfig);
-        calls = new LeaseCalls(
+        var access = etcd.GetAccess(ConfigPath, settings.LeaseConfig);
+        leaseCalls = new LeaseCalls(
             access.Connection,
-            access.Keys.Lease(settings.LeaseName),
+            access.Keys.LeaseKey(settings.LeaseName),
             settings.LeaseName,
             settings.OwnerName
         );
@@ -72,9 +72,9 @@ public sealed class EtcdLease : Coordination.Lease
     public override Task<bool> Acquire(Action<Exception> leaseLostCallback) =>
         RunExclusivelyAsync("acquired", async stop =>
         {
-            if (held is not { IsValid: true })
+            if (heldLease is not { IsValid: true })
                 return await AcquireAsync(leaseLostCallback!, stop);
-            onLost = leaseLostCallback!;
+            onLeaseLost = leaseLostCallback!;
             return true;
         });
 
@@ -87,30 +87,30 @@ public sealed class EtcdLease : Coordination.Lease
     public override Task<bool> Release() => RunExclusivelyAsync("released", async stop =>
         {
             StopRenewing();
-            if (lastGranted is { } granted)
-                await calls.RevokeAsync("Release", granted, stop);
-            lastGranted = null;
+            if (lastGrantedLeaseId is { } granted)
+                await leaseCalls.RevokeAsync("Release", granted, stop);
+            lastGrantedLeaseId = null;
             return true;
         });
 
     /// <inheritdoc/>
-    public override bool CheckLease() => Volatile.Read(ref held) is { IsValid: true };
+    public override bool CheckLease() => Volatile.Read(ref heldLease) is { IsValid: true };
 
     private async Task<bool> AcquireAsync(Action<Exception?> callback, CancellationToken stop)
     {
         StopRenewing();
-        var holder = await calls.GetHolderAsync(stop);
-        if (holder is not null && !calls.IsOwn(holder))
+        var holder = await leaseCalls.GetHolderAsync(stop);
+        if (holder is not null && !leaseCalls.IsHeldByThisOwner(holder))
             return false;
 
-        var asked = LeaseValidity.Now(clock);
-        var lease = await calls.GrantAsync(TimeToLive, stop);
-        lastGranted = lease.ID;
+        var asked = LeaseValidity.GetCurrentInstant(clock);
+        var lease = await leaseCalls.GrantAsync(TimeToLive, stop);
+        lastGrantedLeaseId = lease.ID;
         var time = new LeaseValidity(clock, TimeSpan.FromSeconds(lease.TTL), asked);
         if (!await TryClaimKeyAsync(holder, lease.ID, stop))
         {
-            await calls.RevokeAsync("Acquire", lease.ID, stop);
-            lastGranted = null;
+            await leaseCalls.RevokeAsync("Acquire", lease.ID, stop);
+            lastGrantedLeaseId = null;
             return false;
         }
 
@@ -118,10 +118,10 @@ public sealed class EtcdLease : Coordination.Lease
             throw new LeaseTimeoutException(
                 $"Lease '{Settings.LeaseName}' may already have expired: etcd took longer than its time-to-live of {lease.TTL} s to grant it."
             );
-        onLost = callback;
-        var holding = new HeldLease(lease.ID, calls, time, clock, log, HandleLoss);
-        Volatile.Write(ref held, holding);
-        holding.Start();
+        onLeaseLost = callback;
+        var holding = new HeldLease(lease.ID, leaseCalls, time, clock, log, HandleLeaseLost);
+        Volatile.Write(ref heldLease, holding);
+        holding.StartRenewing();
         return true;
     }
 
@@ -130,15 +130,15 @@ public sealed class EtcdLease : Coordination.Lease
     {
         for (var attempt = 0; attempt < MaxPutAttempts; attempt++)
         {
-            if (await calls.PutAsync(seen, leaseId, stop) is not { } now)
+            if (await leaseCalls.CompareAndSwapOwnerAsync(seen, leaseId, stop) is not { } now)
             {
                 if (seen is { Lease: not 0 })
-                    await calls.RevokeAsync("Acquire", seen.Lease, stop);
+                    await leaseCalls.RevokeAsync("Acquire", seen.Lease, stop);
                 return true;
             }
 
             seen = now.ModRevision == 0 ? null : now;
-            if (seen is not null && !calls.IsOwn(seen))
+            if (seen is not null && !leaseCalls.IsHeldByThisOwner(seen))
                 return false;
         }
 
@@ -147,13 +147,13 @@ public sealed class EtcdLease : Coordination.Lease
 
     private void StopRenewing()
     {
-        held?.Dispose();
-        Volatile.Write(ref held, null);
+        heldLease?.Dispose();
+        Volatile.Write(ref heldLease, null);
     }
 
-    private void HandleLoss(HeldLease lost, Exception? cause)
+    private void HandleLeaseLost(HeldLease lost, Exception? cause)
     {
-        if (Interlocked.CompareExchange(ref held, null, lost) != lost)
+        if (Interlocked.CompareExchange(ref heldLease, null, lost) != lost)
             return;
         log.Warning(
             "Lease '{0}' held by '{1}' was lost. {2}",
@@ -164,7 +164,7 @@ public sealed class EtcdLease : Coordination.Lease
         EtcdMetrics.LostLeases.Add(1);
         try
         {
-            onLost?.Invoke(cause);
+            onLeaseLost?.Invoke(cause);
         }
         catch (Exception e)
         {

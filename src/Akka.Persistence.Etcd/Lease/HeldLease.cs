@@ -6,12 +6,12 @@ namespace Akka.Persistence.Etcd.Lease;
 /// <summary>Renews a lease every third of its time-to-live, until it is released or lost.</summary>
 internal sealed class HeldLease : IDisposable
 {
-    private readonly LeaseCalls calls;
-    private readonly LeaseValidity time;
+    private readonly LeaseCalls leaseCalls;
+    private readonly LeaseValidity validity;
     private readonly TimeProvider clock;
     private readonly ILoggingAdapter log;
-    private readonly Action<HeldLease, Exception?> lost;
-    private readonly CancellationTokenSource ended = new();
+    private readonly Action<HeldLease, Exception?> onLeaseLost;
+    private readonly CancellationTokenSource renewalCancellation = new();
 
     /// <param name="lost">Called once, with the error that prevented renewal, or with null if etcd reports that the
     /// lease expired or has another owner.</param>
@@ -25,29 +25,29 @@ internal sealed class HeldLease : IDisposable
     )
     {
         Id = id;
-        this.calls = calls;
-        this.time = time;
+        this.leaseCalls = calls;
+        this.validity = time;
         this.clock = clock;
         this.log = log;
-        this.lost = lost;
+        this.onLeaseLost = lost;
     }
 
     /// <summary>The id of the etcd lease.</summary>
     public long Id { get; }
 
-    public bool IsValid => !ended.IsCancellationRequested && !time.IsExpired;
+    public bool IsValid => !renewalCancellation.IsCancellationRequested && !validity.IsExpired;
 
-    public void Start() => _ = KeepAliveAsync(ended.Token);
+    public void StartRenewing() => _ = KeepAliveAsync(renewalCancellation.Token);
 
-    public void Dispose() => ended.Cancel();
+    public void Dispose() => renewalCancellation.Cancel();
 
     private async Task KeepAliveAsync(CancellationToken stop)
     {
         try
         {
             var cause = await RenewUntilLostAsync(stop);
-            ended.Cancel();
-            lost(this, cause);
+            renewalCancellation.Cancel();
+            onLeaseLost(this, cause);
         }
         catch (Exception) when (stop.IsCancellationRequested)
         {
@@ -57,27 +57,30 @@ internal sealed class HeldLease : IDisposable
 
     private async Task<Exception?> RenewUntilLostAsync(CancellationToken stop)
     {
-        var renewalInterval = time.TimeToLive / 3;
-        var retryInterval = time.TimeToLive / 15;
+        var renewalInterval = validity.TimeToLive / 3;
+        var retryInterval = validity.TimeToLive / 15;
         var pause = renewalInterval;
         Exception? cause = null;
         while (true)
         {
-            await Task.Delay(ClampToZero(Min(pause, time.Remaining)), clock, stop);
-            if (time.IsExpired)
+            await Task.Delay(ClampToZero(Min(pause, validity.RemainingTime)), clock, stop);
+            if (validity.IsExpired)
                 return cause
                     ?? new TimeoutException(
                         "this process was suspended, or the machine slept, for longer than the lease's time-to-live"
                     );
 
-            var asked = LeaseValidity.Now(clock);
-            using var late = new CancellationTokenSource(ClampToZero(Min(renewalInterval / 2, time.Remaining)), clock);
+            var asked = LeaseValidity.GetCurrentInstant(clock);
+            using var late = new CancellationTokenSource(
+                ClampToZero(Min(renewalInterval / 2, validity.RemainingTime)),
+                clock
+            );
             using var attempt = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
             try
             {
-                if (!await calls.KeepAliveAsync(Id, attempt.Token))
+                if (!await leaseCalls.KeepAliveAsync(Id, attempt.Token))
                     return null;
-                time.Renew(asked);
+                validity.RecordRenewal(asked);
                 pause = renewalInterval;
                 cause = null;
             }
@@ -85,7 +88,7 @@ internal sealed class HeldLease : IDisposable
             {
                 // Catch everything: the owner must be notified of the loss when the time runs out.
                 if (cause is null)
-                    log.Warning("{0} Retrying for {1:0.0} s.", e.Message, time.Remaining.TotalSeconds);
+                    log.Warning("{0} Retrying for {1:0.0} s.", e.Message, validity.RemainingTime.TotalSeconds);
                 pause = retryInterval;
                 cause = e;
             }

@@ -7,11 +7,11 @@ using Mvccpb;
 namespace Akka.Persistence.Etcd.Lease;
 
 /// <summary>The etcd calls for one lease name and owner.</summary>
-internal sealed class LeaseCalls(EtcdConnection connection, ByteString key, string name, string owner)
+internal sealed class LeaseCalls(EtcdConnection connection, ByteString key, string leaseName, string owner)
 {
-    private readonly ByteString value = ByteString.CopyFromUtf8(owner);
+    private readonly ByteString ownerBytes = ByteString.CopyFromUtf8(owner);
 
-    private string DescribeCall(string verb) => $"{verb} of lease '{name}' by '{owner}'";
+    private string DescribeCall(string verb) => $"{verb} of lease '{leaseName}' by '{owner}'";
 
     /// <summary>Reads the lease's key. Null if the lease has no holder.</summary>
     public async Task<KeyValue?> GetHolderAsync(CancellationToken stop) =>
@@ -19,7 +19,7 @@ internal sealed class LeaseCalls(EtcdConnection connection, ByteString key, stri
             await connection.RangeAsync(DescribeCall("Acquire"), new RangeRequest { Key = key }, stop)
         ).Kvs.FirstOrDefault();
 
-    public bool IsOwn(KeyValue holder) => holder.Value == value;
+    public bool IsHeldByThisOwner(KeyValue holder) => holder.Value == ownerBytes;
 
     public Task<LeaseGrantResponse> GrantAsync(TimeSpan timeToLive, CancellationToken stop) =>
         connection.CallAsync(
@@ -34,7 +34,7 @@ internal sealed class LeaseCalls(EtcdConnection connection, ByteString key, stri
     /// </summary>
     /// <param name="seen">The previously read entry, or null if there was none.</param>
     /// <returns>Null on success. Otherwise the current entry, which is empty if the key does not exist.</returns>
-    public async Task<KeyValue?> PutAsync(KeyValue? seen, long leaseId, CancellationToken stop)
+    public async Task<KeyValue?> CompareAndSwapOwnerAsync(KeyValue? seen, long leaseId, CancellationToken stop)
     {
         var request = new TxnRequest
         {
@@ -55,7 +55,7 @@ internal sealed class LeaseCalls(EtcdConnection connection, ByteString key, stri
                     RequestPut = new PutRequest
                     {
                         Key = key,
-                        Value = value,
+                        Value = ownerBytes,
                         Lease = leaseId,
                     },
                 },

@@ -6,33 +6,33 @@ namespace Akka.Persistence.Etcd.Lease;
 /// during suspend.
 /// </summary>
 /// <param name="timeToLive">How long etcd keeps the lease without a keep-alive.</param>
-/// <param name="asked">The time just before the grant request was sent.</param>
-internal sealed class LeaseValidity(TimeProvider clock, TimeSpan timeToLive, LeaseValidity.Instant asked)
+/// <param name="grantRequestedAt">The time just before the grant request was sent.</param>
+internal sealed class LeaseValidity(TimeProvider clock, TimeSpan timeToLive, LeaseValidity.Instant grantRequestedAt)
 {
     // The remaining time-to-live lets the owner stop before another can acquire the lease.
-    private const double SafeFraction = 0.8;
+    private const double UsableTimeToLiveFraction = 0.8;
 
-    private Instant granted = asked;
+    private Instant validFrom = grantRequestedAt;
 
     public TimeSpan TimeToLive => timeToLive;
 
-    public bool IsExpired => Remaining <= TimeSpan.Zero;
+    public bool IsExpired => RemainingTime <= TimeSpan.Zero;
 
-    public TimeSpan Remaining
+    public TimeSpan RemainingTime
     {
         get
         {
-            var from = Volatile.Read(ref granted);
-            var monotonic = clock.GetElapsedTime(from.Monotonic);
-            var wall = clock.GetUtcNow() - from.Wall;
-            return (timeToLive * SafeFraction) - (monotonic > wall ? monotonic : wall);
+            var from = Volatile.Read(ref validFrom);
+            var monotonic = clock.GetElapsedTime(from.MonotonicTimestamp);
+            var wall = clock.GetUtcNow() - from.WallClockTime;
+            return (timeToLive * UsableTimeToLiveFraction) - (monotonic > wall ? monotonic : wall);
         }
     }
 
-    public static Instant Now(TimeProvider clock) => new(clock.GetTimestamp(), clock.GetUtcNow());
+    public static Instant GetCurrentInstant(TimeProvider clock) => new(clock.GetTimestamp(), clock.GetUtcNow());
 
     /// <summary>Records a successful renewal whose request was sent after <paramref name="asked"/>.</summary>
-    public void Renew(Instant asked) => Volatile.Write(ref granted, asked);
+    public void RecordRenewal(Instant asked) => Volatile.Write(ref validFrom, asked);
 
-    internal sealed record Instant(long Monotonic, DateTimeOffset Wall);
+    internal sealed record Instant(long MonotonicTimestamp, DateTimeOffset WallClockTime);
 }

@@ -15,7 +15,7 @@ internal sealed class AllEvents(
     EtcdConnection connection,
     EtcdKeys keys,
     EventReader reader,
-    Envelopes envelopes,
+    Envelopes envelopeFactory,
     ReadSettings settings,
     ILoggingAdapter log,
     TimeProvider clock
@@ -23,11 +23,11 @@ internal sealed class AllEvents(
 {
     private const string OperationName = "Reading all events";
 
-    private readonly JournalIndex index = new(connection, keys, settings.TagBuffer);
-    private readonly EntryValues values = new(connection, keys, settings);
+    private readonly JournalIndex index = new(connection, keys, settings.MaxBufferedIndexEntries);
+    private readonly EntryValues entryReader = new(connection, keys, settings);
 
     /// <summary>Reads the events that exist when the query starts.</summary>
-    public async IAsyncEnumerable<EventEnvelope> CurrentAsync(
+    public async IAsyncEnumerable<EventEnvelope> ReadCurrentAsync(
         Offset offset,
         [EnumeratorCancellation] CancellationToken stop = default
     )
@@ -38,7 +38,7 @@ internal sealed class AllEvents(
     }
 
     /// <summary>Reads the existing events, then each new one.</summary>
-    public async IAsyncEnumerable<EventEnvelope> LiveAsync(
+    public async IAsyncEnumerable<EventEnvelope> ReadLiveAsync(
         Offset offset,
         [EnumeratorCancellation] CancellationToken stop = default
     )
@@ -53,20 +53,24 @@ internal sealed class AllEvents(
                 through = revision;
             }
 
-            after = Math.Max(after, TagEntry.LastOffsetOf(through));
+            after = Math.Max(after, TagEntry.GetLastOffsetInRevision(through));
             using var watch = new KeyWatch(
                 connection,
                 "Watching all events",
-                keys.Events,
-                EtcdKeys.EndOf(keys.Events),
+                keys.EventsPrefix,
+                EtcdKeys.GetPrefixRangeEnd(keys.EventsPrefix),
                 through + 1,
                 log,
                 clock
             );
-            while (await watch.NextAsync(stop) is { Type: not WatchNotification.Kind.Compacted } news)
-                foreach (var (entry, value) in JournalEntry.FromPuts(news.Puts).Where(e => e.Entry.Offset > after))
+            while (await watch.ReadNextNotificationAsync(stop) is { Type: not WatchNotification.Kind.Compacted } news)
+                foreach (
+                    var (entry, value) in JournalEntry
+                        .FromWatchedPuts(news.WrittenKeys)
+                        .Where(e => e.Entry.Offset > after)
+                )
                 {
-                    await foreach (var envelope in ExpandAsync(entry, [value], after, stop))
+                    await foreach (var envelope in CreateEnvelopesAsync(entry, [value], after, stop))
                         yield return envelope;
                     after = entry.Offset;
                 }
@@ -74,7 +78,11 @@ internal sealed class AllEvents(
     }
 
     private ValueTask<long> ResolveOffsetAsync(Offset offset, CancellationToken stop) =>
-        Offsets.ResolveAsync(offset, count => index.FindOffsetFromEndAsync(count, stop), settings.TagBuffer);
+        Offsets.ResolveAsync(
+            offset,
+            count => index.FindOffsetFromEndAsync(count, stop),
+            settings.MaxBufferedIndexEntries
+        );
 
     /// <summary>
     /// Yields the existing events with the revision they were read at. The last item has only the revision.
@@ -90,13 +98,13 @@ internal sealed class AllEvents(
         {
             (var entries, through, isAll) = await index.ReadNextAsync(after, through, stop);
             await foreach (
-                var (i, found) in values.ReadAsync(
+                var (i, found) in entryReader.ReadAsync(
                     OperationName,
                     [.. entries.Select(e => (e.PersistenceId, e.SequenceNr))],
                     stop
                 )
             )
-            await foreach (var envelope in ExpandAsync(entries[i], found, after, stop))
+            await foreach (var envelope in CreateEnvelopesAsync(entries[i], found, after, stop))
                 yield return (envelope, through);
             if (entries.Count > 0)
                 after = entries[^1].Offset;
@@ -106,20 +114,20 @@ internal sealed class AllEvents(
     }
 
     // A large write is alone in its transaction. Its events' offsets count back from the entry's.
-    private async IAsyncEnumerable<EventEnvelope> ExpandAsync(
+    private async IAsyncEnumerable<EventEnvelope> CreateEnvelopesAsync(
         JournalEntry entry,
         IReadOnlyList<KeyValue> found,
         long after,
         [EnumeratorCancellation] CancellationToken stop
     )
     {
-        await foreach (var events in reader.ExpandAsync(entry.PersistenceId, 0, long.MaxValue, found, stop))
+        await foreach (var events in reader.DecodeEntriesAsync(entry.PersistenceId, 0, long.MaxValue, found, stop))
         foreach (var stored in events)
         {
             var offset = entry.Offset - (entry.SequenceNr - stored.SequenceNr);
             if (offset <= after)
                 continue;
-            foreach (var envelope in envelopes.Create(stored, offset))
+            foreach (var envelope in envelopeFactory.Create(stored, offset))
                 yield return envelope;
         }
     }

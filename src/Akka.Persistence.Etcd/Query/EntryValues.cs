@@ -27,7 +27,7 @@ internal sealed class EntryValues(EtcdConnection connection, EtcdKeys keys, Read
             var request = new TxnRequest();
             foreach (var (id, sequenceNr) in entries.Skip(at).Take(step))
                 request.Success.Add(
-                    new RequestOp { RequestRange = new RangeRequest { Key = keys.Event(id, sequenceNr) } }
+                    new RequestOp { RequestRange = new RangeRequest { Key = keys.EventKey(id, sequenceNr) } }
                 );
             var answer = await connection.TxnAsync(what, request, stop);
             for (var i = 0; i < answer.Responses.Count; i++)
@@ -35,7 +35,7 @@ internal sealed class EntryValues(EtcdConnection connection, EtcdKeys keys, Read
 
             at += answer.Responses.Count;
             step = Math.Clamp(
-                settings.PageSize / Math.Max(1, answer.CalculateSize() / answer.Responses.Count),
+                settings.PageBytes / Math.Max(1, answer.CalculateSize() / answer.Responses.Count),
                 1,
                 settings.MaxOperations
             );

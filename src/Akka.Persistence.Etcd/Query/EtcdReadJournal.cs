@@ -32,12 +32,12 @@ public sealed class EtcdReadJournal
     /// <summary>The plugin id, to be given to <see cref="PersistenceQuery"/>.</summary>
     public const string Identifier = "akka.persistence.query.journal.etcd";
 
-    private const int ChunksInFlight = 2;
+    private const int MaxConcurrentChunkReads = 2;
 
-    private readonly PersistenceIds ids;
-    private readonly EventsById byId;
-    private readonly EventsByTag byTag;
-    private readonly AllEvents all;
+    private readonly PersistenceIds persistenceIdsQuery;
+    private readonly EventsById eventsByIdQuery;
+    private readonly EventsByTag eventsByTagQuery;
+    private readonly AllEvents allEventsQuery;
 
     /// <summary>Called by <see cref="PersistenceQuery"/>.</summary>
     /// <param name="system">The actor system that provides the settings and serializers.</param>
@@ -54,55 +54,65 @@ public sealed class EtcdReadJournal
         var reader = new EventReader(
             connection,
             keys,
-            new ChunkStore(connection, ChunksInFlight),
-            settings.PageEvents,
-            settings.PageSize
+            new ChunkStore(connection, MaxConcurrentChunkReads),
+            settings.MaxPageEvents,
+            settings.PageBytes
         );
         var serializer = new EventSerializer(system, keys, defaultSerializer: "", clock);
         var envelopes = new Envelopes(serializer, Persistence.Instance.Apply(system).AdaptersFor(settings.WritePlugin));
-        ids = new PersistenceIds(connection, keys, log, clock);
-        byId = new EventsById(connection, keys, reader, new HighestSequenceNr(connection, keys), envelopes, log, clock);
-        byTag = new EventsByTag(connection, keys, reader, envelopes, settings, log, clock);
-        all = new AllEvents(connection, keys, reader, envelopes, settings, log, clock);
+        persistenceIdsQuery = new PersistenceIds(connection, keys, log, clock);
+        eventsByIdQuery = new EventsById(
+            connection,
+            keys,
+            reader,
+            new HighestSequenceNr(connection, keys),
+            envelopes,
+            log,
+            clock
+        );
+        eventsByTagQuery = new EventsByTag(connection, keys, reader, envelopes, settings, log, clock);
+        allEventsQuery = new AllEvents(connection, keys, reader, envelopes, settings, log, clock);
     }
 
     /// <summary>The default configuration, which <see cref="PersistenceQuery"/> looks up.</summary>
     public static Config DefaultConfiguration() => EtcdPersistence.DefaultConfiguration;
 
     /// <inheritdoc/>
-    public Source<string, NotUsed> PersistenceIds() => Source.From(() => ids.LiveAsync());
+    public Source<string, NotUsed> PersistenceIds() => Source.From(() => persistenceIdsQuery.ReadLiveAsync());
 
     /// <inheritdoc/>
-    public Source<string, NotUsed> CurrentPersistenceIds() => CreateFiniteSource(() => ids.CurrentAsync());
+    public Source<string, NotUsed> CurrentPersistenceIds() =>
+        CreateFiniteSource(() => persistenceIdsQuery.ReadCurrentAsync());
 
     /// <inheritdoc/>
     public Source<EventEnvelope, NotUsed> EventsByPersistenceId(
         string persistenceId,
         long fromSequenceNr,
         long toSequenceNr
-    ) => CreateFiniteSource(() => byId.LiveAsync(persistenceId, fromSequenceNr, toSequenceNr));
+    ) => CreateFiniteSource(() => eventsByIdQuery.ReadLiveAsync(persistenceId, fromSequenceNr, toSequenceNr));
 
     /// <inheritdoc/>
     public Source<EventEnvelope, NotUsed> CurrentEventsByPersistenceId(
         string persistenceId,
         long fromSequenceNr,
         long toSequenceNr
-    ) => CreateFiniteSource(() => byId.CurrentAsync(persistenceId, fromSequenceNr, toSequenceNr));
+    ) => CreateFiniteSource(() => eventsByIdQuery.ReadCurrentAsync(persistenceId, fromSequenceNr, toSequenceNr));
 
     /// <inheritdoc/>
     public Source<EventEnvelope, NotUsed> EventsByTag(string tag, Offset offset) =>
-        Source.From(() => byTag.LiveAsync(tag, offset));
+        Source.From(() => eventsByTagQuery.ReadLiveAsync(tag, offset));
 
     /// <inheritdoc/>
     public Source<EventEnvelope, NotUsed> CurrentEventsByTag(string tag, Offset offset) =>
-        CreateFiniteSource(() => byTag.CurrentAsync(tag, offset));
+        CreateFiniteSource(() => eventsByTagQuery.ReadCurrentAsync(tag, offset));
 
     /// <inheritdoc/>
-    public Source<EventEnvelope, NotUsed> AllEvents(Offset offset) => Source.From(() => all.LiveAsync(offset));
+    public Source<EventEnvelope, NotUsed> AllEvents(Offset offset) =>
+        Source.From(() => allEventsQuery.ReadLiveAsync(offset));
 
     /// <inheritdoc/>
     public Source<EventEnvelope, NotUsed> CurrentAllEvents(Offset offset) =>
-        CreateFiniteSource(() => all.CurrentAsync(offset));
+        CreateFiniteSource(() => allEventsQuery.ReadCurrentAsync(offset));
 
     // An enumerable signals its end only on the next pull. The buffer pulls ahead, so that the stream completes with
     // its last element.
@@ -112,7 +122,7 @@ public sealed class EtcdReadJournal
     // Without its own connection, the read journal uses that of its write-plugin.
     private static EtcdAccess GetAccess(ExtendedActorSystem system, Config own, string writePlugin)
     {
-        var hasOwn = own.HasPath(PluginConnection.Key) && !own.GetConfig(PluginConnection.Key).IsEmpty;
+        var hasOwn = own.HasPath(PluginConnection.SectionName) && !own.GetConfig(PluginConnection.SectionName).IsEmpty;
         return hasOwn
             ? EtcdPersistence.Get(system).GetAccess(Identifier, own)
             : EtcdPersistence

@@ -12,14 +12,14 @@ internal sealed class EventsById(
     EtcdConnection connection,
     EtcdKeys keys,
     EventReader reader,
-    HighestSequenceNr highest,
-    Envelopes envelopes,
+    HighestSequenceNr highestSequenceNrReader,
+    Envelopes envelopeFactory,
     ILoggingAdapter log,
     TimeProvider clock
 )
 {
     /// <summary>Reads the events that exist when the query starts.</summary>
-    public async IAsyncEnumerable<EventEnvelope> CurrentAsync(
+    public async IAsyncEnumerable<EventEnvelope> ReadCurrentAsync(
         string persistenceId,
         long from,
         long to,
@@ -28,10 +28,10 @@ internal sealed class EventsById(
     {
         if (to < from || to < 1)
             yield break;
-        var last = Math.Min(to, await highest.ReadAsync(persistenceId, from, stop));
+        var last = Math.Min(to, await highestSequenceNrReader.ReadAsync(persistenceId, from, stop));
         await foreach (var page in reader.ReadPagesAsync(persistenceId, from, last, stop))
         foreach (var stored in page)
-        foreach (var envelope in envelopes.Create(stored, stored.SequenceNr))
+        foreach (var envelope in envelopeFactory.Create(stored, stored.SequenceNr))
             yield return envelope;
     }
 
@@ -39,7 +39,7 @@ internal sealed class EventsById(
     /// Reads the existing events, then each new one, up to the bound. The watch is only a signal. Events are always
     /// read by sequence number, so a lost connection or a compaction causes no gaps or duplicates.
     /// </summary>
-    public async IAsyncEnumerable<EventEnvelope> LiveAsync(
+    public async IAsyncEnumerable<EventEnvelope> ReadLiveAsync(
         string persistenceId,
         long from,
         long to,
@@ -48,25 +48,25 @@ internal sealed class EventsById(
     {
         if (to < from || to < 1)
             yield break;
-        var start = keys.Event(persistenceId, 0);
-        var end = keys.EndOfEvents(persistenceId);
+        var start = keys.EventKey(persistenceId, 0);
+        var end = keys.EventsRangeEnd(persistenceId);
         using var watch = new KeyWatch(
             connection,
             $"Watching the events of '{persistenceId}'",
             start,
             end,
-            from: 0,
+            startRevision: 0,
             log,
             clock
         );
         for (var next = Math.Max(1, from); next <= to; )
         {
             // A deletion rewrites a key, so the last put may not have the highest sequence number.
-            var news = await watch.NextAsync(stop);
+            var news = await watch.ReadNextNotificationAsync(stop);
             var written =
                 news.Type == WatchNotification.Kind.Changed
-                    ? news.Puts.Max(kv => EtcdKeys.ParseSequenceNr(kv.Key))
-                    : await highest.ReadAsync(persistenceId, next, stop);
+                    ? news.WrittenKeys.Max(kv => EtcdKeys.ParseSequenceNr(kv.Key))
+                    : await highestSequenceNrReader.ReadAsync(persistenceId, next, stop);
 
             // Later writes send their own notification. Skip deleted events, which will never arrive.
             var last = Math.Min(to, written);
@@ -74,7 +74,7 @@ internal sealed class EventsById(
                 continue;
             await foreach (var page in reader.ReadPagesAsync(persistenceId, next, last, stop))
             foreach (var stored in page)
-            foreach (var envelope in envelopes.Create(stored, stored.SequenceNr))
+            foreach (var envelope in envelopeFactory.Create(stored, stored.SequenceNr))
                 yield return envelope;
             next = last + 1;
         }

@@ -16,22 +16,22 @@ internal sealed class EventsByTag(
     EtcdConnection connection,
     EtcdKeys keys,
     EventReader reader,
-    Envelopes envelopes,
+    Envelopes envelopeFactory,
     ReadSettings settings,
     ILoggingAdapter log,
     TimeProvider clock
 )
 {
-    private readonly EntryValues values = new(connection, keys, settings);
+    private readonly EntryValues entryReader = new(connection, keys, settings);
 
     /// <summary>Reads the events that exist when the query starts.</summary>
-    public async IAsyncEnumerable<EventEnvelope> CurrentAsync(
+    public async IAsyncEnumerable<EventEnvelope> ReadCurrentAsync(
         string tag,
         Offset offset,
         [EnumeratorCancellation] CancellationToken stop = default
     )
     {
-        var index = new TagIndex(connection, keys, tag, settings.TagBuffer);
+        var index = new TagIndex(connection, keys, tag, settings.MaxBufferedIndexEntries);
         var after = await ResolveOffsetAsync(index, offset, stop);
         await foreach (var (envelope, _) in ReadExistingAsync(index, tag, after, stop))
             if (envelope is not null)
@@ -39,13 +39,13 @@ internal sealed class EventsByTag(
     }
 
     /// <summary>Reads the existing events, then each new one.</summary>
-    public async IAsyncEnumerable<EventEnvelope> LiveAsync(
+    public async IAsyncEnumerable<EventEnvelope> ReadLiveAsync(
         string tag,
         Offset offset,
         [EnumeratorCancellation] CancellationToken stop = default
     )
     {
-        var index = new TagIndex(connection, keys, tag, settings.TagBuffer);
+        var index = new TagIndex(connection, keys, tag, settings.MaxBufferedIndexEntries);
         for (var after = await ResolveOffsetAsync(index, offset, stop); ; )
         {
             var through = 0L;
@@ -56,20 +56,20 @@ internal sealed class EventsByTag(
                 through = revision;
             }
 
-            after = Math.Max(after, TagEntry.LastOffsetOf(through));
+            after = Math.Max(after, TagEntry.GetLastOffsetInRevision(through));
             using var watch = new KeyWatch(
                 connection,
                 $"Watching events with tag '{tag}'",
-                keys.Tag(tag),
-                EtcdKeys.EndOf(keys.Tag(tag)),
+                keys.TagIndexPrefix(tag),
+                EtcdKeys.GetPrefixRangeEnd(keys.TagIndexPrefix(tag)),
                 through + 1,
                 log,
                 clock
             );
-            while (await watch.NextAsync(stop) is { Type: not WatchNotification.Kind.Compacted } news)
+            while (await watch.ReadNextNotificationAsync(stop) is { Type: not WatchNotification.Kind.Compacted } news)
             {
                 var entries = news
-                    .Puts.Select(TagEntry.Parse)
+                    .WrittenKeys.Select(TagEntry.Parse)
                     .Where(e => e.LastOffset > after)
                     .OrderBy(e => e.Offset)
                     .ToList();
@@ -82,7 +82,11 @@ internal sealed class EventsByTag(
     }
 
     private ValueTask<long> ResolveOffsetAsync(TagIndex index, Offset offset, CancellationToken stop) =>
-        Offsets.ResolveAsync(offset, count => index.FindOffsetFromEndAsync(count, stop), settings.TagBuffer);
+        Offsets.ResolveAsync(
+            offset,
+            count => index.FindOffsetFromEndAsync(count, stop),
+            settings.MaxBufferedIndexEntries
+        );
 
     /// <summary>
     /// Yields the existing events with the revision they were read at. The last item has only the revision.
@@ -103,7 +107,7 @@ internal sealed class EventsByTag(
                 yield return (envelope, through);
             if (entries.Count > 0)
                 after = entries[^1].LastOffset;
-        } while (entries.Count == settings.TagBuffer);
+        } while (entries.Count == settings.MaxBufferedIndexEntries);
 
         yield return (null, through);
     }
@@ -116,18 +120,18 @@ internal sealed class EventsByTag(
     )
     {
         await foreach (
-            var (i, found) in values.ReadAsync(
+            var (i, found) in entryReader.ReadAsync(
                 $"Reading events with tag '{tag}'",
                 [.. entries.Select(e => (e.PersistenceId, e.SequenceNr))],
                 stop
             )
         )
-        await foreach (var envelope in ExpandAsync(entries[i], found, tag, after, stop))
+        await foreach (var envelope in CreateEnvelopesAsync(entries[i], found, tag, after, stop))
             yield return envelope;
     }
 
     // Yields nothing if the event was deleted after its index entry was read.
-    private async IAsyncEnumerable<EventEnvelope> ExpandAsync(
+    private async IAsyncEnumerable<EventEnvelope> CreateEnvelopesAsync(
         TagEntry entry,
         IReadOnlyList<KeyValue> found,
         string tag,
@@ -136,16 +140,19 @@ internal sealed class EventsByTag(
     )
     {
         var first = 0L;
-        await foreach (var events in reader.ExpandAsync(entry.PersistenceId, 0, long.MaxValue, found, stop))
+        await foreach (var events in reader.DecodeEntriesAsync(entry.PersistenceId, 0, long.MaxValue, found, stop))
         {
             foreach (var stored in events)
             {
                 if (first == 0)
-                    first = entry.IsLarge ? GetFirstSequenceNr(found) : stored.SequenceNr;
-                var offset = TagEntry.OffsetOf(entry.Revision, entry.Index + stored.SequenceNr - first);
+                    first = entry.IsLargeWrite ? GetFirstSequenceNr(found) : stored.SequenceNr;
+                var offset = TagEntry.ComputeOffset(
+                    entry.Revision,
+                    entry.IndexInTransaction + stored.SequenceNr - first
+                );
                 if (offset <= after || !stored.Event.Tags.Contains(tag))
                     continue;
-                foreach (var envelope in envelopes.Create(stored, offset))
+                foreach (var envelope in envelopeFactory.Create(stored, offset))
                     yield return envelope;
             }
         }

@@ -9,7 +9,7 @@ namespace Akka.Persistence.Etcd.Query;
 /// Lists all journal events in commit order. Keys are sorted by persistence id, so each pass scans them all and selects
 /// the next transactions: as many events as fit in the buffer, and at least one transaction.
 /// </summary>
-internal sealed class JournalIndex(EtcdConnection connection, EtcdKeys keys, int buffer)
+internal sealed class JournalIndex(EtcdConnection connection, EtcdKeys keys, int maxBufferedEntries)
 {
     // etcd scans the whole range for each page, so pages are large.
     private const int PageSize = 10_000;
@@ -35,11 +35,11 @@ internal sealed class JournalIndex(EtcdConnection connection, EtcdKeys keys, int
                 if (
                     kv.CreateRevision > through
                     || kv.CreateRevision >= bound
-                    || TagEntry.LastOffsetOf(kv.CreateRevision) <= after
+                    || TagEntry.GetLastOffsetInRevision(kv.CreateRevision) <= after
                 )
                     continue;
-                count += Add(picked, kv);
-                while (count > buffer && picked.Count > 1)
+                count += AddKeyToTransaction(picked, kv);
+                while (count > maxBufferedEntries && picked.Count > 1)
                 {
                     // Defer the entire latest transaction to the next pass.
                     bound = picked.Keys.Last();
@@ -62,7 +62,7 @@ internal sealed class JournalIndex(EtcdConnection connection, EtcdKeys keys, int
         await foreach (var page in ReadPagesAsync(stop))
         foreach (var kv in page.Kvs)
         {
-            kept += Add(last, kv);
+            kept += AddKeyToTransaction(last, kv);
             while (kept - last.First().Value.Count is var rest && rest >= count)
             {
                 kept = rest;
@@ -76,7 +76,7 @@ internal sealed class JournalIndex(EtcdConnection connection, EtcdKeys keys, int
         return entries.Count == 0 ? 0 : entries[Math.Max(0, entries.Count - count)].Offset - 1;
     }
 
-    private static int Add(SortedDictionary<long, List<ByteString>> transactions, Mvccpb.KeyValue kv)
+    private static int AddKeyToTransaction(SortedDictionary<long, List<ByteString>> transactions, Mvccpb.KeyValue kv)
     {
         if (!transactions.TryGetValue(kv.CreateRevision, out var of))
             transactions.Add(kv.CreateRevision, of = []);
@@ -88,5 +88,5 @@ internal sealed class JournalIndex(EtcdConnection connection, EtcdKeys keys, int
         transactions.SelectMany(t => JournalEntry.FromTransaction(t.Key, t.Value));
 
     private IAsyncEnumerable<RangeResponse> ReadPagesAsync(CancellationToken stop) =>
-        connection.ReadPagesAsync("Reading all events", keys.Events, PageSize, keysOnly: true, stop);
+        connection.ReadPagesAsync("Reading all events", keys.EventsPrefix, PageSize, keysOnly: true, stop);
 }

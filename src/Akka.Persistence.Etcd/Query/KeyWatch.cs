@@ -7,9 +7,9 @@ using Mvccpb;
 
 namespace Akka.Persistence.Etcd.Query;
 
-/// <summary>A notification from <see cref="KeyWatch.NextAsync"/>.</summary>
-/// <param name="Puts">The written keys, in revision order.</param>
-internal readonly record struct WatchNotification(WatchNotification.Kind Type, IReadOnlyList<KeyValue> Puts)
+/// <summary>A notification from <see cref="KeyWatch.ReadNextNotificationAsync"/>.</summary>
+/// <param name="WrittenKeys">The written keys, in revision order.</param>
+internal readonly record struct WatchNotification(WatchNotification.Kind Type, IReadOnlyList<KeyValue> WrittenKeys)
 {
     internal enum Kind
     {
@@ -28,13 +28,13 @@ internal readonly record struct WatchNotification(WatchNotification.Kind Type, I
 /// Watches a key range for puts. After an interruption, it resumes on another member from the next unseen revision. It
 /// reads only on demand, so a slow consumer causes backpressure instead of buffering.
 /// </summary>
-/// <param name="from">The first revision to watch, or 0 to start at the latest on every connection.</param>
+/// <param name="startRevision">The first revision to watch, or 0 to start at the latest on every connection.</param>
 internal sealed class KeyWatch(
     EtcdConnection connection,
-    string what,
-    ByteString key,
-    ByteString end,
-    long from,
+    string operationName,
+    ByteString rangeStart,
+    ByteString rangeEnd,
+    long startRevision,
     ILoggingAdapter log,
     TimeProvider clock
 ) : IDisposable
@@ -42,15 +42,15 @@ internal sealed class KeyWatch(
     private static readonly TimeSpan InitialBackoff = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(2);
 
-    private static readonly WatchCreateRequest.Types.FilterType[] OnlyPuts =
+    private static readonly WatchCreateRequest.Types.FilterType[] PutsOnlyFilter =
     [
         WatchCreateRequest.Types.FilterType.Nodelete,
     ];
 
-    private long nextRevision = from;
-    private AsyncDuplexStreamingCall<WatchRequest, WatchResponse>? call;
+    private long nextRevision = startRevision;
+    private AsyncDuplexStreamingCall<WatchRequest, WatchResponse>? watchStream;
     private EtcdEndpoint endpoint = connection.Current;
-    private Metadata? token;
+    private Metadata? authHeaders;
     private TimeSpan backoff = InitialBackoff;
     private bool isInterrupted;
     private bool isTokenNew;
@@ -58,16 +58,16 @@ internal sealed class KeyWatch(
     /// <summary>Waits for the next notification.</summary>
     /// <exception cref="EtcdException">A permanent TLS, credential or permission failure. Other failures are retried
     /// indefinitely.</exception>
-    public async Task<WatchNotification> NextAsync(CancellationToken stop)
+    public async Task<WatchNotification> ReadNextNotificationAsync(CancellationToken stop)
     {
         while (true)
         {
             try
             {
-                call ??= await OpenAsync(stop);
-                if (!await call.ResponseStream.MoveNext(stop))
+                watchStream ??= await OpenAsync(stop);
+                if (!await watchStream.ResponseStream.MoveNext(stop))
                     throw new RpcException(new Status(StatusCode.Unavailable, "the stream ended"));
-                if (HandleResponse(call.ResponseStream.Current) is { } news)
+                if (HandleResponse(watchStream.ResponseStream.Current) is { } news)
                     return news;
             }
             catch (RpcException e)
@@ -80,31 +80,31 @@ internal sealed class KeyWatch(
 
     public void Dispose()
     {
-        call?.Dispose();
-        call = null;
+        watchStream?.Dispose();
+        watchStream = null;
     }
 
     private async Task<AsyncDuplexStreamingCall<WatchRequest, WatchResponse>> OpenAsync(CancellationToken stop)
     {
         endpoint = connection.Current;
         var options = await connection.StreamOptionsAsync(endpoint, stop);
-        token = options.Headers;
+        authHeaders = options.Headers;
 
         // Makes a member that has no leader end the stream, so a partition cannot stall the watch.
         var headers = new Metadata { { "hasleader", "true" } };
-        foreach (var header in token ?? [])
+        foreach (var header in authHeaders ?? [])
             headers.Add(header);
         var opened = endpoint.Watch.Watch(options.WithHeaders(headers));
         try
         {
             var create = new WatchCreateRequest
             {
-                Key = key,
-                RangeEnd = end,
+                Key = rangeStart,
+                RangeEnd = rangeEnd,
                 StartRevision = nextRevision,
                 ProgressNotify = true,
             };
-            create.Filters.Add(OnlyPuts);
+            create.Filters.Add(PutsOnlyFilter);
             await opened.SendAsync(new WatchRequest { CreateRequest = create }, stop);
             return opened;
         }
@@ -140,20 +140,20 @@ internal sealed class KeyWatch(
     private void LogRecovery()
     {
         if (isInterrupted)
-            log.Info("{0} resumed on etcd at {1}", what, endpoint);
+            log.Info("{0} resumed on etcd at {1}", operationName, endpoint);
     }
 
     private async Task HandleFailureAsync(RpcException e, CancellationToken stop)
     {
         Dispose();
         if (EtcdFaults.Classify(e) == EtcdFault.Tls)
-            throw connection.Describe(what, endpoint, e);
+            throw connection.Describe(operationName, endpoint, e);
         if (EtcdFaults.Classify(e) is EtcdFault.Credentials or EtcdFault.Permission)
         {
             // etcd also reports an expired token to a watch as a permission error.
             if (isTokenNew)
-                throw connection.Describe(what, endpoint, e);
-            connection.ForgetToken(token);
+                throw connection.Describe(operationName, endpoint, e);
+            connection.ForgetToken(authHeaders);
             isTokenNew = true;
         }
 
@@ -161,11 +161,11 @@ internal sealed class KeyWatch(
         if (!isInterrupted)
             log.Warning(
                 "{0} will be retried until it succeeds. {1}",
-                what,
-                connection.Describe(what, endpoint, e).Message
+                operationName,
+                connection.Describe(operationName, endpoint, e).Message
             );
         isInterrupted = true;
-        EtcdMetrics.WatchBreaks.Add(1);
+        EtcdMetrics.WatchInterruptions.Add(1);
         await Task.Delay(backoff, clock, stop);
         backoff = backoff * 2 < MaxBackoff ? backoff * 2 : MaxBackoff;
     }

@@ -13,7 +13,7 @@ internal sealed class PersistenceIds(EtcdConnection connection, EtcdKeys keys, I
     private const int PageSize = 10_000;
 
     /// <summary>Reads the ids that exist when the query starts.</summary>
-    public async IAsyncEnumerable<string> CurrentAsync([EnumeratorCancellation] CancellationToken stop = default)
+    public async IAsyncEnumerable<string> ReadCurrentAsync([EnumeratorCancellation] CancellationToken stop = default)
     {
         await foreach (var (ids, _) in ReadPagesAsync(0, stop))
         foreach (var id in ids)
@@ -21,7 +21,7 @@ internal sealed class PersistenceIds(EtcdConnection connection, EtcdKeys keys, I
     }
 
     /// <summary>Reads the existing ids, then each new one.</summary>
-    public async IAsyncEnumerable<string> LiveAsync([EnumeratorCancellation] CancellationToken stop = default)
+    public async IAsyncEnumerable<string> ReadLiveAsync([EnumeratorCancellation] CancellationToken stop = default)
     {
         for (var seen = 0L; ; )
         {
@@ -37,18 +37,18 @@ internal sealed class PersistenceIds(EtcdConnection connection, EtcdKeys keys, I
             using var watch = new KeyWatch(
                 connection,
                 "Watching persistence ids",
-                keys.PersistenceIds,
-                EtcdKeys.EndOf(keys.PersistenceIds),
+                keys.PersistenceIdsPrefix,
+                EtcdKeys.GetPrefixRangeEnd(keys.PersistenceIdsPrefix),
                 seen + 1,
                 log,
                 clock
             );
-            while (await watch.NextAsync(stop) is { Type: not WatchNotification.Kind.Compacted } news)
+            while (await watch.ReadNextNotificationAsync(stop) is { Type: not WatchNotification.Kind.Compacted } news)
             {
-                foreach (var kv in news.Puts.Where(kv => kv.Version == 1))
+                foreach (var kv in news.WrittenKeys.Where(kv => kv.Version == 1))
                     yield return keys.ParsePersistenceId(kv.Key);
-                if (news.Puts.Count > 0)
-                    seen = news.Puts[^1].ModRevision;
+                if (news.WrittenKeys.Count > 0)
+                    seen = news.WrittenKeys[^1].ModRevision;
             }
         }
     }
@@ -64,7 +64,7 @@ internal sealed class PersistenceIds(EtcdConnection connection, EtcdKeys keys, I
         var through = 0L;
         var pages = connection.ReadPagesAsync(
             "Reading persistence ids",
-            keys.PersistenceIds,
+            keys.PersistenceIdsPrefix,
             PageSize,
             keysOnly: true,
             stop

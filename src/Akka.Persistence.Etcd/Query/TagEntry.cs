@@ -8,20 +8,26 @@ namespace Akka.Persistence.Etcd.Query;
 
 /// <summary>An entry of the tag index: the position of a tagged event or large write.</summary>
 /// <param name="SequenceNr">The event's sequence number, or the last one of a large write.</param>
-internal readonly record struct TagEntry(long Revision, int Index, bool IsLarge, string PersistenceId, long SequenceNr)
+internal readonly record struct TagEntry(
+    long Revision,
+    int IndexInTransaction,
+    bool IsLargeWrite,
+    string PersistenceId,
+    long SequenceNr
+)
 {
-    private const long IndexMask = (1L << EtcdKeys.OffsetBits) - 1;
+    private const long IndexMask = (1L << EtcdKeys.OffsetIndexBits) - 1;
 
     /// <summary>The lowest offset that this entry can cover.</summary>
-    public long Offset => OffsetOf(Revision, Index);
+    public long Offset => ComputeOffset(Revision, IndexInTransaction);
 
     /// <summary>The highest offset that this entry can cover. A large write is alone in its transaction.</summary>
-    public long LastOffset => IsLarge ? Offset | IndexMask : Offset;
+    public long LastOffset => IsLargeWrite ? Offset | IndexMask : Offset;
 
-    public static long OffsetOf(long revision, long index) => (revision << EtcdKeys.OffsetBits) | index;
+    public static long ComputeOffset(long revision, long index) => (revision << EtcdKeys.OffsetIndexBits) | index;
 
     /// <summary>The last offset that an event of this revision can have.</summary>
-    public static long LastOffsetOf(long revision) => OffsetOf(revision, IndexMask);
+    public static long GetLastOffsetInRevision(long revision) => ComputeOffset(revision, IndexMask);
 
     public static TagEntry Parse(KeyValue kv)
     {

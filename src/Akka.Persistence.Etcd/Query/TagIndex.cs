@@ -8,12 +8,12 @@ namespace Akka.Persistence.Etcd.Query;
 /// Reads the entries of one tag in offset order. The index is sorted by persistence id, so each pass scans it all and
 /// selects the next entries that fit in the buffer.
 /// </summary>
-internal sealed class TagIndex(EtcdConnection connection, EtcdKeys keys, string tag, int buffer)
+internal sealed class TagIndex(EtcdConnection connection, EtcdKeys keys, string tag, int maxBufferedEntries)
 {
     // etcd scans the whole range for each page, and entries are small, so pages are large.
     private const int PageSize = 10_000;
 
-    private readonly string what = $"Reading events with tag '{tag}'";
+    private readonly string operationName = $"Reading events with tag '{tag}'";
 
     /// <summary>
     /// Selects the next entries after an offset, up to a revision. A full buffer means that more may remain.
@@ -35,7 +35,7 @@ internal sealed class TagIndex(EtcdConnection connection, EtcdKeys keys, string 
             {
                 if (entry.LastOffset <= after || entry.Revision > through)
                     continue;
-                if (first.Count < buffer)
+                if (first.Count < maxBufferedEntries)
                     first.Enqueue(entry, entry.Offset);
                 else
                     first.EnqueueDequeue(entry, entry.Offset);
@@ -58,9 +58,9 @@ internal sealed class TagIndex(EtcdConnection connection, EtcdKeys keys, string 
                 last.Enqueue(offset, offset);
             else
                 last.EnqueueDequeue(offset, offset);
-        return last.TryPeek(out var least, out _) ? least - 1 : TagEntry.LastOffsetOf(0);
+        return last.TryPeek(out var least, out _) ? least - 1 : TagEntry.GetLastOffsetInRevision(0);
     }
 
     private IAsyncEnumerable<RangeResponse> ReadPagesAsync(CancellationToken stop) =>
-        connection.ReadPagesAsync(what, keys.Tag(tag), PageSize, keysOnly: false, stop);
+        connection.ReadPagesAsync(operationName, keys.TagIndexPrefix(tag), PageSize, keysOnly: false, stop);
 }

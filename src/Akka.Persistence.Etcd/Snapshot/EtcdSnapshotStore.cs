@@ -30,7 +30,7 @@ public sealed class EtcdSnapshotStore : SnapshotStore
     {
         etcd = EtcdPersistence.Get(system).GetAccess(Self.Path.Name, config);
         settings = SnapshotSettings.From(config, Self.Path.Name);
-        var chunks = new ChunkStore(etcd.Connection, settings.MaxInFlight);
+        var chunks = new ChunkStore(etcd.Connection, settings.MaxChunksInFlight);
         index = new SnapshotIndex(etcd.Connection, etcd.Keys);
         loader = new SnapshotLoader(etcd.Keys, index, chunks);
         writer = new SnapshotWriter(etcd.Connection, etcd.Keys, chunks, settings.ChunkSize);
@@ -47,7 +47,7 @@ public sealed class EtcdSnapshotStore : SnapshotStore
         if (await loader.LoadAsync(persistenceId, criteria, cancellationToken) is not var (found, bytes))
             return null;
 
-        var snapshot = system.Serialization.Deserialize(bytes, found.Index.Serializer, found.Index.Manifest);
+        var snapshot = system.Serialization.Deserialize(bytes, found.IndexEntry.Serializer, found.IndexEntry.Manifest);
         RecordMetrics("load", bytes.Length, began);
         return new SelectedSnapshot(found.Metadata, snapshot);
     }
@@ -117,7 +117,7 @@ public sealed class EtcdSnapshotStore : SnapshotStore
     /// <summary>Healthy while a quorum read from etcd succeeds.</summary>
     public override Task<PersistenceHealthCheckResult> CheckHealthAsync(
         CancellationToken cancellationToken = default
-    ) => etcd.CheckPluginAsync("snapshot store", cancellationToken);
+    ) => etcd.CheckPluginHealthAsync("snapshot store", cancellationToken);
 
     private static void RecordMetrics(string operation, int bytes, long began)
     {

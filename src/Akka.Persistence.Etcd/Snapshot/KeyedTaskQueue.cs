@@ -12,8 +12,8 @@ internal sealed class KeyedTaskQueue
         {
             if (!queues.TryGetValue(name, out var queue))
                 queues.Add(name, queue = new Queue());
-            queue.Waiting++;
-            return queue.Last = RunAfterAsync(queue.Last, name, queue, work);
+            queue.PendingTaskCount++;
+            return queue.LastTask = RunAfterAsync(queue.LastTask, name, queue, work);
         }
     }
 
@@ -28,14 +28,14 @@ internal sealed class KeyedTaskQueue
         finally
         {
             lock (gate)
-                if (--queue.Waiting == 0)
+                if (--queue.PendingTaskCount == 0)
                     queues.Remove(name);
         }
     }
 
     private sealed class Queue
     {
-        public Task Last { get; set; } = Task.CompletedTask;
-        public int Waiting { get; set; }
+        public Task LastTask { get; set; } = Task.CompletedTask;
+        public int PendingTaskCount { get; set; }
     }
 }

@@ -8,15 +8,16 @@ namespace Akka.Persistence.Etcd.Snapshot;
 /// <summary>One entry of the index of a persistence id's snapshots.</summary>
 /// <param name="Revision">The etcd revision at which the entry was read. Its chunks must be read at the same
 /// one.</param>
-internal sealed record IndexedSnapshot(string PersistenceId, long SequenceNr, Proto.Index Index, long Revision)
+internal sealed record IndexedSnapshot(string PersistenceId, long SequenceNr, Proto.Index IndexEntry, long Revision)
 {
-    public SnapshotMetadata Metadata => new(PersistenceId, SequenceNr, new DateTime(Index.Timestamp, DateTimeKind.Utc));
+    public SnapshotMetadata Metadata =>
+        new(PersistenceId, SequenceNr, new DateTime(IndexEntry.Timestamp, DateTimeKind.Utc));
 
     public bool Matches(SnapshotSelectionCriteria criteria) =>
         SequenceNr <= criteria.MaxSequenceNr
         && SequenceNr >= criteria.MinSequenceNr
-        && Index.Timestamp <= criteria.MaxTimeStamp.Ticks
-        && Index.Timestamp >= (criteria.MinTimestamp?.Ticks ?? 0);
+        && IndexEntry.Timestamp <= criteria.MaxTimeStamp.Ticks
+        && IndexEntry.Timestamp >= (criteria.MinTimestamp?.Ticks ?? 0);
 }
 
 internal sealed class SnapshotIndex(EtcdConnection connection, EtcdKeys keys)
@@ -32,7 +33,7 @@ internal sealed class SnapshotIndex(EtcdConnection connection, EtcdKeys keys)
         request.Limit = 1;
         request.SortOrder = RangeRequest.Types.SortOrder.Descend;
         request.SortTarget = RangeRequest.Types.SortTarget.Key;
-        var last = await ReadAsync(persistenceId, request, stop);
+        var last = await ReadEntriesAsync(persistenceId, request, stop);
         if (last.Count == 0 || last[0].Matches(criteria))
             return last.FirstOrDefault();
 
@@ -46,12 +47,12 @@ internal sealed class SnapshotIndex(EtcdConnection connection, EtcdKeys keys)
         CancellationToken stop
     ) =>
         [
-            .. (await ReadAsync(persistenceId, BuildRangeRequest(persistenceId, criteria), stop)).Where(s =>
+            .. (await ReadEntriesAsync(persistenceId, BuildRangeRequest(persistenceId, criteria), stop)).Where(s =>
                 s.Matches(criteria)
             ),
         ];
 
-    private async Task<IReadOnlyList<IndexedSnapshot>> ReadAsync(
+    private async Task<IReadOnlyList<IndexedSnapshot>> ReadEntriesAsync(
         string persistenceId,
         RangeRequest request,
         CancellationToken stop
@@ -72,11 +73,11 @@ internal sealed class SnapshotIndex(EtcdConnection connection, EtcdKeys keys)
     private RangeRequest BuildRangeRequest(string persistenceId, SnapshotSelectionCriteria criteria) =>
         new()
         {
-            Key = keys.Snapshot(persistenceId, Math.Max(0, criteria.MinSequenceNr)),
+            Key = keys.SnapshotKey(persistenceId, Math.Max(0, criteria.MinSequenceNr)),
             RangeEnd =
                 criteria.MaxSequenceNr == long.MaxValue
-                    ? keys.EndOfSnapshots(persistenceId)
-                    : keys.Snapshot(persistenceId, Math.Max(0, criteria.MaxSequenceNr + 1)),
+                    ? keys.SnapshotsRangeEnd(persistenceId)
+                    : keys.SnapshotKey(persistenceId, Math.Max(0, criteria.MaxSequenceNr + 1)),
         };
 
     private static Proto.Index Parse(Mvccpb.KeyValue kv)

@@ -24,7 +24,7 @@ internal sealed class SnapshotLoader(EtcdKeys keys, SnapshotIndex index, ChunkSt
 
             try
             {
-                return (snapshot, await ReadAsync(snapshot, stop));
+                return (snapshot, await ReadSnapshotBytesAsync(snapshot, stop));
             }
             catch (EtcdException e) when (e.Fault == EtcdFault.Compacted && attempt < MaxAttempts)
             {
@@ -33,18 +33,18 @@ internal sealed class SnapshotLoader(EtcdKeys keys, SnapshotIndex index, ChunkSt
         }
     }
 
-    private async Task<byte[]> ReadAsync(IndexedSnapshot snapshot, CancellationToken stop)
+    private async Task<byte[]> ReadSnapshotBytesAsync(IndexedSnapshot snapshot, CancellationToken stop)
     {
         var id = snapshot.PersistenceId;
         var sequenceNr = snapshot.SequenceNr;
-        var entry = snapshot.Index;
+        var entry = snapshot.IndexEntry;
         var what = $"Loading the snapshot of '{id}' at {sequenceNr}";
         var bytes = new byte[entry.Size];
         var at = 0;
         await foreach (
             var chunk in chunks.ReadAsync(
                 what,
-                n => keys.SnapshotChunk(id, sequenceNr, entry.Write, n),
+                n => keys.SnapshotChunkKey(id, sequenceNr, entry.Write, n),
                 entry.Chunks,
                 snapshot.Revision,
                 stop
@@ -61,7 +61,7 @@ internal sealed class SnapshotLoader(EtcdKeys keys, SnapshotIndex index, ChunkSt
         EtcdException ChunkMismatchError() =>
             new(
                 EtcdFault.Damaged,
-                $"{what} failed: the chunks under {keys.SnapshotChunks(id, sequenceNr).ToStringUtf8()} do not match its index entry "
+                $"{what} failed: the chunks under {keys.SnapshotChunksPrefix(id, sequenceNr).ToStringUtf8()} do not match its index entry "
                     + $"({entry.Chunks} chunks, {entry.Size} bytes). "
                     + "Delete this snapshot, so that an older one or the journal is used, or restore etcd from a backup."
             );

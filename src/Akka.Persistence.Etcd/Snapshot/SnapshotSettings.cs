@@ -4,7 +4,7 @@ using Akka.Persistence.Etcd.Client;
 namespace Akka.Persistence.Etcd.Snapshot;
 
 /// <summary>The settings of the snapshot store plugin, documented in reference.conf.</summary>
-internal sealed record SnapshotSettings(string Serializer, int ChunkSize, int MaxInFlight)
+internal sealed record SnapshotSettings(string Serializer, int ChunkSize, int MaxChunksInFlight)
 {
     public const string Section = "akka.persistence.snapshot-store.etcd";
     private const int MinChunkSize = 16 * 1024;
@@ -18,11 +18,11 @@ internal sealed record SnapshotSettings(string Serializer, int ChunkSize, int Ma
     public static SnapshotSettings From(Config config, string path)
     {
         var reference = EtcdPersistence.DefaultConfiguration.GetConfig(Section);
-        ConfigCheck.RefuseUnknown(config, path, reference, PluginFallback.SnapshotStore);
+        ConfigCheck.RejectUnknownSettings(config, path, reference, PluginFallback.SnapshotStoreConfig);
         var whole = config.WithFallback(reference);
         return new SnapshotSettings(
             whole.GetString("serializer"),
-            ConfigCheck.GetSize(whole, path, "chunk-size", MinChunkSize),
+            ConfigCheck.GetByteSize(whole, path, "chunk-size", MinChunkSize),
             ConfigCheck.GetIntInRange(whole, path, "max-in-flight", 1, 64)
         );
     }

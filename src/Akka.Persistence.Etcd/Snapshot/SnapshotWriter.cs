@@ -27,8 +27,8 @@ internal sealed class SnapshotWriter(EtcdConnection connection, EtcdKeys keys, C
             ? 1
             : await chunks.PutAsync(
                 what,
-                n => keys.SnapshotChunk(id, sequenceNr, index.Write, n),
-                ChunkCutter.Slice(bytes, chunkSize),
+                n => keys.SnapshotChunkKey(id, sequenceNr, index.Write, n),
+                ChunkCutter.SliceIntoChunks(bytes, chunkSize),
                 stop
             );
         await PutIndexAsync(what, id, sequenceNr, index, small ? UnsafeByteOperations.UnsafeWrap(bytes) : null, stop);
@@ -42,9 +42,9 @@ internal sealed class SnapshotWriter(EtcdConnection connection, EtcdKeys keys, C
             var request = new TxnRequest();
             foreach (var snapshot in some)
             {
-                var start = keys.SnapshotChunks(snapshot.PersistenceId, snapshot.SequenceNr);
-                AddDelete(request, keys.Snapshot(snapshot.PersistenceId, snapshot.SequenceNr), ByteString.Empty);
-                AddDelete(request, start, EtcdKeys.EndOf(start));
+                var start = keys.SnapshotChunksPrefix(snapshot.PersistenceId, snapshot.SequenceNr);
+                AddDelete(request, keys.SnapshotKey(snapshot.PersistenceId, snapshot.SequenceNr), ByteString.Empty);
+                AddDelete(request, start, EtcdKeys.GetPrefixRangeEnd(start));
             }
             await connection.TxnAsync($"Deleting {some.Length} snapshots of '{some[0].PersistenceId}'", request, stop);
         }
@@ -56,10 +56,10 @@ internal sealed class SnapshotWriter(EtcdConnection connection, EtcdKeys keys, C
         var request = new TxnRequest();
         var (index, chunk) =
             to == long.MaxValue
-                ? (keys.EndOfSnapshots(persistenceId), keys.EndOfSnapshotChunks(persistenceId))
-                : (keys.Snapshot(persistenceId, to + 1), keys.SnapshotChunks(persistenceId, to + 1));
-        AddDelete(request, keys.Snapshot(persistenceId, from), index);
-        AddDelete(request, keys.SnapshotChunks(persistenceId, from), chunk);
+                ? (keys.SnapshotsRangeEnd(persistenceId), keys.SnapshotChunksRangeEnd(persistenceId))
+                : (keys.SnapshotKey(persistenceId, to + 1), keys.SnapshotChunksPrefix(persistenceId, to + 1));
+        AddDelete(request, keys.SnapshotKey(persistenceId, from), index);
+        AddDelete(request, keys.SnapshotChunksPrefix(persistenceId, from), chunk);
         return connection.TxnAsync($"Deleting the snapshots of '{persistenceId}' up to {to}", request, stop);
     }
 
@@ -108,8 +108,8 @@ internal sealed class SnapshotWriter(EtcdConnection connection, EtcdKeys keys, C
         long revision
     )
     {
-        var key = keys.Snapshot(id, sequenceNr);
-        var firstChunk = keys.SnapshotChunk(id, sequenceNr, index.Write, 0);
+        var key = keys.SnapshotKey(id, sequenceNr);
+        var firstChunk = keys.SnapshotChunkKey(id, sequenceNr, index.Write, 0);
         var request = new TxnRequest();
         request.Compare.Add(
             new Compare
@@ -135,8 +135,8 @@ internal sealed class SnapshotWriter(EtcdConnection connection, EtcdKeys keys, C
             );
         if (replaced is not null)
         {
-            var old = keys.SnapshotChunksOfWrite(id, sequenceNr, replaced.Write);
-            AddDelete(request, old, EtcdKeys.EndOf(old));
+            var old = keys.SnapshotChunksPrefixForWrite(id, sequenceNr, replaced.Write);
+            AddDelete(request, old, EtcdKeys.GetPrefixRangeEnd(old));
         }
         request.Failure.Add(new RequestOp { RequestRange = new RangeRequest { Key = key } });
         request.Failure.Add(

@@ -15,17 +15,17 @@ namespace Dcron.Actors.Access;
 internal sealed class TokenActor(
     long term,
     IActorRef scheduler,
-    Func<IReadOnlyList<ApiNode>> apiNodes,
+    Func<IReadOnlyList<ApiNode>> listApiNodes,
     TimeProvider clock
 ) : ClusterStateActor("access", term, clock)
 {
     public static readonly TimeSpan ConfirmationTimeout = TimeSpan.FromSeconds(3);
 
-    private const int SnapshotEvery = 200;
+    private const int EventsPerSnapshot = 200;
     private static readonly TimeSpan LastUseWriteInterval = TimeSpan.FromHours(1);
 
     private readonly ImmutableArray<byte> sharedKey = [.. RandomNumberGenerator.GetBytes(32)];
-    private readonly Dictionary<string, DateTimeOffset> lastUses = [];
+    private readonly Dictionary<string, DateTimeOffset> lastUsedAtByTokenId = [];
     private readonly List<PendingReply> pendingReplies = [];
     private TokenState tokens = TokenState.Empty;
     private long version;
@@ -38,7 +38,7 @@ internal sealed class TokenActor(
                 Func<IReadOnlyList<ApiNode>> apiNodes = () => ApiNode.ListAll(term.System);
                 return Props
                     .Create(() => new TokenActor(term.Number, term.Scheduler, apiNodes, term.Clock))
-                    .Supervised();
+                    .WithBackoffSupervisor();
             },
             message => message is TokenCommand or FollowTokens or OnBehalf
         )
@@ -46,7 +46,7 @@ internal sealed class TokenActor(
             StartsOnDemand = true,
         };
 
-    protected override bool Recover(object entry)
+    protected override bool TryApplyStoredEntry(object entry)
     {
         if (entry is not TokenEntry recorded)
             return false;
@@ -57,7 +57,7 @@ internal sealed class TokenActor(
     protected override void OnTermEntered()
     {
         version = LastSequenceNr;
-        SaveState(tokens.Snapshot);
+        SaveStateSnapshot(tokens.Snapshot);
     }
 
     protected override bool TryHandleMessage(object message)
@@ -74,7 +74,7 @@ internal sealed class TokenActor(
                 AuthorizeAndForward(m);
                 return true;
             case Wake:
-                SendDueReplies();
+                SendConfirmedOrTimedOutReplies();
                 return true;
             default:
                 return false;
@@ -84,7 +84,7 @@ internal sealed class TokenActor(
     // Revalidates the caller: the sending node may have missed a revocation in a partition.
     private void AuthorizeAndForward(OnBehalf asked)
     {
-        if (tokens.WhyNotValid(asked.Caller, Clock.Now()) is { } why)
+        if (tokens.GetInvalidCallerReason(asked.Caller, Clock.Now()) is { } why)
             Sender.Tell(new JobReply.Refused(why));
         else
             scheduler.Forward(asked.Command with { Caller = asked.Caller });
@@ -92,7 +92,7 @@ internal sealed class TokenActor(
 
     private void HandleCommand(TokenCommand command, IActorRef asker)
     {
-        var (answer, entry) = TokenRules.Decide(tokens, command, Clock.Now());
+        var (answer, entry) = TokenRules.DecideCommand(tokens, command, Clock.Now());
         answer = answer with { Tokens = [.. answer.Tokens.Select(WithLastUse)] };
         if (command is TokenCommand.List || answer.Refusal is not null)
         {
@@ -128,13 +128,13 @@ internal sealed class TokenActor(
         // A node with a higher version predates a journal restore. It ignored the update, so its report is not a
         // confirmation.
         foreach (var one in pendingReplies.Where(one => one.Version <= follow.Version && follow.Version <= version))
-            one.Missing.RemoveAll(node => node.Address == Sender.Path.Address);
-        SendDueReplies();
+            one.UnconfirmedNodes.RemoveAll(node => node.Address == Sender.Path.Address);
+        SendConfirmedOrTimedOutReplies();
 
         var now = Clock.Now();
         var shown = follow.Used.Select(tokens.Find).OfType<AccessToken>().ToList();
         foreach (var token in shown)
-            lastUses[token.Id] = now;
+            lastUsedAtByTokenId[token.Id] = now;
         ImmutableArray<AccessToken> due =
         [
             .. shown.Where(token => !(now - token.LastUsedAt < LastUseWriteInterval)).Select(WithLastUse),
@@ -147,50 +147,50 @@ internal sealed class TokenActor(
     {
         tokens = tokens.Apply(entry);
         foreach (var id in entry.Forgotten)
-            lastUses.Remove(id);
-        if (LastSequenceNr % SnapshotEvery == 0)
-            SaveState(tokens.Snapshot);
+            lastUsedAtByTokenId.Remove(id);
+        if (LastSequenceNr % EventsPerSnapshot == 0)
+            SaveStateSnapshot(tokens.Snapshot);
     }
 
     private AccessToken WithLastUse(AccessToken token) =>
-        lastUses.TryGetValue(token.Id, out var at) ? token with { LastUsedAt = at } : token;
+        lastUsedAtByTokenId.TryGetValue(token.Id, out var at) ? token with { LastUsedAt = at } : token;
 
     // A node that misses this update polls for it within a second.
     private void BroadcastThenReply(IActorRef asker, TokenAnswer answer)
     {
-        var nodes = apiNodes();
+        var nodes = listApiNodes();
         var update = new TokensUpdate(version, tokens.Snapshot, sharedKey);
         pendingReplies.Add(new PendingReply(version, [.. nodes], Clock.Now() + ConfirmationTimeout, asker, answer));
         foreach (var node in nodes)
-            node.Subscriber.Tell(update, Self);
-        SendDueReplies();
+            node.TokenSubscriberRef.Tell(update, Self);
+        SendConfirmedOrTimedOutReplies();
     }
 
-    private void SendDueReplies()
+    private void SendConfirmedOrTimedOutReplies()
     {
         var now = Clock.Now();
         foreach (
             var over in pendingReplies.FindAll(one =>
-                one.Missing.Count == 0 || now.HasReached(one.Until, ConfirmationTimeout)
+                one.UnconfirmedNodes.Count == 0 || now.HasReached(one.Deadline, ConfirmationTimeout)
             )
         )
         {
             pendingReplies.Remove(over);
-            over.Asker.Tell(
+            over.ReplyTo.Tell(
                 over.Answer with
                 {
-                    Unreached = [.. over.Missing.Select(node => node.Name).Order(StringComparer.Ordinal)],
+                    Unreached = [.. over.UnconfirmedNodes.Select(node => node.Name).Order(StringComparer.Ordinal)],
                 }
             );
         }
-        Timer.WakeAt(pendingReplies.FirstOrDefault()?.Until);
+        Timer.WakeAt(pendingReplies.FirstOrDefault()?.Deadline);
     }
 
     private sealed record PendingReply(
         long Version,
-        List<ApiNode> Missing,
-        DateTimeOffset Until,
-        IActorRef Asker,
+        List<ApiNode> UnconfirmedNodes,
+        DateTimeOffset Deadline,
+        IActorRef ReplyTo,
         TokenAnswer Answer
     );
 }

@@ -15,15 +15,15 @@ public interface ITokenClient
 }
 
 /// <param name="scheduler">The singleton's proxy.</param>
-public sealed class TokenClient(IActorRef scheduler, TokenCopy copy, TimeSpan timeout) : ITokenClient
+public sealed class TokenClient(IActorRef scheduler, TokenCopy tokenReplica, TimeSpan timeout) : ITokenClient
 {
     public Task<TokenAnswer> SendAsync(TokenCommand command, CancellationToken cancel) =>
         AskAsync<TokenAnswer>(command, "The request may or may not have been applied: check the token list.", cancel);
 
     public async Task RefreshAsync(CancellationToken cancel) =>
-        copy.TryApply(
+        tokenReplica.TryApply(
             await AskAsync<TokensUpdate>(
-                copy.CreateReport(),
+                tokenReplica.CreateSyncRequest(),
                 "This node cannot validate tokens without one. Try again, or use another node.",
                 cancel
             )

@@ -18,7 +18,7 @@ public sealed class TokenCopy(TimeProvider clock)
 
     public TokenState Tokens => replica?.Tokens ?? TokenState.Empty;
 
-    public bool IsFresh => replica is { } last && clock.GetElapsedTime(last.At) < MaxAge;
+    public bool IsFresh => replica is { } last && clock.GetElapsedTime(last.UpdatedTimestamp) < MaxAge;
 
     /// <summary>See <see cref="TokensUpdate.SharedKey"/>. Empty before the first update.</summary>
     public ImmutableArray<byte> SharedKey => replica?.SharedKey ?? [];
@@ -26,7 +26,7 @@ public sealed class TokenCopy(TimeProvider clock)
     public void RecordUse(string id) => usedTokenIds.TryAdd(id, true);
 
     /// <summary>Creates a request with this replica's version and used token ids, and clears those ids.</summary>
-    public FollowTokens CreateReport() =>
+    public FollowTokens CreateSyncRequest() =>
         new(replica?.Version ?? 0, [.. usedTokenIds.Keys.Where(id => usedTokenIds.TryRemove(id, out _))]);
 
     /// <summary>Applies an update. Returns false if it is outdated, such as one from a previous term.</summary>
@@ -52,5 +52,10 @@ public sealed class TokenCopy(TimeProvider clock)
         return true;
     }
 
-    private sealed record Replica(long Version, TokenState Tokens, ImmutableArray<byte> SharedKey, long At);
+    private sealed record Replica(
+        long Version,
+        TokenState Tokens,
+        ImmutableArray<byte> SharedKey,
+        long UpdatedTimestamp
+    );
 }

@@ -17,18 +17,18 @@ public sealed class TokenSubscriber : UntypedActor
     // tokens.
     private static readonly TimeSpan UnansweredPollInterval = TimeSpan.FromSeconds(5);
 
-    private readonly TokenCopy copy;
+    private readonly TokenCopy tokenReplica;
     private readonly IActorRef scheduler;
-    private readonly bool polls;
+    private readonly bool isPollingEnabled;
     private readonly TimeProvider clock;
     private readonly WakeTimer timer;
 
     /// <param name="polls">False if authentication is disabled. The actor then only responds to pushed updates.</param>
     public TokenSubscriber(TokenCopy copy, IActorRef scheduler, bool polls, TimeProvider clock)
     {
-        this.copy = copy;
+        this.tokenReplica = copy;
         this.scheduler = scheduler;
-        this.polls = polls;
+        this.isPollingEnabled = polls;
         this.clock = clock;
         timer = new WakeTimer(clock, Self);
     }
@@ -43,12 +43,12 @@ public sealed class TokenSubscriber : UntypedActor
         {
             case Wake:
                 SchedulePoll(UnansweredPollInterval);
-                scheduler.Tell(copy.CreateReport());
+                scheduler.Tell(tokenReplica.CreateSyncRequest());
                 break;
             case TokensUpdate told:
                 SchedulePoll(PollInterval);
-                if (copy.TryApply(told) && told.All is not null)
-                    scheduler.Tell(copy.CreateReport());
+                if (tokenReplica.TryApply(told) && told.All is not null)
+                    scheduler.Tell(tokenReplica.CreateSyncRequest());
                 break;
             default:
                 Unhandled(message);
@@ -56,5 +56,5 @@ public sealed class TokenSubscriber : UntypedActor
         }
     }
 
-    private void SchedulePoll(TimeSpan wait) => timer.WakeAt(polls ? clock.GetUtcNow() + wait : null);
+    private void SchedulePoll(TimeSpan wait) => timer.WakeAt(isPollingEnabled ? clock.GetUtcNow() + wait : null);
 }

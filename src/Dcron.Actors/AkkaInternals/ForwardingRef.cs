@@ -6,7 +6,7 @@ namespace Dcron.Actors.AkkaInternals;
 /// A local proxy for an actor across a link. It passes each message to a callback on the sender's thread, and never
 /// leaves its node.
 /// </summary>
-internal sealed class ForwardingRef(ActorSystem system, ActorPath path, Action<object, IActorRef> forward)
+internal sealed class ForwardingRef(ActorSystem system, ActorPath path, Action<object, IActorRef> onMessage)
     : MinimalActorRef
 {
     public override ActorPath Path => path;
@@ -17,5 +17,5 @@ internal sealed class ForwardingRef(ActorSystem system, ActorPath path, Action<o
     public static bool IsRemote(IActorRef recipient) =>
         recipient is ForwardingRef || recipient.Path.Address.HasGlobalScope;
 
-    protected override void TellInternal(object message, IActorRef sender) => forward(message, sender);
+    protected override void TellInternal(object message, IActorRef sender) => onMessage(message, sender);
 }

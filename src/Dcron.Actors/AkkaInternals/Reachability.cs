@@ -13,35 +13,38 @@ internal static class Reachability
     private static readonly Type ChangedEventType = typeof(ClusterEvent).GetNestedType(
         "ReachabilityChanged",
         BindingFlags.NonPublic | BindingFlags.Public
-    ) ?? throw MissingMemberError("ClusterEvent.ReachabilityChanged");
+    ) ?? throw CreateMissingMemberException("ClusterEvent.ReachabilityChanged");
 
-    private static readonly PropertyInfo Graph = GetRequiredProperty(ChangedEventType, "Reachability");
-    private static readonly PropertyInfo Records = GetRequiredProperty(Graph.PropertyType, "Records");
-    private static readonly Type RecordType = Records.PropertyType.GetGenericArguments()[0];
-    private static readonly PropertyInfo Observer = GetRequiredProperty(RecordType, "Observer");
-    private static readonly PropertyInfo Subject = GetRequiredProperty(RecordType, "Subject");
-    private static readonly PropertyInfo Status = GetRequiredProperty(RecordType, "Status");
+    private static readonly PropertyInfo ReachabilityProperty = GetRequiredProperty(ChangedEventType, "Reachability");
+    private static readonly PropertyInfo RecordsProperty = GetRequiredProperty(
+        ReachabilityProperty.PropertyType,
+        "Records"
+    );
+    private static readonly Type RecordType = RecordsProperty.PropertyType.GetGenericArguments()[0];
+    private static readonly PropertyInfo ObserverProperty = GetRequiredProperty(RecordType, "Observer");
+    private static readonly PropertyInfo SubjectProperty = GetRequiredProperty(RecordType, "Subject");
+    private static readonly PropertyInfo StatusProperty = GetRequiredProperty(RecordType, "Status");
 
     /// <summary>Returns the unreachable pairs in an event, or null for other event types.</summary>
-    public static IReadOnlyList<UnreachablePair>? ReadFrom(ClusterEvent.IClusterDomainEvent e)
+    public static IReadOnlyList<UnreachablePair>? ReadUnreachablePairs(ClusterEvent.IClusterDomainEvent e)
     {
         if (!ChangedEventType.IsInstanceOfType(e))
             return null;
         return
         [
-            .. from record in ((IEnumerable)Records.GetValue(Graph.GetValue(e))!).Cast<object>()
-            where Status.GetValue(record)!.ToString() != "Reachable"
+            .. from record in ((IEnumerable)RecordsProperty.GetValue(ReachabilityProperty.GetValue(e))!).Cast<object>()
+            where StatusProperty.GetValue(record)!.ToString() != "Reachable"
             select new UnreachablePair(
-                (UniqueAddress)Observer.GetValue(record)!,
-                (UniqueAddress)Subject.GetValue(record)!
+                (UniqueAddress)ObserverProperty.GetValue(record)!,
+                (UniqueAddress)SubjectProperty.GetValue(record)!
             ),
         ];
     }
 
     private static PropertyInfo GetRequiredProperty(Type type, string name) =>
-        type.GetProperty(name) ?? throw MissingMemberError($"{type.Name}.{name}");
+        type.GetProperty(name) ?? throw CreateMissingMemberException($"{type.Name}.{name}");
 
-    private static NotSupportedException MissingMemberError(string what) =>
+    private static NotSupportedException CreateMissingMemberException(string what) =>
         new(
             $"This version of Akka.Cluster has no {what}, which dcrond needs to detect asymmetric network partitions. "
                 + "Use the version that dcrond was built with."

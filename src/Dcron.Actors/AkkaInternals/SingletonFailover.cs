@@ -35,7 +35,7 @@ internal sealed class SingletonFailover(string managerPath, string proxyPath) : 
         switch (message)
         {
             case MembershipMode m:
-                usesMembershipTable = m.TableDecides;
+                usesMembershipTable = m.IsTableAuthoritative;
                 break;
             case ClusterEvent.MemberDowned m:
                 AnnounceRemoval(m.Member);

@@ -13,33 +13,33 @@ namespace Dcron.Actors.Alerts;
 /// with the incident that it opens or resolves, and each delivery attempt is journaled before it is made. After a
 /// crash, the next instance re-evaluates all jobs and sends pending notifications.
 /// </summary>
-/// <param name="since">The start of the term. If there is no alert state yet, earlier events raise no alerts.</param>
+/// <param name="termStartedAt">The start of the term. If there is no alert state yet, earlier events raise no alerts.</param>
 internal sealed class AlertActor(
     long term,
-    DateTimeOffset since,
+    DateTimeOffset termStartedAt,
     PartitionAlertFacts partitions,
     Alerting alerting,
     TimeProvider clock
 ) : ClusterStateActor("alerts", term, clock)
 {
-    private const int SnapshotEvery = 200;
+    private const int EventsPerSnapshot = 200;
 
     private static readonly TimeSpan TickInterval = TimeSpan.FromSeconds(1),
-        RemindersEvery = TimeSpan.FromSeconds(5);
+        ReminderCheckInterval = TimeSpan.FromSeconds(5);
 
     private readonly AlertState state = new("scheduler");
     private readonly HashSet<string> deliveriesInFlight = [];
     private readonly List<Action> pendingEvaluatorUpdates = [];
-    private readonly CancellationTokenSource shutdown = new();
+    private readonly CancellationTokenSource shutdownSource = new();
     private readonly AlertMeters meters = new();
     private readonly AlertEvaluator evaluator = new(partitions, alerting, clock);
     private bool isEvaluating;
-    private DateTimeOffset remindersAt;
-    private StallReport? stalls;
+    private DateTimeOffset nextReminderCheckAt;
+    private StallReport? pendingStallReport;
 
     private AlertPolicy Policy => alerting.Policy;
 
-    public static SchedulerFeature Feature(Alerting alerting) =>
+    public static SchedulerFeature CreateFeature(Alerting alerting) =>
         new(
             "alerts",
             term => CreateProps(term, alerting),
@@ -56,19 +56,19 @@ internal sealed class AlertActor(
     {
         var partitions = new PartitionAlertFacts(term.Partitions, term.Settings.ClientTimeout);
         return Props
-            .Create(() => new AlertActor(term.Number, term.Since, partitions, alerting, term.Clock))
-            .Supervised();
+            .Create(() => new AlertActor(term.Number, term.StartedAt, partitions, alerting, term.Clock))
+            .WithBackoffSupervisor();
     }
 
     protected override void PostStop()
     {
-        shutdown.Cancel();
-        shutdown.Dispose();
+        shutdownSource.Cancel();
+        shutdownSource.Dispose();
         meters.Dispose();
         base.PostStop();
     }
 
-    protected override bool Recover(object entry)
+    protected override bool TryApplyStoredEntry(object entry)
     {
         if (entry is not AlertEntry recorded)
             return false;
@@ -76,10 +76,11 @@ internal sealed class AlertActor(
         return true;
     }
 
-    protected override void OnTermEntered() => Write(new AlertEntry { Floor = state.Floor ?? since }, () =>
+    protected override void OnTermEntered() =>
+        PersistAndContinue(new AlertEntry { Floor = state.EvaluationWatermark ?? termStartedAt }, () =>
         {
             for (var index = 0; index < partitions.PartitionCount; index++)
-                partitions.PublishAll(index, state.Watches);
+                partitions.PublishAllFiringAlerts(index, state.StatesBySubject);
             Timer.WakeAt(Clock.Now());
         });
 
@@ -94,7 +95,7 @@ internal sealed class AlertActor(
                 QueueForEvaluation(m);
                 break;
             case StallsEvaluated m:
-                stalls = m.Report;
+                pendingStallReport = m.Report;
                 break;
             case PartitionUp m:
                 OnPartitionUp(m.Index);
@@ -106,10 +107,10 @@ internal sealed class AlertActor(
                 HandleDeliveryResult(m);
                 break;
             case ShowAlerts m:
-                Sender.Tell(AnswerLimit.Fit(AlertsShown.FromState(state, Policy, m, Clock.Now())));
+                Sender.Tell(ResponseSizeLimiter.FitToMessageSize(AlertsShown.FromState(state, Policy, m, Clock.Now())));
                 break;
             case TestAlert m:
-                PersistAndReply(Routing.CreateTest(state, m, Policy, Clock.Now()), Sender);
+                PersistAndReply(Routing.CreateTestDeliveries(state, m, Policy, Clock.Now()), Sender);
                 break;
             case RecordAlerts m:
                 PersistAndReply(
@@ -118,13 +119,13 @@ internal sealed class AlertActor(
                 );
                 break;
             case AcknowledgeAlerts m:
-                Answer(AlertControls.Decide(state, m), Sender);
+                PersistDecisionAndReply(AlertControls.DecideAcknowledgement(state, m), Sender);
                 break;
             case AddSilence m:
-                Answer(AlertControls.Decide(state, m, Clock.Now()), Sender);
+                PersistDecisionAndReply(AlertControls.DecideAddSilence(state, m, Clock.Now()), Sender);
                 break;
             case RemoveSilence m:
-                Answer(AlertControls.Decide(state, m, Clock.Now()), Sender);
+                PersistDecisionAndReply(AlertControls.DecideRemoveSilence(state, m, Clock.Now()), Sender);
                 break;
             // A running evaluation may already have read the output.
             case DeleteAlertOutput when isEvaluating:
@@ -134,11 +135,11 @@ internal sealed class AlertActor(
                 DeleteOutput(m, Sender);
                 break;
             case ReadBackup m:
-                Sender.Tell(BackupPages.BuildIncidentPage(state, m.After));
+                Sender.Tell(BackupPages.BuildIncidentPage(state, m.AfterJob));
                 break;
             case RestoreIncidents m:
                 PersistAndReply(
-                    new AlertEntry { Watches = m.Troubles.RemoveAll(w => state.Watches.ContainsKey(w.Key)) },
+                    new AlertEntry { Watches = m.Incidents.RemoveAll(w => state.StatesBySubject.ContainsKey(w.Key)) },
                     Sender
                 );
                 break;
@@ -151,8 +152,8 @@ internal sealed class AlertActor(
 
     private void OnPartitionUp(int index)
     {
-        partitions.PublishAll(index, state.Watches);
-        pendingEvaluatorUpdates.Add(() => evaluator.Rescan(index));
+        partitions.PublishAllFiringAlerts(index, state.StatesBySubject);
+        pendingEvaluatorUpdates.Add(() => evaluator.SchedulePartitionScan(index));
     }
 
     private void OnWake()
@@ -160,27 +161,30 @@ internal sealed class AlertActor(
         Timer.WakeAt(Clock.Now() + TickInterval);
         if (!isEvaluating)
             StartEvaluation();
-        Write(Routing.EnqueueDueDigests(state, Policy, Clock.Now()), QueueDueReminders);
+        PersistAndContinue(Routing.EnqueueDueDigests(state, Policy, Clock.Now()), QueueDueReminders);
     }
 
     private void QueueDueReminders()
     {
-        var isDue = Clock.Now().HasReached(remindersAt, RemindersEvery);
+        var isDue = Clock.Now().HasReached(nextReminderCheckAt, ReminderCheckInterval);
         if (isDue)
-            remindersAt = Clock.Now() + RemindersEvery;
-        Write(isDue ? Reminders.EnqueueDue(state, Policy, Clock.Now()) : new AlertEntry(), RaiseStalls);
+            nextReminderCheckAt = Clock.Now() + ReminderCheckInterval;
+        PersistAndContinue(
+            isDue ? Reminders.EnqueueDueNotifications(state, Policy, Clock.Now()) : new AlertEntry(),
+            RaiseStallAlerts
+        );
     }
 
     // Bypasses the evaluator, which could block on the stalled partitions.
-    private void RaiseStalls()
+    private void RaiseStallAlerts()
     {
-        var found = stalls is null
+        var found = pendingStallReport is null
             ? new AlertEntry()
-            : ClusterIncidents.EvaluateStalls(state.Watches, stalls, Clock.Now());
-        stalls = null;
-        Write(Routing.Route(state, found, Policy, Clock.Now()), () =>
+            : ClusterIncidents.EvaluateStalls(state.StatesBySubject, pendingStallReport, Clock.Now());
+        pendingStallReport = null;
+        PersistAndContinue(Routing.RouteAlerts(state, found, Policy, Clock.Now()), () =>
         {
-            AlertMeters.RecordRaised(found.Alerts);
+            AlertMeters.RecordRaisedAlerts(found.Alerts);
             ProcessNotificationQueue();
         });
     }
@@ -191,8 +195,9 @@ internal sealed class AlertActor(
         {
             foreach (var (job, setback) in news.Jobs)
                 if (
-                    setback is not { IsExecution: true }
-                    || state.Watches.GetValueOrDefault(job.Value)?.Find(setback.Kind) is not { ClearedAt: null }
+                    setback is not { HasExecution: true }
+                    || state.StatesBySubject.GetValueOrDefault(job.Value)?.FindFiringAlert(setback.Kind)
+                        is not { ClearedAt: null }
                 )
                     evaluator.Enqueue(job, setback);
         });
@@ -202,9 +207,9 @@ internal sealed class AlertActor(
         pendingEvaluatorUpdates.ForEach(tell => tell());
         pendingEvaluatorUpdates.Clear();
         isEvaluating = true;
-        var watches = state.Watches;
-        var floor = state.Floor ?? since;
-        var cancel = shutdown.Token;
+        var watches = state.StatesBySubject;
+        var floor = state.EvaluationWatermark ?? termStartedAt;
+        var cancel = shutdownSource.Token;
         _ = Task.Run(() => evaluator.EvaluateAsync(watches, floor, cancel), cancel)
             .PipeTo(
                 Self,
@@ -221,31 +226,34 @@ internal sealed class AlertActor(
             is not (null or AskTimeoutException or SchedulerUnavailableException or OperationCanceledException)
         )
             Log.Error(result.Failure, "Could not evaluate alerts for jobs; will retry.");
-        Write(Routing.Route(state, result.Found, Policy, Clock.Now()), () =>
+        PersistAndContinue(Routing.RouteAlerts(state, result.AlertChanges, Policy, Clock.Now()), () =>
         {
-            AlertMeters.RecordRaised(result.Found.Alerts);
+            AlertMeters.RecordRaisedAlerts(result.AlertChanges.Alerts);
             isEvaluating = false;
             Stash.UnstashAll();
-            if (result.Failure is null && evaluator.IsBehind)
+            if (result.Failure is null && evaluator.HasBacklog)
                 StartEvaluation();
             ProcessNotificationQueue();
         });
     }
 
     private void ProcessNotificationQueue() =>
-        Write(NotificationQueue.Revise(state, Policy, deliveriesInFlight, Clock.Now()), SendDue);
+        PersistAndContinue(
+            NotificationQueue.ConsolidatePendingDeliveries(state, Policy, deliveriesInFlight, Clock.Now()),
+            SendDueNotifications
+        );
 
-    private void SendDue()
+    private void SendDueNotifications()
     {
         var due = Dispatch.StartDueDeliveries(state, Policy, deliveriesInFlight, Clock.Now());
-        Write(due, () =>
+        PersistAndContinue(due, () =>
         {
             foreach (var delivery in due.Deliveries)
             {
                 deliveriesInFlight.Add(delivery.Id);
                 var message = state.GetMessage(delivery);
-                var cancel = shutdown.Token;
-                _ = Task.Run(() => alerting.Sender().SendAsync(message, cancel), cancel)
+                var cancel = shutdownSource.Token;
+                _ = Task.Run(() => alerting.GetSender().SendAsync(message, cancel), cancel)
                     .PipeTo(
                         Self,
                         Self,
@@ -265,31 +273,31 @@ internal sealed class AlertActor(
         AlertMeters.RecordDeliveryAttempt(settled);
         if (settled.State == DeliveryState.Failed)
             Log.Error("Could not notify channel {0} of \"{1}\": {2}", settled.Channel, settled.Title, settled.Detail);
-        Write(entry, ProcessNotificationQueue);
+        PersistAndContinue(entry, ProcessNotificationQueue);
     }
 
-    private void PersistAndReply(AlertEntry entry, IActorRef asker) => Write(entry, () =>
+    private void PersistAndReply(AlertEntry entry, IActorRef asker) => PersistAndContinue(entry, () =>
         {
             asker.Tell(AlertsShown.FromPolicy(Policy) with { Deliveries = entry.Deliveries });
             ProcessNotificationQueue();
         });
 
-    private void Answer((AlertEntry Entry, AlertsShown Answer) decision, IActorRef asker) =>
-        Write(decision.Entry, () => asker.Tell(decision.Answer));
+    private void PersistDecisionAndReply((AlertEntry Entry, AlertsShown Answer) decision, IActorRef asker) =>
+        PersistAndContinue(decision.Entry, () => asker.Tell(decision.Answer));
 
     // Saves a snapshot so that the journal entries that still contain the output are deleted, including those of
     // expired alerts.
     private void DeleteOutput(DeleteAlertOutput asked, IActorRef asker)
     {
-        var (entry, answer) = AlertControls.Decide(state, asked);
-        Write(entry with { Floor = state.Floor }, () =>
+        var (entry, answer) = AlertControls.DecideDeleteOutput(state, asked);
+        PersistAndContinue(entry with { Floor = state.EvaluationWatermark }, () =>
         {
-            SaveState(state.Snapshot);
+            SaveStateSnapshot(state.Snapshot);
             asker.Tell(answer);
         });
     }
 
-    private void Write(AlertEntry entry, Action then)
+    private void PersistAndContinue(AlertEntry entry, Action then)
     {
         if (entry.IsEmpty)
         {
@@ -300,15 +308,15 @@ internal sealed class AlertActor(
         Persist(entry, _ =>
         {
             state.Apply(entry);
-            partitions.Publish(entry, state.Watches);
+            partitions.PublishAlertChanges(entry, state.StatesBySubject);
             meters.UpdateGauges(state);
-            if (LastSequenceNr % SnapshotEvery == 0)
-                SaveState(state.Snapshot);
+            if (LastSequenceNr % EventsPerSnapshot == 0)
+                SaveStateSnapshot(state.Snapshot);
             then();
         });
     }
 
-    private sealed record EvaluationFinished(AlertEntry Found, Exception? Failure)
+    private sealed record EvaluationFinished(AlertEntry AlertChanges, Exception? Failure)
         : INoSerializationVerificationNeeded,
             IDeadLetterSuppression;
 

@@ -14,43 +14,43 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
         MaxConcurrentReads = 8;
 
     private static readonly TimeSpan NodeCheckInterval = TimeSpan.FromSeconds(2),
-        StuckCheckInterval = TimeSpan.FromSeconds(5);
+        StuckJobCheckInterval = TimeSpan.FromSeconds(5);
 
     // Limits the wait for history: an alert without its output is better than no alert.
     private static readonly TimeSpan HistoryTimeout = TimeSpan.FromSeconds(8);
 
     // A newly started partition does not know which attempts have started until the executors report.
-    private static readonly TimeSpan LedgerGracePeriod = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ExecutorReportGracePeriod = TimeSpan.FromSeconds(10);
 
-    private static readonly TimeSpan FloorLag = TimeSpan.FromHours(1);
+    private static readonly TimeSpan EventCutoffLag = TimeSpan.FromHours(1);
 
-    private readonly ExpectedJobs expected = new(partitions, alerting.Client);
-    private readonly ClusterIncidents cluster = new();
-    private readonly HashSet<int> unscanned = [.. Enumerable.Range(0, partitions.PartitionCount)];
-    private readonly Dictionary<JobId, ImmutableArray<RunFailure>> pendingSetbacks = [];
+    private readonly ExpectedJobs slaJobs = new(partitions, alerting.GetClient);
+    private readonly ClusterIncidents clusterIncidents = new();
+    private readonly HashSet<int> unscannedPartitions = [.. Enumerable.Range(0, partitions.PartitionCount)];
+    private readonly Dictionary<JobId, ImmutableArray<RunFailure>> pendingFailuresByJob = [];
     private readonly Queue<JobId> changedJobs = [];
     private readonly Queue<JobId> periodicJobs = [];
 
     // An upload of results may finish without an event, so poll these jobs until it does.
-    private readonly HashSet<JobId> catchingUp = [];
+    private readonly HashSet<JobId> jobsCatchingUp = [];
 
     // The shell jobs in the current evaluation.
     private HashSet<JobId> shellJobs = [];
-    private DateTimeOffset startsKnownAt;
+    private DateTimeOffset executorReportsExpectedBy;
     private DateTimeOffset nextNodeCheckAt;
-    private DateTimeOffset nextStuckCheckAt;
+    private DateTimeOffset nextStuckJobCheckAt;
 
-    public bool IsBehind => changedJobs.Count >= MaxChangedJobsPerEvaluation;
+    public bool HasBacklog => changedJobs.Count >= MaxChangedJobsPerEvaluation;
 
     /// <summary>Needed after a partition restarts, because its last events may not have been sent.</summary>
-    public void Rescan(int partition) => unscanned.Add(partition);
+    public void SchedulePartitionScan(int partition) => unscannedPartitions.Add(partition);
 
     public void Enqueue(JobId job, RunFailure? setback)
     {
-        if (pendingSetbacks.TryAdd(job, []))
+        if (pendingFailuresByJob.TryAdd(job, []))
             changedJobs.Enqueue(job);
-        if (setback is not null && pendingSetbacks[job].Length < JobState.MaxLastOutcomes)
-            pendingSetbacks[job] = pendingSetbacks[job].Add(setback);
+        if (setback is not null && pendingFailuresByJob[job].Length < JobState.MaxLastOutcomes)
+            pendingFailuresByJob[job] = pendingFailuresByJob[job].Add(setback);
     }
 
     public async Task<AlertEntry> EvaluateAsync(
@@ -62,12 +62,12 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
         // A cutoff in the future, set by a wrong clock, would hide every result until then.
         var isSetBack = floor > clock.Now();
         if (isSetBack)
-            floor = clock.Now() - ClockResets.Tolerance;
-        await ScanAsync(floor, cancel);
+            floor = clock.Now() - ClockResets.AheadTolerance;
+        await ScanPartitionsAsync(floor, cancel);
         if (periodicJobs.Count == 0)
         {
-            var firing = watches.Values.Where(w => w.IsOfJob && !w.Open.IsEmpty).Select(w => JobId.Of(w.Key));
-            foreach (var job in firing.Union(expected.Names).Union(catchingUp))
+            var firing = watches.Values.Where(w => w.IsOfJob && !w.Open.IsEmpty).Select(w => JobId.Parse(w.Key));
+            foreach (var job in firing.Union(slaJobs.JobIds).Union(jobsCatchingUp))
                 periodicJobs.Enqueue(job);
         }
 
@@ -83,10 +83,10 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
         {
             nextNodeCheckAt = now + NodeCheckInterval;
             found.Add(
-                cluster.EvaluateNodes(
+                clusterIncidents.EvaluateNodes(
                     watches,
-                    await alerting.Client().ListNodesAsync(cancel),
-                    alerting.Policy.NodeGrace,
+                    await alerting.GetClient().ListNodesAsync(cancel),
+                    alerting.Policy.NodeDownGracePeriod,
                     now
                 )
             );
@@ -97,36 +97,36 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
         await RunHistoryReadsAsync(Enumerable.Range(0, alerts.Length).Select(CreateOutputRead), cancel);
 
         for (var i = 0; i < MaxChangedJobsPerEvaluation && changedJobs.TryDequeue(out var job); i++)
-            pendingSetbacks.Remove(job);
+            pendingFailuresByJob.Remove(job);
         for (var i = 0; i < MaxPeriodicJobsPerEvaluation && periodicJobs.Count > 0; i++)
             periodicJobs.Dequeue();
         var isCaughtUp = changedJobs.Count == 0 && periodicJobs.Count == 0;
         DateTimeOffset? newFloor = null;
         if (isSetBack)
             newFloor = floor;
-        else if (isCaughtUp && now - floor > 2 * FloorLag)
-            newFloor = now - FloorLag;
+        else if (isCaughtUp && now - floor > 2 * EventCutoffLag)
+            newFloor = now - EventCutoffLag;
         return entry.WithEnrichedAlerts([.. alerts]) with { Floor = newFloor };
 
         Func<CancellationToken, Task> CreateOutputRead(int i) =>
-            async patience => alerts[i] = await WithOutputAsync(alerts[i], patience);
+            async patience => alerts[i] = await AttachOutputAsync(alerts[i], patience);
     }
 
-    private async Task ScanAsync(DateTimeOffset floor, CancellationToken cancel)
+    private async Task ScanPartitionsAsync(DateTimeOffset floor, CancellationToken cancel)
     {
-        foreach (var index in unscanned.ToList())
+        foreach (var index in unscannedPartitions.ToList())
         {
-            foreach (var job in await partitions.ScanAsync(index, floor, cancel))
+            foreach (var job in await partitions.FindJobsToEvaluateAsync(index, floor, cancel))
                 Enqueue(job, null);
-            unscanned.Remove(index);
-            startsKnownAt = clock.Now() + LedgerGracePeriod;
+            unscannedPartitions.Remove(index);
+            executorReportsExpectedBy = clock.Now() + ExecutorReportGracePeriod;
         }
 
-        if (!clock.Now().HasReached(nextStuckCheckAt, StuckCheckInterval))
+        if (!clock.Now().HasReached(nextStuckJobCheckAt, StuckJobCheckInterval))
             return;
         foreach (var job in await partitions.FindStuckJobsAsync(cancel))
             Enqueue(job, null);
-        nextStuckCheckAt = clock.Now() + StuckCheckInterval;
+        nextStuckJobCheckAt = clock.Now() + StuckJobCheckInterval;
     }
 
     private async Task<List<AlertEntry>> EvaluateJobsAsync(
@@ -139,11 +139,11 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
     {
         var facts = await partitions.ReadAsync(names, cancel);
         shellJobs = [.. facts.Values.Where(job => job.Definition.Work is ShellWork).Select(job => job.Name)];
-        await RunHistoryReadsAsync(expected.CreateHistoryReads(facts.Values, now), cancel);
-        var shortNames = await ReadShortNamesAsync(facts.Values, cancel);
+        await RunHistoryReadsAsync(slaJobs.CreateHistoryReads(facts.Values, now), cancel);
+        var shortNames = await ReadCrontabShortNamesAsync(facts.Values, cancel);
         var gone = names.FindAll(name => !facts.ContainsKey(name));
-        gone.ForEach(expected.Forget);
-        catchingUp.ExceptWith(gone);
+        gone.ForEach(slaJobs.RemoveJob);
+        jobsCatchingUp.ExceptWith(gone);
         List<AlertEntry> found =
         [
             .. gone.Select(name => watches.GetValueOrDefault(name.Value))
@@ -152,21 +152,21 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
         ];
         foreach (var jobFacts in facts.Values)
         {
-            var job = await expected.AddSlaFactsAsync(jobFacts, now, cancel) with
+            var job = await slaJobs.AddSlaFactsAsync(jobFacts, now, cancel) with
             {
-                RecentFailures = pendingSetbacks.GetValueOrDefault(jobFacts.Name, []),
+                RecentFailures = pendingFailuresByJob.GetValueOrDefault(jobFacts.Name, []),
             };
             if (shortNames.TryGetValue(job.Name, out var shortName))
                 job = job with { ShortName = shortName.Value };
             if (
-                !now.HasReached(startsKnownAt, LedgerGracePeriod)
-                && jobFacts.Runs.Any(run => run.Length is null && run.Delay > TimeSpan.Zero)
+                !now.HasReached(executorReportsExpectedBy, ExecutorReportGracePeriod)
+                && jobFacts.RunTimings.Any(run => run.Duration is null && run.StartDelay > TimeSpan.Zero)
             )
-                job = job with { Runs = [] };
-            if (job.IsCatchingUp(now))
-                catchingUp.Add(job.Name);
+                job = job with { RunTimings = [] };
+            if (job.HasReportBacklog(now))
+                jobsCatchingUp.Add(job.Name);
             else
-                catchingUp.Remove(job.Name);
+                jobsCatchingUp.Remove(job.Name);
             found.Add(JobIncidents.Evaluate(job, watches.GetValueOrDefault(job.Name.Value), floor, now));
         }
 
@@ -174,30 +174,30 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
     }
 
     // Omits short names that belong to an existing job, so that filters match that job instead.
-    private async Task<Dictionary<JobId, JobId>> ReadShortNamesAsync(
+    private async Task<Dictionary<JobId, JobId>> ReadCrontabShortNamesAsync(
         IEnumerable<JobAlertFacts> jobs,
         CancellationToken cancel
     )
     {
         var names = new Dictionary<JobId, JobId>();
         foreach (var job in jobs.Where(job => job.Definition.Crontab is not null))
-            if (JobId.TryOf(WatchedNames.GetShortName(job.Name.Value), out var shortName))
+            if (JobId.TryParse(WatchedNames.GetShortName(job.Name.Value), out var shortName))
                 names[job.Name] = shortName;
         var taken = await partitions.ReadAsync(names.Values, cancel);
         return names.Where(name => !taken.ContainsKey(name.Value)).ToDictionary();
     }
 
-    private async Task<Alert> WithOutputAsync(Alert alert, CancellationToken cancel)
+    private async Task<Alert> AttachOutputAsync(Alert alert, CancellationToken cancel)
     {
         if (alert.Kind is not (AlertKind.Failed or AlertKind.Lost or AlertKind.TooLong or AlertKind.TooShort))
             return alert;
-        var run = await alerting.Client().FindExecutionAsync(ExecutionId.Parse(alert.Execution), cancel);
+        var run = await alerting.GetClient().FindExecutionAsync(ExecutionId.Parse(alert.Execution), cancel);
         if (run?.Attempts.MaxBy(a => (a.Result?.Outcome == run.Outcome, a.Id.Number)) is not { } attempt)
             return alert;
         var output = attempt.Output ?? "";
         if (attempt.State == AttemptState.Running)
         {
-            var written = await alerting.Client().ReadOutputAsync(attempt.Id, 0, cancel).ToListAsync(cancel);
+            var written = await alerting.GetClient().ReadOutputAsync(attempt.Id, 0, cancel).ToListAsync(cancel);
             output = string.Concat(written.Select(part => part.Text));
         }
 
@@ -210,7 +210,7 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
                 Node = attempt.Id.Node,
             },
             output,
-            alerting.Policy.OutputLines,
+            alerting.Policy.MaxOutputLines,
             hasExited
         );
     }

@@ -4,11 +4,15 @@ using Dcron.Actors.Primitives;
 namespace Dcron.Actors.Alerts;
 
 /// <summary>The dependencies that a node's scheduler needs to send notifications.</summary>
-/// <param name="Sender">Returns the sender for the current settings.</param>
-/// <param name="Client">Returns the client. Called only after the actor system has started.</param>
-public sealed record Alerting(Reloadable<AlertPolicy> Policies, Func<IAlertSender> Sender, Func<IDcronClient> Client)
+/// <param name="GetSender">Returns the sender for the current settings.</param>
+/// <param name="GetClient">Returns the client. Called only after the actor system has started.</param>
+public sealed record Alerting(
+    Reloadable<AlertPolicy> ReloadablePolicy,
+    Func<IAlertSender> GetSender,
+    Func<IDcronClient> GetClient
+)
 {
-    public AlertPolicy Policy => Policies.Value;
+    public AlertPolicy Policy => ReloadablePolicy.Value;
 
     public bool HasChannels => !Policy.Channels.IsEmpty;
 }

@@ -4,18 +4,18 @@ namespace Dcron.Actors.Alerts;
 
 /// <summary>Tracks jobs with SLAs, and caches their recent runs and the due time that must finish by the
 /// deadline.</summary>
-internal sealed class ExpectedJobs(PartitionAlertFacts partitions, Func<IDcronClient> client)
+internal sealed class ExpectedJobs(PartitionAlertFacts partitions, Func<IDcronClient> getClient)
 {
     private const int MaxReadsPerEvaluation = 50;
 
     // Editing an upstream job raises no event for its dependents, so poll its time zone.
-    private static readonly TimeSpan ZoneRefreshInterval = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan TimeZoneRefreshInterval = TimeSpan.FromMinutes(1);
 
-    private readonly Dictionary<JobId, JobCache> jobs = [];
+    private readonly Dictionary<JobId, JobCache> cacheByJob = [];
 
-    public IEnumerable<JobId> Names => jobs.Keys;
+    public IEnumerable<JobId> JobIds => cacheByJob.Keys;
 
-    public void Forget(JobId job) => jobs.Remove(job);
+    public void RemoveJob(JobId job) => cacheByJob.Remove(job);
 
     /// <summary>
     /// Creates history reads for jobs that have finished a run since their last read, least recently read first.
@@ -27,8 +27,8 @@ internal sealed class ExpectedJobs(PartitionAlertFacts partitions, Func<IDcronCl
         facts
             .Where(job => job.Definition.Expect is not { StartsWithin: null, RunsAtMost: null, RunsAtLeast: null })
             .Select(job => (Job: job, Known: GetOrAddCache(job.Name)))
-            .Where(x => x.Known.LatestResultAtRead != x.Job.Last.FirstOrDefault())
-            .OrderBy(x => x.Known.ReadAt)
+            .Where(x => x.Known.LatestResultAtHistoryRead != x.Job.LastOutcomes.FirstOrDefault())
+            .OrderBy(x => x.Known.HistoryReadAt)
             .Take(MaxReadsPerEvaluation)
             .Select(x => (Func<CancellationToken, Task>)(cancel => ReadHistoryAsync(x.Job, x.Known, now, cancel)));
 
@@ -36,56 +36,70 @@ internal sealed class ExpectedJobs(PartitionAlertFacts partitions, Func<IDcronCl
     {
         if (job.Definition.Expect == Expectations.None)
         {
-            Forget(job.Name);
+            RemoveJob(job.Name);
             return job;
         }
 
         var known = GetOrAddCache(job.Name);
-        if (ExpectationRules.InheritsZone(job.Definition))
-            job = await WithUpstreamZoneAsync(job, known, now, cancel);
-        if (ExpectationRules.FindLastDeadline(job.Definition, now) is { } deadline && deadline != known.Deadline)
+        if (ExpectationRules.InheritsUpstreamTimeZone(job.Definition))
+            job = await ApplyUpstreamTimeZoneAsync(job, known, now, cancel);
+        if (ExpectationRules.FindLastDeadline(job.Definition, now) is { } deadline && deadline != known.LastSlaDeadline)
         {
-            known.RequiredDueTime = ExpectationRules.FindRequiredDueTime(
+            known.DueTimeRequiredByDeadline = ExpectationRules.FindRequiredDueTime(
                 job,
                 deadline,
                 await ReadUpstreamJobsAsync(job, cancel)
             );
-            known.Deadline = deadline;
+            known.LastSlaDeadline = deadline;
         }
-        var ended = known.LatestResultAtRead == job.Last.FirstOrDefault() ? known.FinishedRuns : [];
-        return job with { RequiredDueTime = known.RequiredDueTime, Runs = [.. ended.UnionBy(job.Runs, run => run.Id)] };
+        var ended = known.LatestResultAtHistoryRead == job.LastOutcomes.FirstOrDefault() ? known.FinishedRuns : [];
+        return job with
+        {
+            RequiredDueTime = known.DueTimeRequiredByDeadline,
+            RunTimings = [.. ended.UnionBy(job.RunTimings, run => run.Id)],
+        };
     }
 
-    private async Task<JobAlertFacts> WithUpstreamZoneAsync(
+    private async Task<JobAlertFacts> ApplyUpstreamTimeZoneAsync(
         JobAlertFacts job,
         JobCache known,
         DateTimeOffset now,
         CancellationToken cancel
     )
     {
-        if (known.ZoneReadAt <= job.UpdatedAt || (now - known.ZoneReadAt).Duration() >= ZoneRefreshInterval)
+        if (known.TimeZoneReadAt <= job.UpdatedAt || (now - known.TimeZoneReadAt).Duration() >= TimeZoneRefreshInterval)
         {
-            known.Zone = ExpectationRules.CommonZone((await ReadUpstreamJobsAsync(job, cancel)).Values);
-            known.ZoneReadAt = now;
+            known.UpstreamTimeZone = ExpectationRules.FindCommonTimeZone(
+                (await ReadUpstreamJobsAsync(job, cancel)).Values
+            );
+            known.TimeZoneReadAt = now;
         }
         return job with
         {
-            Definition = job.Definition with { Expect = job.Definition.Expect with { TimeZone = known.Zone } },
+            Definition = job.Definition with
+            {
+                Expect = job.Definition.Expect with { TimeZone = known.UpstreamTimeZone },
+            },
         };
     }
 
     private JobCache GetOrAddCache(JobId job) =>
-        jobs.TryGetValue(job, out var known) ? known : jobs[job] = new JobCache();
+        cacheByJob.TryGetValue(job, out var known) ? known : cacheByJob[job] = new JobCache();
 
     private async Task ReadHistoryAsync(JobAlertFacts job, JobCache known, DateTimeOffset now, CancellationToken cancel)
     {
-        known.ReadAt = now;
+        known.HistoryReadAt = now;
         // Read extra items: the list begins with open executions, and may contain failures.
-        var page = await client()
-            .ListExecutionsAsync(job.Name, null, job.Runs.Length + (2 * ExpectationRules.MaxBaselineRuns), cancel);
+        var page = await getClient()
+            .ListExecutionsAsync(
+                job.Name,
+                null,
+                job.RunTimings.Length + (2 * ExpectationRules.MaxBaselineRuns),
+                cancel
+            );
         var ended = page.Items.Where(run => run.Outcome is not null && run.BelongsToJobCreatedAt(job.CreatedAt));
         known.FinishedRuns = [.. ended.Select(run => RunTimes.FromExecution(run, job.Definition, now))];
-        known.LatestResultAtRead = job.Last.FirstOrDefault();
+        known.LatestResultAtHistoryRead = job.LastOutcomes.FirstOrDefault();
     }
 
     private async Task<Dictionary<JobId, JobAlertFacts>> ReadUpstreamJobsAsync(
@@ -116,13 +130,13 @@ internal sealed class ExpectedJobs(PartitionAlertFacts partitions, Func<IDcronCl
         public ImmutableArray<RunTimes> FinishedRuns { get; set; } = [];
 
         /// <summary>The job's latest result when <see cref="FinishedRuns"/> was read.</summary>
-        public LastOutcome? LatestResultAtRead { get; set; }
-        public DateTimeOffset ReadAt { get; set; }
-        public string? Zone { get; set; }
+        public LastOutcome? LatestResultAtHistoryRead { get; set; }
+        public DateTimeOffset HistoryReadAt { get; set; }
+        public string? UpstreamTimeZone { get; set; }
 
-        public DateTimeOffset ZoneReadAt { get; set; }
+        public DateTimeOffset TimeZoneReadAt { get; set; }
 
-        public DateTimeOffset? Deadline { get; set; }
-        public DateTimeOffset? RequiredDueTime { get; set; }
+        public DateTimeOffset? LastSlaDeadline { get; set; }
+        public DateTimeOffset? DueTimeRequiredByDeadline { get; set; }
     }
 }

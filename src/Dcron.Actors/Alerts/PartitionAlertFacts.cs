@@ -11,7 +11,7 @@ internal sealed class PartitionAlertFacts(IReadOnlyList<IActorRef> partitions, T
     // Small enough that a scan does not delay due jobs.
     private const int ScanBatchSize = 2000;
 
-    private const int MaxDownstream = 20;
+    private const int MaxDownstreamJobs = 20;
 
     public int PartitionCount => partitions.Count;
 
@@ -20,9 +20,9 @@ internal sealed class PartitionAlertFacts(IReadOnlyList<IActorRef> partitions, T
     {
         var parts = await Task.WhenAll(
             jobs.Distinct()
-                .GroupBy(job => job.PartitionOf(partitions.Count))
+                .GroupBy(job => job.GetPartition(partitions.Count))
                 .Select(part =>
-                    AskAsync(
+                    QueryPartitionAsync(
                         part.Key,
                         (partition, now) =>
                             part.Select(partition.Jobs.Find)
@@ -37,12 +37,12 @@ internal sealed class PartitionAlertFacts(IReadOnlyList<IActorRef> partitions, T
     }
 
     /// <summary>Lists a partition's jobs that have an SLA, or a problem since the given time.</summary>
-    public async Task<List<JobId>> ScanAsync(int index, DateTimeOffset since, CancellationToken cancel)
+    public async Task<List<JobId>> FindJobsToEvaluateAsync(int index, DateTimeOffset since, CancellationToken cancel)
     {
         List<JobId> found = [];
         for (JobId? after = null; ; )
         {
-            var jobs = await AskAsync(
+            var jobs = await QueryPartitionAsync(
                 index,
                 (partition, _) => partition.Jobs.ListAfter(after, ScanBatchSize).ToList(),
                 cancel
@@ -68,21 +68,21 @@ internal sealed class PartitionAlertFacts(IReadOnlyList<IActorRef> partitions, T
     public async Task<IEnumerable<JobId>> FindStuckJobsAsync(CancellationToken cancel)
     {
         var parts = await Task.WhenAll(
-            Enumerable.Range(0, partitions.Count).Select(index => AskAsync(index, FindStuckJobs, cancel))
+            Enumerable.Range(0, partitions.Count).Select(index => QueryPartitionAsync(index, FindStuckJobs, cancel))
         );
         return parts.SelectMany(part => part);
 
         static List<JobId> FindStuckJobs(Partition partition, DateTimeOffset now) =>
             [
-                .. partition.Outcomes.Jobs,
-                .. from started in partition.Started
+                .. partition.OutcomeMonitor.JobsWithProblems,
+                .. from started in partition.AttemptStartTimes
                 where now - started.Value > DefaultDurationLimit.MinLimit
                 let job = partition.Jobs.Find(started.Key.Execution.Job)
-                where job is { Deleted: false } && partition.Quarantine.FaultOf(job.Name) is null
+                where job is { Deleted: false } && partition.Quarantine.GetQuarantineReason(job.Name) is null
                 where
-                    DefaultDurationLimit.WhyExceeded(
+                    DefaultDurationLimit.GetBreachReason(
                         job.Definition,
-                        DurationsOf(job, partition),
+                        GetBaselineDurations(job, partition),
                         now - started.Value,
                         now
                     )
@@ -92,49 +92,52 @@ internal sealed class PartitionAlertFacts(IReadOnlyList<IActorRef> partitions, T
     }
 
     /// <summary>Sends a persisted change of the firing alerts to the affected jobs' partitions.</summary>
-    public void Publish(AlertEntry entry, ImmutableDictionary<string, Watch> watches)
+    public void PublishAlertChanges(AlertEntry entry, ImmutableDictionary<string, Watch> watches)
     {
-        var changed = entry.Watches.Where(watch => watch.IsOfJob).Select(watch => JobId.Of(watch.Key));
-        foreach (var part in changed.GroupBy(job => job.PartitionOf(partitions.Count)))
+        var changed = entry.Watches.Where(watch => watch.IsOfJob).Select(watch => JobId.Parse(watch.Key));
+        foreach (var part in changed.GroupBy(job => job.GetPartition(partitions.Count)))
             partitions[part.Key].Tell(new FiringAlerts(watches, [.. part]));
     }
 
-    public void PublishAll(int index, ImmutableDictionary<string, Watch> watches) =>
+    public void PublishAllFiringAlerts(int index, ImmutableDictionary<string, Watch> watches) =>
         partitions[index].Tell(new FiringAlerts(watches, null));
 
     // Null if the job has its own duration limit, or is a crontab line on a disconnected node, where it may have ended
     // long ago.
-    private static Durations? DurationsOf(JobState job, Partition partition) =>
+    private static Durations? GetBaselineDurations(JobState job, Partition partition) =>
         job.Definition.Expect.RunsAtMost is not null
-        || (job.Definition.IsLocal && job.Open.Any(open => !partition.Crontabs.HasDeclared(open.Attempts[0].Id.Node)))
+        || (
+            job.Definition.IsLocal
+            && job.Open.Any(open => !partition.Crontabs.HasDeclaredLines(open.Attempts[0].Id.Node))
+        )
             ? null
             : job.Counters.Durations;
 
     public static JobAlertFacts CreateFacts(JobState job, Partition partition, DateTimeOffset now)
     {
-        var isQuarantined = partition.Quarantine.FaultOf(job.Name) is not null;
-        var durations = DurationsOf(job, partition);
+        var isQuarantined = partition.Quarantine.GetQuarantineReason(job.Name) is not null;
+        var durations = GetBaselineDurations(job, partition);
         var needsRuns = !isQuarantined && (job.Definition.Expect != Expectations.None || durations is not null);
         return new(job.Definition, job.CreatedAt, job.UpdatedAt, job.Last)
         {
             IsPaused = job.Pause is not null,
             AutomaticPause = job.Pause is { IsAutomatic: true } ? job.Pause : null,
-            ReachesThreshold = job.ConsecutiveFailures >= (job.Definition.Alerts.AfterFailures ?? 1),
-            Open = [.. job.Open.Select(open => open.Id)],
+            HasReachedFailureThreshold = job.ConsecutiveFailures >= (job.Definition.Alerts.AfterFailures ?? 1),
+            OpenExecutionIds = [.. job.Open.Select(open => open.Id)],
             OpenDueTimes = [.. job.Open.Where(open => open.IsScheduled).Select(open => open.Due)],
-            FirstUnreported =
+            FirstUnreportedDueTime =
                 job.Pause is null && !isQuarantined
-                    ? Unreported.FirstDue(job.Definition, job.Cursor, job.UpdatedAt)
+                    ? Unreported.GetFirstUnreportedDueTime(job.Definition, job.Cursor, job.UpdatedAt)
                     : null,
-            Downstream = FindDownstreamJobs(job.Name, partition),
-            Durations = durations,
-            Problem = partition.Outcomes.ProblemOf(job, now),
-            IsSettled = partition.Outcomes.IsSettled,
-            Runs = needsRuns
+            DownstreamJobs = FindDownstreamJobs(job.Name, partition),
+            DurationStatistics = durations,
+            CurrentProblem = partition.OutcomeMonitor.GetCurrentProblem(job, now),
+            IsProblemDetectionComplete = partition.OutcomeMonitor.IsWarmUpOver,
+            RunTimings = needsRuns
                 ?
                 [
                     .. JobViews
-                        .ForOpenExecutions(job, partition, now)
+                        .CreateOpenExecutionViews(job, partition, now)
                         .Where(open => !job.IsOrphan(open.Id))
                         .Select(open => RunTimes.FromExecution(open, job.Definition, now)),
                 ]
@@ -152,12 +155,16 @@ internal sealed class PartitionAlertFacts(IReadOnlyList<IActorRef> partitions, T
                 .. partition
                     .Dependents.GetValueOrDefault(found[i], [])
                     .Except(found)
-                    .Take(MaxDownstream + 1 - found.Count),
+                    .Take(MaxDownstreamJobs + 1 - found.Count),
             ]);
         return [.. found.Skip(1).Select(name => name.Value)];
     }
 
-    private async Task<T> AskAsync<T>(int index, Func<Partition, DateTimeOffset, T> read, CancellationToken cancel)
+    private async Task<T> QueryPartitionAsync<T>(
+        int index,
+        Func<Partition, DateTimeOffset, T> read,
+        CancellationToken cancel
+    )
     {
         Func<IActorRef, object> query = asker => new PartitionQuery(
             (partition, now) => new Answer<T>(read(partition, now)),

@@ -8,8 +8,8 @@ namespace Dcron.Actors.Audit;
 /// Gives API nodes access to the audit store. It runs on every scheduler node at /user/audit, and does not touch the
 /// store until the first request. It is stateless: after a crash, callers resend unanswered requests.
 /// </summary>
-/// <param name="maxAge">The retention period, or zero to keep entries forever.</param>
-public sealed class AuditActor(IAuditStore store, TimeSpan maxAge, TimeProvider clock) : UntypedActor
+/// <param name="retentionPeriod">The retention period, or zero to keep entries forever.</param>
+public sealed class AuditActor(IAuditStore store, TimeSpan retentionPeriod, TimeProvider clock) : UntypedActor
 {
     public const string Name = "audit";
 
@@ -20,7 +20,7 @@ public sealed class AuditActor(IAuditStore store, TimeSpan maxAge, TimeProvider 
     private static readonly TimeSpan TrimInterval = TimeSpan.FromHours(1);
 
     private readonly ILoggingAdapter log = Context.GetLogger();
-    private long? trimmedAt;
+    private long? lastTrimTimestamp;
 
     protected override void OnReceive(object message)
     {
@@ -41,10 +41,13 @@ public sealed class AuditActor(IAuditStore store, TimeSpan maxAge, TimeProvider 
     private void ReplyAndTrimIfDue(Func<Task<AuditAnswer>> work)
     {
         _ = Task.Run(work).PipeTo(Sender, Self, failure: fault => new AuditAnswer([], Failure: fault.Message));
-        if (maxAge == TimeSpan.Zero || (trimmedAt is { } last && clock.GetElapsedTime(last) < TrimInterval))
+        if (
+            retentionPeriod == TimeSpan.Zero
+            || (lastTrimTimestamp is { } last && clock.GetElapsedTime(last) < TrimInterval)
+        )
             return;
-        trimmedAt = clock.GetTimestamp();
-        _ = Task.Run(TrimAsync);
+        lastTrimTimestamp = clock.GetTimestamp();
+        _ = Task.Run(DeleteExpiredEntriesAsync);
     }
 
     private async Task<AuditAnswer> WriteAsync(WriteAudit write)
@@ -71,11 +74,11 @@ public sealed class AuditActor(IAuditStore store, TimeSpan maxAge, TimeProvider 
         return new AuditAnswer([.. page], page.Count < found.Count ? page[^1].Id : next);
     }
 
-    private async Task TrimAsync()
+    private async Task DeleteExpiredEntriesAsync()
     {
         try
         {
-            await store.TrimAsync(clock.GetUtcNow() - maxAge, CancellationToken.None);
+            await store.DeleteOlderThanAsync(clock.GetUtcNow() - retentionPeriod, CancellationToken.None);
         }
         catch (Exception fault)
         {

@@ -7,9 +7,9 @@ namespace Dcron.Actors.Audit;
 /// Sends audit requests to the first scheduler node that responds. Entries that arrive during a write are batched into
 /// the next.
 /// </summary>
-public sealed class AuditLink(Func<IReadOnlyList<ICanTell>> audits, TimeSpan timeout)
+public sealed class AuditLink(Func<IReadOnlyList<ICanTell>> listAuditActors, TimeSpan timeout)
 {
-    private const int MaxBatch = 200;
+    private const int MaxEntriesPerBatch = 200;
 
     private readonly Lock gate = new();
     private Dictionary<string, AuditEntry> pendingEntries = [];
@@ -23,7 +23,7 @@ public sealed class AuditLink(Func<IReadOnlyList<ICanTell>> audits, TimeSpan tim
         lock (gate)
         {
             if (pendingEntries.Count == 0)
-                lastWrite = WriteAfterAsync(lastWrite);
+                lastWrite = FlushAfterPreviousWriteAsync(lastWrite);
             pendingEntries[entry.Id] = entry;
             return lastWrite;
         }
@@ -33,7 +33,7 @@ public sealed class AuditLink(Func<IReadOnlyList<ICanTell>> audits, TimeSpan tim
     public async Task<AuditAnswer> AskAsync(object message, CancellationToken cancel)
     {
         var why = "no scheduler node is up.";
-        foreach (var audit in audits().OrderByDescending(audit => audit.Equals(lastResponder)))
+        foreach (var audit in listAuditActors().OrderByDescending(audit => audit.Equals(lastResponder)))
         {
             try
             {
@@ -55,7 +55,7 @@ public sealed class AuditLink(Func<IReadOnlyList<ICanTell>> audits, TimeSpan tim
         throw new SchedulerUnavailableException($"The audit log is unavailable: {why}");
     }
 
-    private async Task WriteAfterAsync(Task earlier)
+    private async Task FlushAfterPreviousWriteAsync(Task earlier)
     {
         await earlier.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
         Dictionary<string, AuditEntry> taken;
@@ -64,7 +64,7 @@ public sealed class AuditLink(Func<IReadOnlyList<ICanTell>> audits, TimeSpan tim
             taken = pendingEntries;
             pendingEntries = [];
         }
-        foreach (var batch in AuditSize.SplitIntoBatches(taken.Values, MaxBatch))
+        foreach (var batch in AuditSize.SplitIntoBatches(taken.Values, MaxEntriesPerBatch))
             await AskAsync(new WriteAudit([.. batch]), CancellationToken.None);
     }
 }

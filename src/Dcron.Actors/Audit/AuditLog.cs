@@ -15,20 +15,20 @@ public sealed class AuditLog : IAudit, IDisposable
     private const int MaxPendingEntries = 2000;
 
     private readonly AuditLink link;
-    private readonly string node;
+    private readonly string nodeName;
     private readonly TimeProvider clock;
     private readonly ILoggingAdapter log;
     private readonly ITimer retryTimer;
-    private readonly string process = RandomNumberGenerator.GetHexString(8, lowercase: true);
+    private readonly string processToken = RandomNumberGenerator.GetHexString(8, lowercase: true);
     private readonly Lock gate = new();
-    private readonly AuditTally tally = new();
+    private readonly AuditTally repeatedEventCounter = new();
     private readonly Dictionary<string, AuditEntry> pendingEntries = [];
     private uint sequenceNumber;
 
     public AuditLog(AuditLink link, string node, TimeProvider clock, ILoggingAdapter log)
     {
         this.link = link;
-        this.node = node;
+        this.nodeName = node;
         this.clock = clock;
         this.log = log;
         retryTimer = clock.CreateTimer(state => _ = RetryPendingAsync(), null, RetryInterval, RetryInterval);
@@ -36,7 +36,7 @@ public sealed class AuditLog : IAudit, IDisposable
 
     public bool IsEnabled => true;
 
-    public async Task<T> RecordAsync<T>(
+    public async Task<T> RunAuditedChangeAsync<T>(
         AuditEntry asked,
         Func<Task<T>> change,
         Func<AuditEntry, T, AuditEntry> ended,
@@ -57,7 +57,7 @@ public sealed class AuditLog : IAudit, IDisposable
                 fault
             )
             {
-                ChangedNothing = true,
+                WasNeverSent = true,
             };
         }
 
@@ -78,7 +78,7 @@ public sealed class AuditLog : IAudit, IDisposable
     {
         lock (gate)
         {
-            var counted = tally.Add(WithIdAndTimestamp(entry));
+            var counted = repeatedEventCounter.Add(WithIdAndTimestamp(entry));
             if (counted.Count == 1)
                 _ = WriteOrBufferAsync(counted);
             else
@@ -111,9 +111,9 @@ public sealed class AuditLog : IAudit, IDisposable
         var now = clock.Now();
         return AuditSize.Truncate(entry) with
         {
-            Id = $"{AuditEntry.GetIdPrefix(now)}-{process}{Interlocked.Increment(ref sequenceNumber):x8}",
+            Id = $"{AuditEntry.GetIdPrefix(now)}-{processToken}{Interlocked.Increment(ref sequenceNumber):x8}",
             At = now,
-            Node = node,
+            Node = nodeName,
         };
     }
 
@@ -157,6 +157,6 @@ public sealed class AuditLog : IAudit, IDisposable
     private void LogDroppedEntry(AuditEntry entry) =>
         log.Warning(
             "This entry or its outcome may be missing from the audit log: {0}",
-            AuditJson.ToText(entry with { Before = null, After = null })
+            AuditJson.Serialize(entry with { Before = null, After = null })
         );
 }

@@ -12,7 +12,7 @@ public interface IAudit
     /// <param name="ended">Adds the outcome to the entry.</param>
     /// <exception cref="Dcron.Actors.Protocol.SchedulerUnavailableException">The request could not be recorded, so the
     /// change was not made.</exception>
-    Task<T> RecordAsync<T>(
+    Task<T> RunAuditedChangeAsync<T>(
         AuditEntry asked,
         Func<Task<T>> change,
         Func<AuditEntry, T, AuditEntry> ended,

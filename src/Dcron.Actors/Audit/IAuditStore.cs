@@ -17,5 +17,5 @@ public interface IAuditStore : IAsyncDisposable
     /// <param name="before">An exclusive upper bound on the id, or null to start at the newest entry.</param>
     Task<IReadOnlyList<AuditEntry>> ReadAsync(string? thing, string? before, int limit, CancellationToken cancel);
 
-    Task TrimAsync(DateTimeOffset before, CancellationToken cancel);
+    Task DeleteOlderThanAsync(DateTimeOffset before, CancellationToken cancel);
 }

@@ -8,7 +8,7 @@ public sealed class NoAudit : IAudit
 {
     public bool IsEnabled => false;
 
-    public Task<T> RecordAsync<T>(
+    public Task<T> RunAuditedChangeAsync<T>(
         AuditEntry asked,
         Func<Task<T>> change,
         Func<AuditEntry, T, AuditEntry> ended,

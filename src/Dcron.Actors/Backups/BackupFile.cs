@@ -21,20 +21,20 @@ public sealed record BackupFile(
     IReadOnlyList<ReadOnlyMemory<byte>> Pages
 )
 {
-    public static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
+    public static readonly JsonSerializerOptions JsonOptions = new(JsonSerializerDefaults.Web)
     {
         RespectNullableAnnotations = true,
         RespectRequiredConstructorParameters = true,
     };
 
-    private const int Format = 1;
+    private const int CurrentFormatVersion = 1;
     private const int MaxPageBytes = 16 * 1024 * 1024;
 
-    internal static Version ThisRelease { get; } =
+    internal static Version CurrentRelease { get; } =
         Version.Parse(typeof(BackupFile).Assembly.GetName().Version!.ToString(fieldCount: 3));
 
     // Half of the memory, which leaves room for the running node and the restored jobs.
-    private static long MaxPagesBytes => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 2;
+    private static long MaxTotalPageBytes => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 2;
 
     private static WireType PageWireType => WireTable.ByType[typeof(BackupPage)];
 
@@ -44,7 +44,7 @@ public sealed record BackupFile(
         IReadOnlyList<ReadOnlyMemory<byte>> pages
     )
     {
-        var file = new BackupFile(Format, ThisRelease, at, contents, "", pages);
+        var file = new BackupFile(CurrentFormatVersion, CurrentRelease, at, contents, "", pages);
         return file with { Sha256 = file.ComputeChecksum() };
     }
 
@@ -52,7 +52,7 @@ public sealed record BackupFile(
     /// release.</exception>
     public static BackupFile Read(ReadOnlySpan<byte> bytes)
     {
-        var reader = new BackupFileReader(MaxPagesBytes);
+        var reader = new BackupFileReader(MaxTotalPageBytes);
         reader.Append(bytes);
         return reader.Finish();
     }
@@ -61,7 +61,7 @@ public sealed record BackupFile(
     /// <inheritdoc cref="Read"/>
     public static async Task<BackupFile> ReadAsync(Stream stream, CancellationToken cancel)
     {
-        var reader = new BackupFileReader(MaxPagesBytes);
+        var reader = new BackupFileReader(MaxTotalPageBytes);
         var buffer = new byte[64 * 1024];
         while (await stream.ReadAsync(buffer, cancel) is > 0 and var count)
             reader.Append(buffer.AsSpan(0, count));
@@ -75,18 +75,20 @@ public sealed record BackupFile(
         {
             // Reject a newer release even in the same format, because unknown job fields would be dropped silently.
             if (
-                JsonSerializer.Deserialize<Header>(bytes, Json) is { } head
-                && (head.DcronBackup > Format || head.Release > ThisRelease)
+                JsonSerializer.Deserialize<Header>(bytes, JsonOptions) is { } head
+                && (head.DcronBackup > CurrentFormatVersion || head.Release > CurrentRelease)
             )
                 throw new InvalidDataException(
-                    $"The backup was created by a newer Dcron ({head.Release}); this node runs {ThisRelease}. Upgrade the cluster first."
+                    $"The backup was created by a newer Dcron ({head.Release}); this node runs {CurrentRelease}. Upgrade the cluster first."
                 );
-            var file = JsonSerializer.Deserialize<BackupFile>(bytes, Json)! with { Pages = pages };
-            return file.Sha256 == file.ComputeChecksum() ? file : throw DamagedError("its checksum does not match");
+            var file = JsonSerializer.Deserialize<BackupFile>(bytes, JsonOptions)! with { Pages = pages };
+            return file.Sha256 == file.ComputeChecksum()
+                ? file
+                : throw CreateCorruptBackupException("its checksum does not match");
         }
         catch (JsonException e)
         {
-            throw DamagedError($"a field is missing or invalid at {e.Path}");
+            throw CreateCorruptBackupException($"a field is missing or invalid at {e.Path}");
         }
     }
 
@@ -94,7 +96,7 @@ public sealed record BackupFile(
     {
         var bytes = new MemoryStream();
         using (var zip = new ZLibStream(bytes, CompressionLevel.Optimal))
-            zip.Write(PageWireType.Write(page));
+            zip.Write(PageWireType.Serialize(page));
         return bytes.ToArray();
     }
 
@@ -110,7 +112,7 @@ public sealed record BackupFile(
                     using var zip = new ZLibStream(new MemoryStream(page.ToArray()), CompressionMode.Decompress);
                     var length = zip.ReadAtLeast(plain, plain.Length, throwOnEndOfStream: false);
                     return length < plain.Length
-                        ? (BackupPage)PageWireType.Read(plain[..length])
+                        ? (BackupPage)PageWireType.Deserialize(plain[..length])
                         : throw new InvalidDataException("It is too large.");
                 }
                 catch (Exception e)
@@ -124,12 +126,12 @@ public sealed record BackupFile(
         );
     }
 
-    internal static InvalidDataException NotABackupError() =>
+    internal static InvalidDataException CreateNotABackupException() =>
         new(
             "This is not a Dcron backup. Create one with 'dcron backup create'. To load a file from 'dcron export', use 'dcron import'."
         );
 
-    internal static InvalidDataException DamagedError(string how) =>
+    internal static InvalidDataException CreateCorruptBackupException(string how) =>
         new($"The backup is damaged: {how}. Use another copy.");
 
     private string ComputeChecksum()

@@ -13,10 +13,10 @@ internal sealed class BackupRequests(IActorRef scheduler, IDcronClient client, T
 
     // An older scheduler would not respond, or would restore jobs without their state. A newer one may send job fields
     // that this node would drop.
-    public async Task<ClusterView> CheckReleasesAsync(CancellationToken cancel)
+    public async Task<ClusterView> EnsureSchedulersRunSameReleaseAsync(CancellationToken cancel)
     {
-        var cluster = await client.ShowClusterAsync(cancel);
-        var own = BackupFile.ThisRelease.ToString();
+        var cluster = await client.GetClusterStatusAsync(cancel);
+        var own = BackupFile.CurrentRelease.ToString();
         return
             cluster.Members.FirstOrDefault(node => node.Roles.Contains(NodeRoles.Scheduler) && node.Version != own)
                 is { } other

@@ -19,7 +19,7 @@ internal sealed class BackupRestorer(
     TimeProvider clock
 )
 {
-    private const string IncompleteAdvice =
+    private const string IncompleteRestoreAdvice =
         "The restore is incomplete, and all jobs remain paused. Repeat it with the same backup before you resume anything.";
     private const string UnknownOutcomeAdvice =
         "Repeat the restore if 'dcron cluster show' lists its pause or there are no jobs; otherwise it has finished, and jobs may run.";
@@ -37,26 +37,26 @@ internal sealed class BackupRestorer(
             underWay.AddRange(page.UnderWay.Select(id => id.ToString()));
             tokens.AddRange(page.Tokens);
             channels.AddRange(page.Channels);
-            pauseOfAll ??= page.Pauses.FirstOrDefault(pause => pause.Label is null && IsActive(pause));
+            pauseOfAll ??= page.Pauses.FirstOrDefault(pause => pause.Label is null && IsPauseActive(pause));
         }
 
-        var createdAt = Instants.Text(backup.CreatedAt);
+        var createdAt = Instants.Format(backup.CreatedAt);
         var pauseReason =
-            $"the restore of backup {backup.Sha256[..12]} of {createdAt}, {(wish.CatchUp ? "with" : "without")} catch-up, is not finished";
-        await requests.CheckReleasesAsync(cancel);
+            $"the restore of backup {backup.Sha256[..12]} of {createdAt}, {(wish.CatchUpMissedRuns ? "with" : "without")} catch-up, is not finished";
+        await requests.EnsureSchedulersRunSameReleaseAsync(cancel);
         var isResuming = await EnsureEmptyOrResumableAsync(pauseReason, cancel);
         if (tokens.Count > 0)
             await CheckTokenCapacityAsync(tokens, cancel);
 
         SetPause? finalPause = null;
-        if (pauseOfAll is not null && (pauseOfAll.Until is null || !wish.Paused))
+        if (pauseOfAll is not null && (pauseOfAll.Until is null || !wish.KeepJobsPaused))
             finalPause = ToSetPause(pauseOfAll);
-        else if (wish.Paused)
+        else if (wish.KeepJobsPaused)
             finalPause = new SetPause(null, $"restored from the backup of {createdAt}", By: "", Until: null);
         List<string> notes =
         [
             $"Runs due since {createdAt} "
-                + (wish.CatchUp ? "follow each job's misfire policy." : "are recorded as skipped."),
+                + (wish.CatchUpMissedRuns ? "follow each job's misfire policy." : "are recorded as skipped."),
         ];
         if (isResuming)
             notes.Add("This continues an incomplete restore.");
@@ -71,7 +71,7 @@ internal sealed class BackupRestorer(
         if (finalPause is not null)
             notes.Add("All jobs are paused; run 'dcron cluster resume' to resume them.");
         if (!wish.DryRun)
-            notes.AddRange(await WriteBackupAsync(backup, wish, pauseReason, finalPause, cancel));
+            notes.AddRange(await ApplyBackupAsync(backup, wish, pauseReason, finalPause, cancel));
         return new Restored(contents, notes);
     }
 
@@ -85,7 +85,7 @@ internal sealed class BackupRestorer(
             ByAdministrator = pause.ByAdministrator,
         };
 
-    private bool IsActive(PauseRule pause) => !(pause.Until <= clock.Now());
+    private bool IsPauseActive(PauseRule pause) => !(pause.Until <= clock.Now());
 
     /// <returns>True if this resumes an interrupted restore, or false if the cluster is empty.</returns>
     private async Task<bool> EnsureEmptyOrResumableAsync(string pauseReason, CancellationToken cancel)
@@ -122,7 +122,11 @@ internal sealed class BackupRestorer(
     private async Task<List<string>> CheckChannelsAsync(List<ManagedChannel> channels, CancellationToken cancel)
     {
         var present = (await requests.AskAsync<BackupPage>(new ReadBackup(BackupPart.Channels), cancel)).Channels;
-        var (entry, refusal) = ChannelRules.Decide(present, new ChannelCommand.Restore([.. channels]), version: 0);
+        var (entry, refusal) = ChannelRules.EvaluateCommand(
+            present,
+            new ChannelCommand.Restore([.. channels]),
+            version: 0
+        );
         if (refusal.Length > 0)
             throw new BackupRefusedException(refusal);
 
@@ -132,7 +136,11 @@ internal sealed class BackupRestorer(
             notes.Add($"Channels that already exist are left unchanged: {string.Join(", ", kept)}.");
         // List every name instead of a summary, because each channel needs attention.
         if (
-            entry.ApplyTo(present).Where(one => ChannelKey.Open(one, keys) is null).Select(one => one.Name).ToList()
+            entry
+                .ApplyTo(present)
+                .Where(one => ChannelKey.DecryptCredentials(one, keys) is null)
+                .Select(one => one.Name)
+                .ToList()
             is [_, ..] locked
         )
         {
@@ -148,12 +156,14 @@ internal sealed class BackupRestorer(
     private async Task CheckTokenCapacityAsync(List<AccessToken> tokens, CancellationToken cancel)
     {
         var book = TokenState.Empty.Apply(new TokenEntry(await requests.ReadTokensAsync(cancel), []));
-        if (TokenRules.Decide(book, new TokenCommand.Restore([.. tokens]), clock.Now()).Answer.Refusal is { } why)
+        if (
+            TokenRules.DecideCommand(book, new TokenCommand.Restore([.. tokens]), clock.Now()).Answer.Refusal is { } why
+        )
             throw new BackupRefusedException(why);
     }
 
     /// <param name="finalPause">The pause that replaces the restore's own, or null to let jobs run.</param>
-    private async Task<IEnumerable<string>> WriteBackupAsync(
+    private async Task<IEnumerable<string>> ApplyBackupAsync(
         BackupFile backup,
         RestoreRequest request,
         string pauseReason,
@@ -173,7 +183,7 @@ internal sealed class BackupRestorer(
             );
             foreach (var page in backup.ReadPages())
             {
-                await WriteClusterStateAsync(page, cancel);
+                await RestoreClusterStateAsync(page, cancel);
                 kept.AddRange(
                     (
                         await Task.WhenAll(page.Jobs.Select(job => RestoreJobAsync(job, request, cancel)))
@@ -187,7 +197,7 @@ internal sealed class BackupRestorer(
             if ((await requests.ReadPausesAsync(cancel)).Any(pause => pause.Reason == pauseReason))
                 await requests.RetryAsync(() =>
                     finalPause is null
-                        ? client.LiftPauseAsync(PauseRule.AllJobs, cancel)
+                        ? client.RemovePauseAsync(PauseRule.AllJobsRuleId, cancel)
                         : client.PauseJobsAsync(finalPause, cancel)
                 );
             else
@@ -203,14 +213,14 @@ internal sealed class BackupRestorer(
             : notes.Append($"Already present and left unchanged: {NameList.Summarize(kept)}.");
     }
 
-    private async Task WriteClusterStateAsync(BackupPage page, CancellationToken cancel)
+    private async Task RestoreClusterStateAsync(BackupPage page, CancellationToken cancel)
     {
         foreach (var drain in page.Drains)
             await requests.AskAsync<DrainAnswer>(
                 new DrainNode(drain.Node, drain.Reason, drain.By) { At = drain.At },
                 cancel
             );
-        foreach (var pause in page.Pauses.Where(pause => pause.Label is not null && IsActive(pause)))
+        foreach (var pause in page.Pauses.Where(pause => pause.Label is not null && IsPauseActive(pause)))
             await requests.AskAsync<PauseAnswer>(ToSetPause(pause), cancel);
         foreach (var calendar in page.Calendars)
         {
@@ -218,7 +228,9 @@ internal sealed class BackupRestorer(
                 await requests.AskAsync<CalendarReply>(new CalendarCommand.Put(calendar), cancel)
                 is CalendarReply.Refused refused
             )
-                throw new BackupRefusedException($"Calendar '{calendar.Name}': {refused.Reason}. {IncompleteAdvice}");
+                throw new BackupRefusedException(
+                    $"Calendar '{calendar.Name}': {refused.Reason}. {IncompleteRestoreAdvice}"
+                );
         }
 
         if (
@@ -226,12 +238,12 @@ internal sealed class BackupRestorer(
             && await requests.AskAsync<ChannelAnswer>(new ChannelCommand.Restore(page.Channels), cancel)
                 is { Refusal: [_, ..] refusal }
         )
-            throw new BackupRefusedException($"{refusal} {IncompleteAdvice}");
+            throw new BackupRefusedException($"{refusal} {IncompleteRestoreAdvice}");
         if (
             !page.Tokens.IsEmpty
             && (await requests.AskAsync<TokenAnswer>(new TokenCommand.Restore(page.Tokens), cancel)).Refusal is { } why
         )
-            throw new BackupRefusedException($"{why} {IncompleteAdvice}");
+            throw new BackupRefusedException($"{why} {IncompleteRestoreAdvice}");
     }
 
     /// <summary>Restores only the pause of a crontab job that its node has already declared again.</summary>
@@ -253,13 +265,13 @@ internal sealed class BackupRestorer(
     /// <returns>The job's name if it already existed, otherwise null.</returns>
     private async Task<string?> RestoreJobAsync(JobState job, RestoreRequest request, CancellationToken cancel)
     {
-        var put = new JobCommand.Put(job.Definition) { Saved = job, CatchesUp = request.CatchUp };
+        var put = new JobCommand.Put(job.Definition) { Saved = job, CatchesUp = request.CatchUpMissedRuns };
         try
         {
             return await requests.AskAsync<JobReply>(put, cancel) switch
             {
                 JobReply.Refused refused => throw new BackupRefusedException(
-                    $"Job '{job.Name}': {refused.Reason}. {IncompleteAdvice}"
+                    $"Job '{job.Name}': {refused.Reason}. {IncompleteRestoreAdvice}"
                 ),
                 JobReply.Accepted { Change: JobChange.None }
                     when job is { Deleted: false, Definition.Crontab: not null } => await RestoreJobPauseAsync(
@@ -275,7 +287,7 @@ internal sealed class BackupRestorer(
         catch (SchedulerUnavailableException) when (MessageSize.OfMessage(put) > MessageSize.MaxBytes)
         {
             throw new BackupRefusedException(
-                $"Job '{job.Name}' is too large for a message between nodes: send the restore to the node of the active scheduler. {IncompleteAdvice}"
+                $"Job '{job.Name}' is too large for a message between nodes: send the restore to the node of the active scheduler. {IncompleteRestoreAdvice}"
             );
         }
     }

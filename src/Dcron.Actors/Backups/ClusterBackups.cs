@@ -26,7 +26,7 @@ public sealed class ClusterBackups(
 
     public async Task<BackupFile> CreateAsync(CancellationToken cancel)
     {
-        var partitions = (await requests.CheckReleasesAsync(cancel)).Partitions;
+        var partitions = (await requests.EnsureSchedulersRunSameReleaseAsync(cancel)).Partitions;
         var at = clock.Now();
         var contents = new BackupContents();
         var pages = new List<ReadOnlyMemory<byte>>();
@@ -61,8 +61,8 @@ public sealed class ClusterBackups(
                 if (page.Jobs.Length + page.Troubles.Length + page.Channels.Length > 0)
                     pages.Add(BackupFile.Compress(page));
                 contents = contents.AddPage(page);
-                asked = asked with { After = page.Next };
-            } while (asked.After is not null);
+                asked = asked with { AfterJob = page.Next };
+            } while (asked.AfterJob is not null);
         }
     }
 

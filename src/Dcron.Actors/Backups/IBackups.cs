@@ -12,10 +12,10 @@ public interface IBackups
     Task<Restored> RestoreAsync(BackupFile backup, RestoreRequest wish, CancellationToken cancel);
 }
 
-/// <param name="CatchUp">Whether runs due since the backup follow each job's misfire policy instead of being
+/// <param name="CatchUpMissedRuns">Whether runs due since the backup follow each job's misfire policy instead of being
 /// skipped.</param>
 /// <param name="DryRun">Validates the file and the cluster without changing anything.</param>
-public sealed record RestoreRequest(bool CatchUp, bool Paused, bool DryRun);
+public sealed record RestoreRequest(bool CatchUpMissedRuns, bool KeepJobsPaused, bool DryRun);
 
 /// <param name="Notes">Warnings and follow-up steps for the operator.</param>
 public sealed record Restored(BackupContents Contents, IReadOnlyList<string> Notes);

@@ -10,15 +10,15 @@ namespace Dcron.Actors.Changes;
 /// <summary>Stores the <see cref="ChangeHistory"/>; a child of the scheduler. Release 0.2.0 never reads this journal,
 /// so no storage format upgrade is needed. While the actor is down, changes still succeed and the API nodes queue their
 /// records.</summary>
-internal sealed class ChangeActor(long term, Action<IActorRef> subscribe, TimeProvider clock)
+internal sealed class ChangeActor(long term, Action<IActorRef> subscribeToMemberEvents, TimeProvider clock)
     : ClusterStateActor("changes", term, clock)
 {
-    private const int EntryWeight = 2048,
-        MinSnapshotWeight = 1024 * 1024;
+    private const int EntryOverheadBytes = 2048,
+        MinJournalBytesForSnapshot = 1024 * 1024;
 
-    private readonly HashSet<UniqueAddress> oldMembers = [];
+    private readonly HashSet<UniqueAddress> membersWithoutChangeLog = [];
     private ChangeHistory history = new();
-    private long journalWeight;
+    private long journalBytesSinceSnapshot;
 
     // Starts in every term, because a term missing from the journal counts as unrecorded changes.
     public static SchedulerFeature Feature { get; } =
@@ -30,12 +30,12 @@ internal sealed class ChangeActor(long term, Action<IActorRef> subscribe, TimePr
                     Cluster
                         .Get(term.System)
                         .Subscribe(actor, ClusterEvent.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent));
-                return Props.Create(() => new ChangeActor(term.Number, subscribe, term.Clock)).Supervised();
+                return Props.Create(() => new ChangeActor(term.Number, subscribe, term.Clock)).WithBackoffSupervisor();
             },
             message => message is ChangeQuestion
         );
 
-    protected override bool Recover(object entry)
+    protected override bool TryApplyStoredEntry(object entry)
     {
         if (entry is ChangeSnapshot snapshot)
             history = new ChangeHistory(snapshot);
@@ -46,8 +46,8 @@ internal sealed class ChangeActor(long term, Action<IActorRef> subscribe, TimePr
 
     protected override void OnTermEntered()
     {
-        Record(new RecordChanges([], HasGap: history.Term != Term - 1), ActorRefs.Nobody);
-        subscribe(Self);
+        PersistChanges(new RecordChanges([], HasGap: history.Term != Term - 1), ActorRefs.Nobody);
+        subscribeToMemberEvents(Self);
     }
 
     protected override bool TryHandleMessage(object message)
@@ -55,7 +55,7 @@ internal sealed class ChangeActor(long term, Action<IActorRef> subscribe, TimePr
         switch (message)
         {
             case RecordChanges m:
-                Record(m, Sender);
+                PersistChanges(m, Sender);
                 return true;
             case FindChange m:
                 Sender.Tell(history.Find(m, Clock.Now()));
@@ -68,7 +68,7 @@ internal sealed class ChangeActor(long term, Action<IActorRef> subscribe, TimePr
                     new MemberSeen(m.Member.UniqueAddress, m.Member.Roles, m is ClusterEvent.MemberRemoved)
                 );
             case MemberSeen m:
-                TrackOldMember(m);
+                TrackMemberWithoutChangeLog(m);
                 return true;
             default:
                 return false;
@@ -77,37 +77,47 @@ internal sealed class ChangeActor(long term, Action<IActorRef> subscribe, TimePr
 
     private static ChangeAnswer TruncateToMessageSize(ChangeAnswer list) =>
         new(
-            MessageBudget.Take(
+            MessageBudget.TakeWhileFits(
                 list.Changes,
                 change => MessageSize.OfMessage(new ChangeAnswer([change])),
                 MessageSize.MaxBytes
             )
         );
 
-    private void TrackOldMember(MemberSeen member)
+    private void TrackMemberWithoutChangeLog(MemberSeen member)
     {
         if (!member.Roles.Contains(NodeRoles.Api) || NodeRoles.SupportsChangeLog(member.Roles))
             return;
-        if (member.IsRemoved ? oldMembers.Remove(member.Address) : oldMembers.Add(member.Address))
-            Record(new RecordChanges([], HasGap: true), ActorRefs.Nobody);
+        if (
+            member.IsRemoved
+                ? membersWithoutChangeLog.Remove(member.Address)
+                : membersWithoutChangeLog.Add(member.Address)
+        )
+            PersistChanges(new RecordChanges([], HasGap: true), ActorRefs.Nobody);
     }
 
-    private void Record(RecordChanges asked, IActorRef asker) =>
-        Persist(new ChangeEntry(Term, Clock.Now(), asked.Updates, asked.HasGap || oldMembers.Count > 0), entry =>
-        {
-            Apply(entry);
-            asker.Tell(new ChangeAnswer([]));
-            // A snapshot can be megabytes, so wait until the journal that it replaces is at least as large.
-            if (journalWeight < MinSnapshotWeight || journalWeight < history.Bytes)
-                return;
-            journalWeight = 0;
-            SaveState(history.Save());
-        });
+    private void PersistChanges(RecordChanges asked, IActorRef asker) =>
+        Persist(
+            new ChangeEntry(Term, Clock.Now(), asked.Updates, asked.HasGap || membersWithoutChangeLog.Count > 0),
+            entry =>
+            {
+                Apply(entry);
+                asker.Tell(new ChangeAnswer([]));
+                // A snapshot can be megabytes, so wait until the journal that it replaces is at least as large.
+                if (
+                    journalBytesSinceSnapshot < MinJournalBytesForSnapshot
+                    || journalBytesSinceSnapshot < history.TotalBytes
+                )
+                    return;
+                journalBytesSinceSnapshot = 0;
+                SaveStateSnapshot(history.CreateSnapshot());
+            }
+        );
 
     private void Apply(ChangeEntry entry)
     {
         history.Apply(entry);
-        journalWeight += EntryWeight + entry.Updates.Sum(update => update.Bytes);
+        journalBytesSinceSnapshot += EntryOverheadBytes + entry.Updates.Sum(update => update.EstimatedBytes);
     }
 
     internal sealed record MemberSeen(UniqueAddress Address, IReadOnlySet<string> Roles, bool IsRemoved)

@@ -13,20 +13,20 @@ public sealed class ChangeLog(IChangeStore store, TimeProvider clock, ILogger<Ch
     public const int MaxQueuedBytes = 16 * 1024 * 1024;
 
     /// <summary>How long a request waits for its write. After a timeout, none waits until a write succeeds.</summary>
-    public static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(2);
+    public static readonly TimeSpan MaxWriteWait = TimeSpan.FromSeconds(2);
 
-    public static readonly TimeSpan RetryAfter = TimeSpan.FromMilliseconds(500);
+    public static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(500);
     public static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(10);
 
-    private const int MaxBatch = 1000;
+    private const int MaxUpdatesPerBatch = 1000;
 
     private readonly Lock gate = new();
     private readonly Queue<(ChangeUpdate Update, int Bytes, TaskCompletionSource Stored)> queue = new();
     private Task lastWrite = Task.CompletedTask;
     private long queuedBytes;
-    private bool hasGap;
+    private bool hasDiscardedUpdates;
     private bool isSending;
-    private volatile bool isFailing;
+    private volatile bool isStoreFailing;
     private volatile bool isDisposed;
 
     /// <inheritdoc cref="IChangeStore.IsSupported"/>
@@ -38,11 +38,11 @@ public sealed class ChangeLog(IChangeStore store, TimeProvider clock, ILogger<Ch
     public async Task AddAsync(ChangeUpdate update)
     {
         var stored = Enqueue(update);
-        if (isFailing)
+        if (isStoreFailing)
             return;
-        await stored.WaitAsync(MaxWait, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await stored.WaitAsync(MaxWriteWait, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!stored.IsCompleted)
-            isFailing = true;
+            isStoreFailing = true;
     }
 
     /// <summary>Reads the history once it has all of this node's updates.</summary>
@@ -85,15 +85,15 @@ public sealed class ChangeLog(IChangeStore store, TimeProvider clock, ILogger<Ch
 
     private Task Enqueue(ChangeUpdate update)
     {
-        var bytes = update.Bytes;
+        var bytes = update.EstimatedBytes;
         var isSupported = store.IsSupported;
         lock (gate)
         {
             var isKept = isSupported && queuedBytes + bytes <= MaxQueuedBytes;
             if (isKept)
-                Append(update, bytes);
-            else if (!hasGap)
-                MarkGap(isSupported);
+                AppendToQueue(update, bytes);
+            else if (!hasDiscardedUpdates)
+                MarkUpdatesDiscarded(isSupported);
             if (!isSending)
                 _ = Task.Run(SendAllAsync);
             isSending = true;
@@ -101,7 +101,7 @@ public sealed class ChangeLog(IChangeStore store, TimeProvider clock, ILogger<Ch
         }
     }
 
-    private void Append(ChangeUpdate update, int bytes)
+    private void AppendToQueue(ChangeUpdate update, int bytes)
     {
         var stored = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         queue.Enqueue((update, bytes, stored));
@@ -109,9 +109,9 @@ public sealed class ChangeLog(IChangeStore store, TimeProvider clock, ILogger<Ch
         lastWrite = stored.Task;
     }
 
-    private void MarkGap(bool isSupported)
+    private void MarkUpdatesDiscarded(bool isSupported)
     {
-        hasGap = true;
+        hasDiscardedUpdates = true;
         log.LogWarning(
             "Changes are not recorded and cannot be undone, because {Reason}.",
             isSupported ? "the change log is not responding" : "a scheduler node runs release 0.2.0 or earlier"
@@ -120,11 +120,11 @@ public sealed class ChangeLog(IChangeStore store, TimeProvider clock, ILogger<Ch
 
     private async Task SendAllAsync()
     {
-        while (NextBatch() is var (batch, count))
+        while (BuildNextBatch() is var (batch, count))
         {
             if (!await TrySendAsync(batch))
             {
-                await Task.Delay(RetryAfter, clock);
+                await Task.Delay(RetryDelay, clock);
                 continue;
             }
 
@@ -139,20 +139,24 @@ public sealed class ChangeLog(IChangeStore store, TimeProvider clock, ILogger<Ch
 
                 // The gap follows all queued updates, so every batch carries it until the queue is empty.
                 if (batch.HasGap && queue.Count == 0)
-                    hasGap = false;
-                isFailing = false;
+                    hasDiscardedUpdates = false;
+                isStoreFailing = false;
             }
         }
     }
 
-    private (RecordChanges Batch, int Count)? NextBatch()
+    private (RecordChanges Batch, int Count)? BuildNextBatch()
     {
         lock (gate)
         {
-            isSending = !isDisposed && (queue.Count > 0 || hasGap);
+            isSending = !isDisposed && (queue.Count > 0 || hasDiscardedUpdates);
             if (!isSending)
                 return null;
-            var taken = MessageBudget.Take(queue.Take(MaxBatch), queued => queued.Bytes, MessageSize.BatchBytes);
+            var taken = MessageBudget.TakeWhileFits(
+                queue.Take(MaxUpdatesPerBatch),
+                queued => queued.Bytes,
+                MessageSize.TargetBatchBytes
+            );
             // Undo updates are never merged, because one undo's claim could overwrite another's result.
             var groups = taken
                 .Select(queued => queued.Update)
@@ -161,7 +165,7 @@ public sealed class ChangeLog(IChangeStore store, TimeProvider clock, ILogger<Ch
             return (
                 new RecordChanges(
                     [.. groups.Select(group => group.Count() == 1 ? group.First() : Merge(group))],
-                    hasGap
+                    hasDiscardedUpdates
                 ),
                 taken.Length
             );
@@ -181,7 +185,7 @@ public sealed class ChangeLog(IChangeStore store, TimeProvider clock, ILogger<Ch
         {
             if (!isDisposed)
                 log.LogWarning("Could not record changes for undo; retrying. {Reason}", e.Message);
-            isFailing = true;
+            isStoreFailing = true;
             return false;
         }
     }

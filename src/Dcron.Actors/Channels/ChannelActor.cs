@@ -11,24 +11,24 @@ namespace Dcron.Actors.Channels;
 /// collects them from the nodes' confirmations.</summary>
 internal sealed class ChannelActor(
     long term,
-    Func<IReadOnlyList<ChannelNode>> nodes,
-    FormatGate? formats,
+    Func<IReadOnlyList<ChannelNode>> listChannelNodes,
+    FormatGate? formatGate,
     TimeProvider clock
 ) : ClusterStateActor("channels", term, clock)
 {
     public static readonly TimeSpan ConfirmationTimeout = TimeSpan.FromSeconds(3);
 
-    private const int SnapshotEvery = 50;
+    private const int EventsPerSnapshot = 50;
 
     // Resend even without a change, so that a key file copied to one node reaches the others.
-    private static readonly TimeSpan ResendAfter = TimeSpan.FromSeconds(10),
+    private static readonly TimeSpan ResendInterval = TimeSpan.FromSeconds(10),
         CheckInterval = TimeSpan.FromSeconds(1);
 
-    private readonly HashSet<ChannelKey> keys = [];
-    private readonly Dictionary<long, (ChannelsConfirmed State, long At)> confirmed = [];
+    private readonly HashSet<ChannelKey> encryptionKeys = [];
+    private readonly Dictionary<long, (ChannelsConfirmed State, long At)> confirmationsByNodeId = [];
     private readonly List<(IActorRef Asker, ChannelAnswer Answer, long Since)> pendingReplies = [];
     private ImmutableArray<ManagedChannel> channels = [];
-    private bool hasStored;
+    private bool hasPersistedChannels;
     private long version;
 
     public static SchedulerFeature Feature { get; } =
@@ -37,7 +37,9 @@ internal sealed class ChannelActor(
             term =>
             {
                 Func<IReadOnlyList<ChannelNode>> nodes = () => ChannelNode.ListAll(term.System);
-                return Props.Create(() => new ChannelActor(term.Number, nodes, term.Formats, term.Clock)).Supervised();
+                return Props
+                    .Create(() => new ChannelActor(term.Number, nodes, term.StoreFormatGate, term.Clock))
+                    .WithBackoffSupervisor();
             },
             message => message is ChannelCommand or ReadBackup { Part: BackupPart.Channels }
         );
@@ -45,23 +47,26 @@ internal sealed class ChannelActor(
     // Nodes of release 0.2.0 cannot read an update. A scheduler node of that release does not start on a store that has
     // channels.
     private List<ChannelNode> Recipients =>
-        [.. nodes().Where(node => node.ReadsUpdates || (hasStored && node.IsScheduler))];
+        [
+            .. listChannelNodes()
+                .Where(node => node.SupportsChannelUpdates || (hasPersistedChannels && node.IsScheduler)),
+        ];
 
-    protected override bool Recover(object entry)
+    protected override bool TryApplyStoredEntry(object entry)
     {
         if (entry is not ChannelEntry stored)
             return false;
         channels = stored.ApplyTo(channels);
-        hasStored = true;
+        hasPersistedChannels = true;
         return true;
     }
 
     protected override void OnTermEntered()
     {
         version = LastSequenceNr;
-        if (hasStored)
-            SaveState(new ChannelEntry(channels, []));
-        Distribute();
+        if (hasPersistedChannels)
+            SaveStateSnapshot(new ChannelEntry(channels, []));
+        SendChannelUpdates();
     }
 
     protected override bool TryHandleMessage(object message)
@@ -69,22 +74,22 @@ internal sealed class ChannelActor(
         switch (message)
         {
             case ChannelCommand m:
-                CheckFormat(m, Sender);
+                EnsureStoreFormatThenHandle(m, Sender);
                 break;
-            case FormatChecked { Refusal: { } why } m:
-                m.Asker.Tell(new ChannelAnswer(false, why));
+            case FormatChecked { RejectionReason: { } why } m:
+                m.ReplyTo.Tell(new ChannelAnswer(false, why));
                 break;
             case FormatChecked m:
-                HandleCommand(m.Command, m.Asker);
+                HandleCommand(m.Command, m.ReplyTo);
                 break;
             case ChannelsConfirmed m:
-                OnConfirmed(m);
+                HandleConfirmation(m);
                 break;
             case ReadBackup:
                 Sender.Tell(new BackupPage { Channels = channels });
                 break;
             case Wake:
-                Distribute();
+                SendChannelUpdates();
                 break;
             default:
                 return false;
@@ -94,27 +99,32 @@ internal sealed class ChannelActor(
     }
 
     // An invalid request must not upgrade the store, because that rules out a rollback.
-    private void CheckFormat(ChannelCommand command, IActorRef asker)
+    private void EnsureStoreFormatThenHandle(ChannelCommand command, IActorRef asker)
     {
         if (
-            formats is null
-            || hasStored
-            || ChannelRules.Decide(channels, command, version).Entry.Saved is not [var first, ..]
+            formatGate is null
+            || hasPersistedChannels
+            || ChannelRules.EvaluateCommand(channels, command, version).Entry.Saved is not [var first, ..]
         )
             HandleCommand(command, asker);
         else
-            _ = formats
+            _ = formatGate
                 .EnableAsync(StoreFormat.V3)
                 .PipeTo(Self, success: passed => new FormatChecked(
                     command,
                     asker,
-                    passed ? null : ChannelClient.ExplainFormat(first.Name, formats.GetBlockingNodes(StoreFormat.V3))
+                    passed
+                        ? null
+                        : ChannelClient.DescribeBlockedFormatUpgrade(
+                            first.Name,
+                            formatGate.GetBlockingNodes(StoreFormat.V3)
+                        )
                 ));
     }
 
     private void HandleCommand(ChannelCommand command, IActorRef asker)
     {
-        var (entry, refusal) = ChannelRules.Decide(channels, command, LastSequenceNr + 1);
+        var (entry, refusal) = ChannelRules.EvaluateCommand(channels, command, LastSequenceNr + 1);
         if (refusal.Length > 0)
             asker.Tell(new ChannelAnswer(false, refusal));
         else if (entry.IsEmpty)
@@ -122,58 +132,59 @@ internal sealed class ChannelActor(
         else
             Persist(entry, _ =>
             {
-                Recover(entry);
+                TryApplyStoredEntry(entry);
                 version = LastSequenceNr;
-                if (version % SnapshotEvery == 0)
-                    SaveState(new ChannelEntry(channels, []));
+                if (version % EventsPerSnapshot == 0)
+                    SaveStateSnapshot(new ChannelEntry(channels, []));
                 Accept();
             });
 
         void Accept()
         {
             if (command is ChannelCommand.Put put)
-                keys.UnionWith(put.Keys);
+                encryptionKeys.UnionWith(put.Keys);
             pendingReplies.Add((asker, new ChannelAnswer(!entry.IsEmpty, ""), Clock.GetTimestamp()));
-            Distribute();
+            SendChannelUpdates();
         }
     }
 
-    private void OnConfirmed(ChannelsConfirmed state)
+    private void HandleConfirmation(ChannelsConfirmed state)
     {
-        confirmed[state.Recipient] = (state, Clock.GetTimestamp());
-        var known = keys.Count;
-        keys.UnionWith(state.Keys);
-        if (keys.Count > known)
-            Distribute();
+        confirmationsByNodeId[state.Recipient] = (state, Clock.GetTimestamp());
+        var known = encryptionKeys.Count;
+        encryptionKeys.UnionWith(state.Keys);
+        if (encryptionKeys.Count > known)
+            SendChannelUpdates();
         else
-            SendDueReplies(Recipients);
+            SendConfirmedOrTimedOutReplies(Recipients);
     }
 
-    private void Distribute()
+    private void SendChannelUpdates()
     {
         var recipients = Recipients;
-        foreach (var gone in confirmed.Keys.Except(recipients.Select(node => node.Id)).ToList())
-            confirmed.Remove(gone);
+        foreach (var gone in confirmationsByNodeId.Keys.Except(recipients.Select(node => node.Id)).ToList())
+            confirmationsByNodeId.Remove(gone);
         foreach (
             var node in recipients.Where(node =>
-                !IsCurrent(node) || (hasStored && Clock.GetElapsedTime(confirmed[node.Id].At) >= ResendAfter)
+                !IsNodeUpToDate(node)
+                || (hasPersistedChannels && Clock.GetElapsedTime(confirmationsByNodeId[node.Id].At) >= ResendInterval)
             )
         )
-            node.Subscriber.Tell(new ChannelsUpdate(node.Id, Term, version, channels, [.. keys]), Self);
-        SendDueReplies(recipients);
+            node.Subscriber.Tell(new ChannelsUpdate(node.Id, Term, version, channels, [.. encryptionKeys]), Self);
+        SendConfirmedOrTimedOutReplies(recipients);
         Timer.WakeAt(Clock.Now() + CheckInterval);
     }
 
-    private bool IsCurrent(ChannelNode node) =>
-        confirmed.TryGetValue(node.Id, out var last)
+    private bool IsNodeUpToDate(ChannelNode node) =>
+        confirmationsByNodeId.TryGetValue(node.Id, out var last)
         && last.State.Version == version
-        && keys.IsSubsetOf(last.State.Keys);
+        && encryptionKeys.IsSubsetOf(last.State.Keys);
 
-    private void SendDueReplies(List<ChannelNode> recipients)
+    private void SendConfirmedOrTimedOutReplies(List<ChannelNode> recipients)
     {
         ImmutableArray<string> behind =
         [
-            .. recipients.Where(node => !IsCurrent(node)).Select(node => node.Name).Order(StringComparer.Ordinal),
+            .. recipients.Where(node => !IsNodeUpToDate(node)).Select(node => node.Name).Order(StringComparer.Ordinal),
         ];
         foreach (
             var one in pendingReplies.FindAll(one =>
@@ -186,6 +197,6 @@ internal sealed class ChannelActor(
         }
     }
 
-    private sealed record FormatChecked(ChannelCommand Command, IActorRef Asker, string? Refusal)
+    private sealed record FormatChecked(ChannelCommand Command, IActorRef ReplyTo, string? RejectionReason)
         : INoSerializationVerificationNeeded;
 }

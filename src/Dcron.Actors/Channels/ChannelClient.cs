@@ -12,7 +12,7 @@ namespace Dcron.Actors.Channels;
 public interface IChannelClient
 {
     /// <summary>Waits until the node's <see cref="ChannelCopy"/> has had its first update.</summary>
-    Task LoadAsync(CancellationToken cancel);
+    Task WaitUntilLoadedAsync(CancellationToken cancel);
 
     Task<ChannelAnswer> SendAsync(ChannelCommand command, CancellationToken cancel);
 }
@@ -21,21 +21,21 @@ public interface IChannelClient
 public sealed class ChannelClient(
     ActorSystem system,
     IActorRef scheduler,
-    ChannelCopy copy,
+    ChannelCopy channelCopy,
     TimeSpan timeout,
     TimeProvider clock
 ) : IChannelClient
 {
-    private IReadOnlyList<string> UpgradeBlockers =>
+    private IReadOnlyList<string> NodesBlockingFormatUpgrade =>
         FormatGate.FindBlockingNodes(Cluster.Get(system).State.Members.Select(member => member.Roles), StoreFormat.V3);
 
-    public async Task LoadAsync(CancellationToken cancel)
+    public async Task WaitUntilLoadedAsync(CancellationToken cancel)
     {
         try
         {
             // A scheduler of release 0.2.0 sends no updates, so do not wait for one.
-            if (!copy.Loaded.IsCompleted && UpgradeBlockers.Count == 0)
-                await copy.Loaded.WaitAsync(timeout, clock, cancel);
+            if (!channelCopy.FirstUpdateReceived.IsCompleted && NodesBlockingFormatUpgrade.Count == 0)
+                await channelCopy.FirstUpdateReceived.WaitAsync(timeout, clock, cancel);
         }
         catch (TimeoutException e)
         {
@@ -51,10 +51,10 @@ public sealed class ChannelClient(
         // A scheduler of release 0.2.0 cannot deserialize the command.
         if (
             command is ChannelCommand.Put put
-            && copy.Current.Value.Channels.IsEmpty
-            && UpgradeBlockers is { Count: > 0 } holders
+            && channelCopy.Current.Value.Channels.IsEmpty
+            && NodesBlockingFormatUpgrade is { Count: > 0 } holders
         )
-            return new ChannelAnswer(false, ExplainFormat(put.Channel.Name, holders));
+            return new ChannelAnswer(false, DescribeBlockedFormatUpgrade(put.Channel.Name, holders));
         try
         {
             return await scheduler.Ask<ChannelAnswer>(command, timeout + ChannelActor.ConfirmationTimeout, cancel);
@@ -68,6 +68,6 @@ public sealed class ChannelClient(
         }
     }
 
-    internal static string ExplainFormat(string channel, IReadOnlyList<string> holders) =>
-        $"The {FormatGate.ExplainRefusal("channel", channel, "the cluster's store", holders)}. Channels in configuration files work with any format.";
+    internal static string DescribeBlockedFormatUpgrade(string channel, IReadOnlyList<string> holders) =>
+        $"The {FormatGate.ExplainSaveRefusal("channel", channel, "the cluster's store", holders)}. Channels in configuration files work with any format.";
 }

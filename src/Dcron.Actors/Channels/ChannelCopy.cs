@@ -3,7 +3,7 @@ using Dcron.Actors.Primitives;
 namespace Dcron.Actors.Channels;
 
 /// <summary>A snapshot of a node's managed channels and encryption keys.</summary>
-public sealed record ChannelSet(ImmutableArray<ManagedChannel> Channels, ImmutableArray<ChannelKey> Keys);
+public sealed record ChannelSet(ImmutableArray<ManagedChannel> Channels, ImmutableArray<ChannelKey> EncryptionKeys);
 
 /// <summary>
 /// This node's copy of the managed channels, with which it sends notifications even without a scheduler or store.
@@ -13,13 +13,13 @@ public sealed class ChannelCopy
 {
     // The active scheduler resends its update well within this period. Receiving only older updates for longer means
     // that the store was restored.
-    private static readonly TimeSpan RejectOlderUpdatesFor = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan OutdatedUpdateRejectionPeriod = TimeSpan.FromSeconds(30);
 
     private readonly Lock gate = new();
     private readonly ChannelFiles files;
     private readonly TimeProvider clock;
-    private readonly TaskCompletionSource firstUpdate = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private long acceptedAt;
+    private readonly TaskCompletionSource firstUpdateSignal = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private long lastAcceptedUpdateTimestamp;
 
     public ChannelCopy(ChannelFiles files, TimeProvider clock)
     {
@@ -33,48 +33,48 @@ public sealed class ChannelCopy
     /// <summary>
     /// Completes with the first update from a scheduler. Until then, the channels are those of the node's last run.
     /// </summary>
-    public Task Loaded => firstUpdate.Task;
+    public Task FirstUpdateReceived => firstUpdateSignal.Task;
 
     /// <summary>
     /// The update that is in effect. It is set after the subscribers of <see cref="Current"/> have run.
     /// </summary>
-    internal Reloadable<ChannelsUpdate?> Applied { get; } = new(null);
+    internal Reloadable<ChannelsUpdate?> LastAppliedUpdate { get; } = new(null);
 
     public ChannelsConfirmed Apply(ChannelsUpdate update)
     {
         lock (gate)
         {
-            var last = Applied.Value;
+            var last = LastAppliedUpdate.Value;
             var isOutdated =
                 last is not null
                 && (update.Term, update.Version).CompareTo((last.Term, last.Version)) < 0
-                && clock.GetElapsedTime(acceptedAt) < RejectOlderUpdatesFor;
+                && clock.GetElapsedTime(lastAcceptedUpdateTimestamp) < OutdatedUpdateRejectionPeriod;
             var isNew = !isOutdated && (update.Term, update.Version) != (last?.Term, last?.Version);
             var known = Current.Value;
             var onDisk = files.ReadKeys();
-            ImmutableArray<ChannelKey> keys = [.. known.Keys.Union(onDisk).Union(update.Keys)];
+            ImmutableArray<ChannelKey> keys = [.. known.EncryptionKeys.Union(onDisk).Union(update.Keys)];
             files.SaveKeys(keys.Except(onDisk));
             if (isNew)
                 files.SaveChannels(update.Channels);
-            if (isNew || keys.Length > known.Keys.Length)
+            if (isNew || keys.Length > known.EncryptionKeys.Length)
                 Current.Set(new ChannelSet(isNew ? update.Channels : known.Channels, keys));
             if (!isOutdated)
-                acceptedAt = clock.GetTimestamp();
+                lastAcceptedUpdateTimestamp = clock.GetTimestamp();
             if (isNew)
-                Applied.Set(update);
-            firstUpdate.TrySetResult();
-            return new ChannelsConfirmed(update.Recipient, Applied.Value!.Version, keys);
+                LastAppliedUpdate.Set(update);
+            firstUpdateSignal.TrySetResult();
+            return new ChannelsConfirmed(update.Recipient, LastAppliedUpdate.Value!.Version, keys);
         }
     }
 
     /// <summary>The keys, including any that were just copied into the key directory.</summary>
-    public ImmutableArray<ChannelKey> ReadKeys() => [.. Current.Value.Keys.Union(files.ReadKeys())];
+    public ImmutableArray<ChannelKey> ReadKeys() => [.. Current.Value.EncryptionKeys.Union(files.ReadKeys())];
 
     /// <summary>The key for new credentials. The first one is created here, and is on disk before it is used.</summary>
     /// <exception cref="IOException">There is no key, and none can be saved.</exception>
     public ChannelKey GetOrCreateKey()
     {
         lock (gate)
-            return files.ReadKeys().Concat(Current.Value.Keys).FirstOrDefault() ?? files.CreateKey();
+            return files.ReadKeys().Concat(Current.Value.EncryptionKeys).FirstOrDefault() ?? files.CreateKey();
     }
 }

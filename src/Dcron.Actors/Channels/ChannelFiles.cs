@@ -6,11 +6,11 @@ namespace Dcron.Actors.Channels;
 
 /// <summary>A node's key files and its cache of the managed channels, with encrypted credentials. File errors are
 /// logged and never block an alert.</summary>
-public sealed class ChannelFiles(string dataDir, Func<string> keyDir, ILogger log)
+public sealed class ChannelFiles(string dataDir, Func<string> getKeyDirectory, ILogger log)
 {
     private const string KeyExtension = ".key";
 
-    private readonly HashSet<string> logged = [];
+    private readonly HashSet<string> loggedErrors = [];
 
     private static WireType CacheWireType => WireTable.ByType[typeof(ChannelEntry)];
 
@@ -19,7 +19,10 @@ public sealed class ChannelFiles(string dataDir, Func<string> keyDir, ILogger lo
     internal ImmutableArray<ManagedChannel> ReadChannels() =>
         TryFileOperation(
             CachePath,
-            () => File.Exists(CachePath) ? ((ChannelEntry)CacheWireType.Read(File.ReadAllBytes(CachePath))).Saved : [],
+            () =>
+                File.Exists(CachePath)
+                    ? ((ChannelEntry)CacheWireType.Deserialize(File.ReadAllBytes(CachePath))).Saved
+                    : [],
             []
         );
 
@@ -29,7 +32,7 @@ public sealed class ChannelFiles(string dataDir, Func<string> keyDir, ILogger lo
             () =>
             {
                 if (!channels.IsEmpty)
-                    PrivateFile.Write(CachePath, CacheWireType.Write(new ChannelEntry(channels, [])));
+                    PrivateFile.Write(CachePath, CacheWireType.Serialize(new ChannelEntry(channels, [])));
                 else if (File.Exists(CachePath))
                     File.Delete(CachePath);
                 return true;
@@ -40,7 +43,7 @@ public sealed class ChannelFiles(string dataDir, Func<string> keyDir, ILogger lo
     /// <summary>Reads the keys in file name order.</summary>
     internal ImmutableArray<ChannelKey> ReadKeys()
     {
-        var folder = keyDir();
+        var folder = getKeyDirectory();
         var paths = TryFileOperation(
             folder,
             () => Directory.Exists(folder) ? Directory.GetFiles(folder, "*" + KeyExtension) : [],
@@ -59,7 +62,7 @@ public sealed class ChannelFiles(string dataDir, Func<string> keyDir, ILogger lo
     internal void SaveKeys(IEnumerable<ChannelKey> keys)
     {
         foreach (var key in keys)
-            TryFileOperation(keyDir(), () => Save(key), key);
+            TryFileOperation(getKeyDirectory(), () => SaveKey(key), key);
     }
 
     /// <exception cref="IOException">The key cannot be saved.</exception>
@@ -67,7 +70,7 @@ public sealed class ChannelFiles(string dataDir, Func<string> keyDir, ILogger lo
     {
         try
         {
-            return Save(ChannelKey.Create());
+            return SaveKey(ChannelKey.Create());
         }
         catch (UnauthorizedAccessException e)
         {
@@ -82,10 +85,10 @@ public sealed class ChannelFiles(string dataDir, Func<string> keyDir, ILogger lo
                 $"A key must have {ChannelKey.MinLength} to {ChannelKey.MaxLength} characters."
             );
 
-    private ChannelKey Save(ChannelKey key)
+    private ChannelKey SaveKey(ChannelKey key)
     {
-        PrivateFile.CreateFolder(keyDir());
-        PrivateFile.Write(Path.Combine(keyDir(), key.Id + KeyExtension), key.Text + "\n");
+        PrivateFile.CreateFolder(getKeyDirectory());
+        PrivateFile.Write(Path.Combine(getKeyDirectory(), key.Id + KeyExtension), key.Text + "\n");
         return key;
     }
 
@@ -96,11 +99,13 @@ public sealed class ChannelFiles(string dataDir, Func<string> keyDir, ILogger lo
             return use();
         }
         catch (Exception e)
-            when (e is IOException or UnauthorizedAccessException or InvalidDataException || WireType.IsMalformed(e))
+            when (e is IOException or UnauthorizedAccessException or InvalidDataException
+                || WireType.IsMalformedDataError(e)
+            )
         {
             // Log each problem once, because the scheduler repeats its updates.
-            lock (logged)
-                if (logged.Add(path + e.Message))
+            lock (loggedErrors)
+                if (loggedErrors.Add(path + e.Message))
                     log.LogWarning("Cannot use {Path} for managed notification channels: {Reason}", path, e.Message);
             return otherwise;
         }

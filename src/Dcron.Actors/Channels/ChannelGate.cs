@@ -10,33 +10,34 @@ namespace Dcron.Actors.Channels;
 /// Otherwise a new scheduler would fail the pending deliveries of channels that it does not know yet. It has no stored
 /// state.
 /// </summary>
-internal sealed class ChannelGate(long term, Props alerts, ChannelCopy copy) : UntypedActor
+internal sealed class ChannelGate(long term, Props alertActorProps, ChannelCopy channelCopy) : UntypedActor
 {
     // Reached only while the journal is unavailable. Dropping messages is safe, because the alert actor evaluates every
     // job when it starts.
-    private const int MaxHeld = 10_000;
+    private const int MaxBufferedMessages = 10_000;
 
-    private readonly Queue<(object Message, IActorRef Sender)> held = new();
+    private readonly Queue<(object Message, IActorRef Sender)> bufferedMessages = new();
     private IDisposable? subscription;
     private IActorRef? alertActor;
 
-    public static SchedulerFeature Wrap(SchedulerFeature alerts, ChannelCopy copy) =>
+    public static SchedulerFeature WrapAlertsFeature(SchedulerFeature alerts, ChannelCopy copy) =>
         alerts with
         {
-            Create = term =>
+            CreateProps = term =>
             {
-                var inner = alerts.Create(term);
+                var inner = alerts.CreateProps(term);
                 return Props.Create(() => new ChannelGate(term.Number, inner, copy));
             },
             // Accept job events until the first update, because it is unknown whether a channel needs them.
-            Accepts = message =>
-                (copy.Applied.Value is null && message is JobsToEvaluate) || alerts.Accepts?.Invoke(message) == true,
+            AcceptsMessage = message =>
+                (copy.LastAppliedUpdate.Value is null && message is JobsToEvaluate)
+                || alerts.AcceptsMessage?.Invoke(message) == true,
         };
 
     protected override void PreStart()
     {
         var self = Self;
-        subscription = copy.Applied.Subscribe(update =>
+        subscription = channelCopy.LastAppliedUpdate.Subscribe(update =>
         {
             if (update?.Term == term)
                 self.Tell(new Loaded(), ActorRefs.NoSender);
@@ -48,12 +49,12 @@ internal sealed class ChannelGate(long term, Props alerts, ChannelCopy copy) : U
     protected override void OnReceive(object message)
     {
         if (message is Loaded)
-            alertActor ??= Context.ActorOf(alerts, "loaded");
+            alertActor ??= Context.ActorOf(alertActorProps, "loaded");
         else
-            held.Enqueue((message, Sender));
-        if (held.Count > MaxHeld)
-            held.Dequeue();
-        while (alertActor is not null && held.TryDequeue(out var next))
+            bufferedMessages.Enqueue((message, Sender));
+        if (bufferedMessages.Count > MaxBufferedMessages)
+            bufferedMessages.Dequeue();
+        while (alertActor is not null && bufferedMessages.TryDequeue(out var next))
             alertActor.Tell(next.Message, next.Sender);
     }
 

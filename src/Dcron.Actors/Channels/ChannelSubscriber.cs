@@ -8,7 +8,7 @@ namespace Dcron.Actors.Channels;
 /// Passes updates to the node's <see cref="ChannelCopy"/>, and confirms them. One on every scheduler and API node; it
 /// has no state.
 /// </summary>
-public sealed class ChannelSubscriber(ChannelCopy copy) : UntypedActor
+public sealed class ChannelSubscriber(ChannelCopy channelCopy) : UntypedActor
 {
     public const string Name = "channels";
 
@@ -20,7 +20,7 @@ public sealed class ChannelSubscriber(ChannelCopy copy) : UntypedActor
         {
             // Run on the thread pool, because applying the update writes files.
             case ChannelsUpdate m:
-                _ = Task.Run(() => copy.Apply(m)).PipeTo(self, scheduler, failure: e => new Failed(e));
+                _ = Task.Run(() => channelCopy.Apply(m)).PipeTo(self, scheduler, failure: e => new Failed(e));
                 break;
             case ChannelsConfirmed m:
                 scheduler.Tell(m);
@@ -39,7 +39,13 @@ public sealed class ChannelSubscriber(ChannelCopy copy) : UntypedActor
 
 /// <summary>A member that sends notifications, and so needs the channels.</summary>
 /// <param name="Id">The unique id of the member's process.</param>
-internal sealed record ChannelNode(long Id, string Name, bool IsScheduler, bool ReadsUpdates, ICanTell Subscriber)
+internal sealed record ChannelNode(
+    long Id,
+    string Name,
+    bool IsScheduler,
+    bool SupportsChannelUpdates,
+    ICanTell Subscriber
+)
 {
     public static IReadOnlyList<ChannelNode> ListAll(ActorSystem system)
     {
@@ -54,7 +60,7 @@ internal sealed record ChannelNode(long Id, string Name, bool IsScheduler, bool 
             let root = new RootActorPath(isSelf ? system.DeadLetters.Path.Address : member.Address)
             select new ChannelNode(
                 member.UniqueAddress.Uid,
-                NodeRoles.NameOf(member.Roles) ?? member.Address.ToString(),
+                NodeRoles.DecodeName(member.Roles) ?? member.Address.ToString(),
                 member.HasRole(NodeRoles.Scheduler),
                 isSelf || NodeRoles.AllowsFormat(member.Roles, StoreFormat.V3),
                 system.ActorSelection(root / "user" / ChannelSubscriber.Name)

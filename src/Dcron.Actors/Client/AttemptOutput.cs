@@ -9,10 +9,10 @@ namespace Dcron.Actors.Client;
 /// Streams an attempt's output: from its node while it runs, and from the history afterwards. Parts are pulled on
 /// demand, so a slow reader fills no buffer. The scheduler is queried only while neither has the attempt.
 /// </summary>
-/// <param name="find">Returns the current state of an execution, including its output.</param>
+/// <param name="findExecution">Returns the current state of an execution, including its output.</param>
 internal sealed class AttemptOutput(
     IPeers peers,
-    Func<ExecutionId, CancellationToken, Task<ExecutionView?>> find,
+    Func<ExecutionId, CancellationToken, Task<ExecutionView?>> findExecution,
     TimeProvider clock
 )
 {
@@ -24,7 +24,7 @@ internal sealed class AttemptOutput(
     /// <summary>
     /// How long to wait for a finished attempt's history record before assuming that its output was not kept.
     /// </summary>
-    private static readonly TimeSpan RecordTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan HistoryRecordTimeout = TimeSpan.FromSeconds(30);
 
     /// <param name="follow">True to stream until the attempt ends, or false to read only the existing output.</param>
     public async IAsyncEnumerable<OutputPart> ReadAsync(
@@ -38,7 +38,7 @@ internal sealed class AttemptOutput(
         DateTimeOffset? endedSince = null;
         while (true)
         {
-            var read = await AskNodeAsync(new AskOutput(attempt, offset, follow), cancel);
+            var read = await ReadFromNodeAsync(new AskOutput(attempt, offset, follow), cancel);
             if (read.Part is { } part)
             {
                 yield return part;
@@ -52,23 +52,27 @@ internal sealed class AttemptOutput(
             if (read.Here)
                 continue;
 
-            var known = (await find(attempt.Execution, cancel))?.Attempts.FirstOrDefault(a => a.Id == attempt);
+            var known = (await findExecution(attempt.Execution, cancel))?.Attempts.FirstOrDefault(a => a.Id == attempt);
             if (known?.Output is { } recorded)
-                foreach (var kept in RecordedOutput.Read(recorded, known.OutputCut, offset))
+                foreach (var kept in RecordedOutput.Read(recorded, known.TruncatedOutputBytes, offset))
                     yield return kept;
             if (known?.Result is not null)
                 endedSince ??= clock.GetUtcNow();
-            if (!follow || known is null or { Output: not null } || clock.GetUtcNow() - endedSince >= RecordTimeout)
+            if (
+                !follow
+                || known is null or { Output: not null }
+                || clock.GetUtcNow() - endedSince >= HistoryRecordTimeout
+            )
                 yield break;
             await Task.Delay(PollInterval, clock, cancel);
         }
     }
 
-    private async Task<OutputRead> AskNodeAsync(AskOutput query, CancellationToken cancel) =>
+    private async Task<OutputRead> ReadFromNodeAsync(AskOutput query, CancellationToken cancel) =>
         await ClusterRequests.TryAskAsync<OutputRead>(
-            peers.OutputReader(query.Attempt.Node),
+            peers.FindLiveOutputActor(query.Attempt.Node),
             query,
             ReplyTimeout,
             cancel
-        ) ?? OutputRead.Nothing;
+        ) ?? OutputRead.AttemptNotOnNode;
 }

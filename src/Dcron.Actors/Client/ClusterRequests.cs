@@ -32,7 +32,7 @@ internal sealed class ClusterRequests(IActorRef scheduler, IPeers peers, TimeSpa
     public async Task<T> AskHistoryAsync<T>(object message, CancellationToken cancel)
     {
         Exception? lastError = null;
-        foreach (var history in peers.Histories())
+        foreach (var history in peers.GetHistoryActors())
         {
             try
             {

@@ -41,7 +41,7 @@ public sealed class DcronClient(
 
     private AttemptOutput OutputReader => new(peers, FindExecutionAsync, clock);
 
-    private bool HasOlderScheduler => peers.MemberRoles().Any(NodeRoles.IsOlderScheduler);
+    private bool HasOlderScheduler => peers.GetMemberRoles().Any(NodeRoles.IsSchedulerBeforeRelease4);
 
     // Jobs, pauses and calendars
 
@@ -95,31 +95,31 @@ public sealed class DcronClient(
             JobCommand.Put put => WhyFeatureNeedsUpgrade(
                 "job",
                 put.Job.Value,
-                JobFormats.FindFormat3Feature(put.Definition)
+                JobFormats.FindFeatureRequiringFormat3(put.Definition)
             ),
             JobCommand.MarkSucceeded
-                when FormatGate.FindBlockingNodes(peers.MemberRoles(), StoreFormat.V3)
-                    is { Count: > 0 } blockingNodes => FormatGate.ExplainMarkRefusal(blockingNodes),
+                when FormatGate.FindBlockingNodes(peers.GetMemberRoles(), StoreFormat.V3)
+                    is { Count: > 0 } blockingNodes => FormatGate.ExplainMarkSucceededRefusal(blockingNodes),
             _ => null,
         };
 
     // The scheduler checks this too, except in release 0.2.0, which would drop unknown fields and accept the rest.
     private string? WhyFeatureNeedsUpgrade(string kind, string name, string? feature) =>
         feature is not null
-        && FormatGate.FindBlockingNodes(peers.MemberRoles(), StoreFormat.V3) is { Count: > 0 } blockingNodes
-            ? FormatGate.ExplainRefusal(kind, name, feature, blockingNodes)
+        && FormatGate.FindBlockingNodes(peers.GetMemberRoles(), StoreFormat.V3) is { Count: > 0 } blockingNodes
+            ? FormatGate.ExplainSaveRefusal(kind, name, feature, blockingNodes)
             : null;
 
     public Task<PauseAnswer> PauseJobsAsync(SetPause pause, CancellationToken cancel) =>
         SendChangeAsync<PauseAnswer>(pause, cancel);
 
-    public Task<PauseAnswer> LiftPauseAsync(string id, CancellationToken cancel) =>
+    public Task<PauseAnswer> RemovePauseAsync(string id, CancellationToken cancel) =>
         SendChangeAsync<PauseAnswer>(new LiftPause(id), cancel);
 
     public async Task<ImmutableArray<PauseRule>> ListPausesAsync(CancellationToken cancel) =>
         (await requests.AskSchedulerAsync<SchedulerShown>(new ShowScheduler(), cancel)).Pauses;
 
-    public Task<QueueShown> ShowQueueAsync(int limit, CancellationToken cancel) =>
+    public Task<QueueShown> GetQueueAsync(int limit, CancellationToken cancel) =>
         requests.AskSchedulerAsync<QueueShown>(new AskQueue(limit), cancel);
 
     public async Task<JobView?> FindJobAsync(JobId job, CancellationToken cancel) =>
@@ -133,7 +133,10 @@ public sealed class DcronClient(
             }
             : null;
 
-    public async Task<ImmutableArray<EarlierDefinition>?> ListEarlierAsync(JobId job, CancellationToken cancel) =>
+    public async Task<ImmutableArray<EarlierDefinition>?> ListEarlierDefinitionsAsync(
+        JobId job,
+        CancellationToken cancel
+    ) =>
         await requests.AskSchedulerAsync<EarlierFound>(new AskEarlier(job), cancel)
             is { Found: true, Earlier: var earlier }
             ? earlier
@@ -145,7 +148,7 @@ public sealed class DcronClient(
         return new Page<JobView>(listed.Items, listed.More ? listed.Items[^1].Definition.Name.Value : null);
     }
 
-    public async Task<Page<DeletedJob>> ListDeletedAsync(JobId? after, int limit, CancellationToken cancel)
+    public async Task<Page<DeletedJob>> ListDeletedJobsAsync(JobId? after, int limit, CancellationToken cancel)
     {
         var listed = await requests.AskSchedulerAsync<JobsListed>(
             new ListJobs(after, limit) { Deleted = true },
@@ -157,12 +160,12 @@ public sealed class DcronClient(
         );
     }
 
-    public async Task<DeletedJob?> FindDeletedAsync(JobId job, CancellationToken cancel) =>
+    public async Task<DeletedJob?> FindDeletedJobAsync(JobId job, CancellationToken cancel) =>
         (await requests.AskSchedulerAsync<JobFound>(new FindJob(job) { WithDeleted = true }, cancel)).Deleted;
 
     public Task<CalendarReply> SendAsync(CalendarCommand command, CancellationToken cancel) =>
         command is CalendarCommand.Put { Definition: var calendar }
-        && WhyFeatureNeedsUpgrade("calendar", calendar.Name.Value, JobFormats.FindFormat3Feature(calendar))
+        && WhyFeatureNeedsUpgrade("calendar", calendar.Name.Value, JobFormats.FindFeatureRequiringFormat3(calendar))
             is { } reason
             ? Task.FromResult<CalendarReply>(new CalendarReply.Refused(reason))
             : SendChangeAsync<CalendarReply>(command, cancel);
@@ -207,7 +210,7 @@ public sealed class DcronClient(
             await requests.AskHistoryAsync<ExecutionsListed>(new ListExecutions(job, cursor, limit), cancel)
         ).Page;
         var found = await requests.AskSchedulerAsync<JobFound>(new FindJob(job) { WithRuns = true }, cancel);
-        return ExecutionFacts.BuildPage(recorded, found.Job?.Open ?? found.Left, found.Closed, behind, limit);
+        return ExecutionFacts.BuildPage(recorded, found.Job?.OpenExecutions ?? found.Left, found.Closed, behind, limit);
     }
 
     public async Task<DeletedOutput?> DeleteOutputAsync(JobId job, ExecutionId? execution, CancellationToken cancel)
@@ -217,7 +220,7 @@ public sealed class DcronClient(
                 "A scheduler node runs a release that cannot delete output. Upgrade it first."
             );
         var found = await requests.AskSchedulerAsync<JobFound>(new FindJob(job) { WithRuns = true }, cancel);
-        var running = (found.Job?.Open ?? found.Left)
+        var running = (found.Job?.OpenExecutions ?? found.Left)
             .Where(open => open.Attempts.Any(attempt => attempt.StartedAt is not null))
             .Select(open => open.Id)
             .Where(id => id == (execution ?? id))
@@ -244,7 +247,7 @@ public sealed class DcronClient(
             isKnown
             || count > 0
             || !running.IsEmpty
-            || (execution is null && await FindDeletedAsync(job, cancel) is not null);
+            || (execution is null && await FindDeletedJobAsync(job, cancel) is not null);
         return isKnown ? new DeletedOutput(count, running) : null;
     }
 
@@ -276,7 +279,7 @@ public sealed class DcronClient(
         return rest with { Items = matching.AddRange(rest.Items) };
     }
 
-    public async Task<HistoryChart> ChartAsync(
+    public async Task<HistoryChart> GetHistoryChartAsync(
         DateTimeOffset from,
         DateTimeOffset to,
         TimeSpan step,
@@ -290,18 +293,23 @@ public sealed class DcronClient(
         if (projection is not null)
             ask = ask with
             {
-                Except = (await projection.LatestAsync(cancel)).FindUnsettled(job, from, end, ReadChart.MaxExcept),
+                Except = (await projection.GetSyncedWithSchedulerAsync(cancel)).FindOpenOrUnrecorded(
+                    job,
+                    from,
+                    end,
+                    ReadChart.MaxExcludedExecutions
+                ),
             };
         return (await requests.AskHistoryAsync<ChartRead>(ask, cancel)).Chart;
     }
 
-    public async Task<ImmutableArray<JobSummary>?> SummarizeAsync(
+    public async Task<ImmutableArray<JobSummary>?> SummarizeExecutionsAsync(
         DateTimeOffset after,
         DateTimeOffset through,
         CancellationToken cancel
     )
     {
-        foreach (var history in peers.Histories())
+        foreach (var history in peers.GetHistoryActors())
         {
             if (
                 await TryAskNodeAsync<HistoryHealth>(history, AskHistoryHealth.Instance, cancel)
@@ -315,9 +323,9 @@ public sealed class DcronClient(
                 while (await history.Ask<object>(ask, timeout, cancel) is SummaryRead read)
                 {
                     jobs = jobs.AddRange(read.Jobs);
-                    if (read.Next is null)
+                    if (read.NextCursor is null)
                         return jobs;
-                    ask = ask with { Behind = read.Next };
+                    ask = ask with { Behind = read.NextCursor };
                 }
             }
             catch (AskTimeoutException)
@@ -332,8 +340,8 @@ public sealed class DcronClient(
 
     /// <summary>Whether the execution may have attempts that are not recorded yet.</summary>
     private bool MayBeIncomplete(RecordedExecution recorded) =>
-        projection?.Current.IsUnsettled(recorded.Id) == true
-        || recorded.Attempts.Any(a => clock.Now() - a.Result.FinishedAt <= ExecutionFacts.RecordingGrace);
+        projection?.Current.IsOpenOrUnrecorded(recorded.Id) == true
+        || recorded.Attempts.Any(a => clock.Now() - a.Result.FinishedAt <= ExecutionFacts.RecordingGracePeriod);
 
     private async Task<ExecutionView> ConfirmWithSchedulerAsync(RecordedExecution recorded, CancellationToken cancel)
     {
@@ -367,7 +375,7 @@ public sealed class DcronClient(
     {
         var now = clock.Now();
         var late = open.SelectMany(o => o.Attempts)
-            .Where(a => ExecutionViews.IsLate(a, now))
+            .Where(a => ExecutionViews.IsOverdueToStart(a, now))
             .Select(a => a.Id.Node)
             .ToHashSet(StringComparer.Ordinal);
         if (late.Count == 0)
@@ -385,7 +393,7 @@ public sealed class DcronClient(
         return [.. open.Select(o => ExecutionViews.WithWaitReasons(o, nodes, now, reasons))];
 
         async Task<(string Node, string? Reason)> ReadWaitReasonAsync(string node) =>
-            (node, (await TryAskNodeAsync<NodeAttempts>(peers.Executor(node), query, cancel))?.WaitReason);
+            (node, (await TryAskNodeAsync<NodeAttempts>(peers.FindExecutor(node), query, cancel))?.WaitReason);
     }
 
     public async Task<bool> DeleteHistoryAsync(JobId job, CancellationToken cancel)
@@ -422,11 +430,11 @@ public sealed class DcronClient(
         if (await FindCandidatesAsync(job, cancel) is not var (view, candidates))
             return null;
         var now = clock.Now();
-        view = view with { Open = await AddWaitReasonsAsync(view.Open, cancel) };
+        view = view with { OpenExecutions = await AddWaitReasonsAsync(view.OpenExecutions, cancel) };
         var (after, through) = WhyExplainer.GetQueryRange(view, question, now);
         var entries = await BuildAccountingAsync(view, candidates, after, through, cancel);
-        var isQueued = view.Open.SelectMany(o => o.Attempts).Any(a => a.State == AttemptState.Unplaced);
-        var queue = isQueued ? (await ShowQueueAsync(MaxQueued, cancel)).Waiting : [];
+        var isQueued = view.OpenExecutions.SelectMany(o => o.Attempts).Any(a => a.State == AttemptState.Unplaced);
+        var queue = isQueued ? (await GetQueueAsync(MaxQueued, cancel)).Waiting : [];
         var blockers = WhyExplainer.ExplainBlockers(
             view,
             candidates,
@@ -439,11 +447,11 @@ public sealed class DcronClient(
             shown = WhyExplainer.FindNearestEntries(entries, at);
         else if (entries.Length > WhyExplainer.DefaultDueTimeCount && question.From is null)
             shown = entries[^WhyExplainer.DefaultDueTimeCount..];
-        return new WhyAnswer(view, view.Next.IsEmpty ? null : view.Next[0], blockers, entries)
+        return new WhyAnswer(view, view.NextDueTimes.IsEmpty ? null : view.NextDueTimes[0], blockers, entries)
         {
-            At = question.At,
+            RequestedInstant = question.At,
             Entries = shown,
-            NothingDue = question.At is { } asked ? WhyExplainer.ExplainNothingDue(view, entries, asked) : [],
+            NothingDueReasons = question.At is { } asked ? WhyExplainer.ExplainNothingDue(view, entries, asked) : [],
         };
     }
 
@@ -452,7 +460,7 @@ public sealed class DcronClient(
         if (job.Schedule is not AfterSchedule after)
             return [];
         var found = await Task.WhenAll(after.Jobs.Select(parent => FindJobAsync(parent, cancel)));
-        return MissingParentRules.Find(job, parent => found.Any(view => view?.Definition.Name == parent));
+        return MissingParentRules.FindMissingParents(job, parent => found.Any(view => view?.Definition.Name == parent));
     }
 
     private async Task<ImmutableArray<AccountingEntry>> BuildAccountingAsync(
@@ -473,7 +481,7 @@ public sealed class DcronClient(
             cancel
         );
         if (BindCalendars(found) is { } current)
-            job = current with { Open = await AddWaitReasonsAsync(current.Open, cancel) };
+            job = current with { OpenExecutions = await AddWaitReasonsAsync(current.OpenExecutions, cancel) };
         return Accounting.BuildEntries(
             job,
             ExecutionFacts.MergeClosedExecutions(range, found.Closed, from, to),
@@ -520,7 +528,7 @@ public sealed class DcronClient(
 
     // Nodes
 
-    public async Task<ClusterView> ShowClusterAsync(CancellationToken cancel)
+    public async Task<ClusterView> GetClusterStatusAsync(CancellationToken cancel)
     {
         var shown = await requests.AskSchedulerAsync<SchedulerShown>(new ShowScheduler(), cancel);
         return new ClusterView(
@@ -541,11 +549,11 @@ public sealed class DcronClient(
         };
     }
 
-    public async Task<ImmutableArray<HistoryHealth>> CheckHistoryAsync(CancellationToken cancel)
+    public async Task<ImmutableArray<HistoryHealth>> CheckHistoryHealthAsync(CancellationToken cancel)
     {
         // A node does not answer if it is unreachable, or its release does not support this query.
         var answers = peers
-            .Histories()
+            .GetHistoryActors()
             .Select(history =>
                 ClusterRequests.TryAskAsync<HistoryHealth>(history, AskHistoryHealth.Instance, HealthTimeout, cancel)
             );
@@ -555,14 +563,14 @@ public sealed class DcronClient(
     public async Task<ImmutableArray<NodeView>> ListNodesAsync(CancellationToken cancel)
     {
         // Only scheduler nodes know the executors' load. Without one, fall back to this node's own view.
-        foreach (var recipient in peers.Directories().Take(1).Append(directory))
+        foreach (var recipient in peers.GetNodeDirectories().Take(1).Append(directory))
             if (await TryAskNodeAsync<NodesShown>(recipient, new AskNodes(), cancel) is { } shown)
                 return shown.Nodes;
         throw new SchedulerUnavailableException("This node's node directory is not responding; check its log.");
     }
 
-    public Task<NodeAttempts?> ShowAttemptsAsync(string node, CancellationToken cancel) =>
-        TryAskNodeAsync<NodeAttempts>(peers.Executor(node), new AskAttempts(MaxListedAttempts), cancel);
+    public Task<NodeAttempts?> GetNodeAttemptsAsync(string node, CancellationToken cancel) =>
+        TryAskNodeAsync<NodeAttempts>(peers.FindExecutor(node), new AskAttempts(MaxListedAttempts), cancel);
 
     public Task<DrainAnswer> DrainNodeAsync(DrainNode drain, CancellationToken cancel) =>
         requests.AskSchedulerAsync<DrainAnswer>(drain, cancel);
@@ -570,14 +578,14 @@ public sealed class DcronClient(
     public Task<DrainAnswer> UndrainNodeAsync(string node, CancellationToken cancel) =>
         requests.AskSchedulerAsync<DrainAnswer>(new UndrainNode(node), cancel);
 
-    public async Task<ImmutableArray<MembersSeen>> CompareMembersAsync(CancellationToken cancel)
+    public async Task<ImmutableArray<MembersSeen>> GetMembershipViewsAsync(CancellationToken cancel)
     {
         var schedulers = (await ListNodesAsync(cancel)).Where(n => n.Roles.Contains(NodeRoles.Scheduler));
         return [.. await Task.WhenAll(schedulers.Select(n => ReadMembersAsync(n.Name)))];
 
         async Task<MembersSeen> ReadMembersAsync(string node)
         {
-            var shown = await TryAskNodeAsync<NodesShown>(peers.Directory(node), new AskNodes(), cancel);
+            var shown = await TryAskNodeAsync<NodesShown>(peers.FindNodeDirectory(node), new AskNodes(), cancel);
             var statuses = shown?.Nodes.ToImmutableSortedDictionary(
                 n => n.Name,
                 n => n.Status.ToWireName(),
@@ -587,10 +595,11 @@ public sealed class DcronClient(
         }
     }
 
-    public async Task<bool> LeaveAsync(string node, bool rejoin, string why, CancellationToken cancel) =>
-        await TryAskNodeAsync<Departing>(peers.Directory(node), new LeaveCluster(rejoin, why), cancel) is not null;
+    public async Task<bool> RequestNodeLeaveAsync(string node, bool rejoin, string why, CancellationToken cancel) =>
+        await TryAskNodeAsync<Departing>(peers.FindNodeDirectory(node), new LeaveCluster(rejoin, why), cancel)
+            is not null;
 
-    public async Task DownAsync(IReadOnlyCollection<string> nodes, string why, CancellationToken cancel)
+    public async Task DownNodesAsync(IReadOnlyCollection<string> nodes, string why, CancellationToken cancel)
     {
         var down = new DownNodes(nodes, why);
         await directory.Ask<Departing>(down, NodeTimeout, cancel);
@@ -606,7 +615,7 @@ public sealed class DcronClient(
         }
         finally
         {
-            projection?.RecordChange();
+            projection?.RecordLocalChange();
         }
     }
 

@@ -13,25 +13,25 @@ public interface IDcronClient
     /// <summary>Pauses every job that has a label, or all jobs.</summary>
     Task<PauseAnswer> PauseJobsAsync(SetPause pause, CancellationToken cancel);
 
-    Task<PauseAnswer> LiftPauseAsync(string id, CancellationToken cancel);
+    Task<PauseAnswer> RemovePauseAsync(string id, CancellationToken cancel);
 
     /// <summary>Lists label and cluster-wide pauses, in request order.</summary>
     Task<ImmutableArray<PauseRule>> ListPausesAsync(CancellationToken cancel);
 
     /// <summary>Returns the concurrency limits and the first executions waiting for a slot.</summary>
-    Task<QueueShown> ShowQueueAsync(int limit, CancellationToken cancel);
+    Task<QueueShown> GetQueueAsync(int limit, CancellationToken cancel);
 
     /// <summary>Returns the job with its calendars applied, or null if it does not exist.</summary>
     Task<JobView?> FindJobAsync(JobId job, CancellationToken cancel);
 
     /// <summary>Lists a job's retained earlier definitions, newest first. Null if the job does not exist.</summary>
-    Task<ImmutableArray<EarlierDefinition>?> ListEarlierAsync(JobId job, CancellationToken cancel);
+    Task<ImmutableArray<EarlierDefinition>?> ListEarlierDefinitionsAsync(JobId job, CancellationToken cancel);
 
     /// <summary>Lists restorable deleted jobs by name, each with only its last definition.</summary>
-    Task<Page<DeletedJob>> ListDeletedAsync(JobId? after, int limit, CancellationToken cancel);
+    Task<Page<DeletedJob>> ListDeletedJobsAsync(JobId? after, int limit, CancellationToken cancel);
 
     /// <summary>Returns a deleted job with all its retained data, or null if it cannot be restored.</summary>
-    Task<DeletedJob?> FindDeletedAsync(JobId job, CancellationToken cancel);
+    Task<DeletedJob?> FindDeletedJobAsync(JobId job, CancellationToken cancel);
 
     /// <summary>Lists jobs by name, starting after <paramref name="after"/>, or from the first if it is null.</summary>
     Task<Page<JobView>> ListJobsAsync(JobId? after, int limit, CancellationToken cancel);
@@ -53,7 +53,7 @@ public interface IDcronClient
     /// <summary>Counts finished executions by due time, in steps of whole seconds. A null job means all jobs.</summary>
     /// <exception cref="ArgumentException">There would be no step, or more than
     /// <see cref="HistoryChart.MaxSteps"/>.</exception>
-    Task<HistoryChart> ChartAsync(
+    Task<HistoryChart> GetHistoryChartAsync(
         DateTimeOffset from,
         DateTimeOffset to,
         TimeSpan step,
@@ -101,7 +101,7 @@ public interface IDcronClient
     /// Summarizes the recorded executions of all jobs in a time range, in no particular order and without open
     /// executions. Null if no history node can answer, in which case jobs must be read one by one.
     /// </summary>
-    Task<ImmutableArray<JobSummary>?> SummarizeAsync(
+    Task<ImmutableArray<JobSummary>?> SummarizeExecutionsAsync(
         DateTimeOffset after,
         DateTimeOffset through,
         CancellationToken cancel
@@ -128,30 +128,30 @@ public interface IDcronClient
     /// <exception cref="TooManyDueTimesException">The range has too many due times.</exception>
     Task<BackfillPlan?> PlanBackfillAsync(JobId job, DateTimeOffset from, DateTimeOffset to, CancellationToken cancel);
 
-    Task<ClusterView> ShowClusterAsync(CancellationToken cancel);
+    Task<ClusterView> GetClusterStatusAsync(CancellationToken cancel);
 
     /// <summary>Returns the history health of each scheduler node that responds in time.</summary>
-    Task<ImmutableArray<HistoryHealth>> CheckHistoryAsync(CancellationToken cancel);
+    Task<ImmutableArray<HistoryHealth>> CheckHistoryHealthAsync(CancellationToken cancel);
 
     /// <summary>Lists nodes by name, as the queried node sees them. Works without an active scheduler.</summary>
     Task<ImmutableArray<NodeView>> ListNodesAsync(CancellationToken cancel);
 
     /// <summary>Returns each scheduler node's view of the members.</summary>
-    Task<ImmutableArray<MembersSeen>> CompareMembersAsync(CancellationToken cancel);
+    Task<ImmutableArray<MembersSeen>> GetMembershipViewsAsync(CancellationToken cancel);
 
     /// <summary>
     /// Makes a node leave the cluster gracefully. With <paramref name="rejoin"/>, it restarts immediately as the
     /// youngest member. False if it does not respond.
     /// </summary>
-    Task<bool> LeaveAsync(string node, bool rejoin, string why, CancellationToken cancel);
+    Task<bool> RequestNodeLeaveAsync(string node, bool rejoin, string why, CancellationToken cancel);
 
     /// <summary>Their running attempts are lost, and their planned attempts move to other nodes.</summary>
-    Task DownAsync(IReadOnlyCollection<string> nodes, string why, CancellationToken cancel);
+    Task DownNodesAsync(IReadOnlyCollection<string> nodes, string why, CancellationToken cancel);
 
     /// <summary>
     /// Asks a node for its running, queued and armed attempts. Null if it has no executor or does not respond.
     /// </summary>
-    Task<NodeAttempts?> ShowAttemptsAsync(string node, CancellationToken cancel);
+    Task<NodeAttempts?> GetNodeAttemptsAsync(string node, CancellationToken cancel);
 
     /// <summary>Drains a node: it finishes its running attempts and gets no new ones, even after a restart.</summary>
     Task<DrainAnswer> DrainNodeAsync(DrainNode drain, CancellationToken cancel);

@@ -4,35 +4,38 @@ namespace Dcron.Actors.ClusterState;
 /// Tracks which partitions have yet to record the latest version of a cluster-wide rule, when to resend it, and which
 /// requests wait for all of them.
 /// </summary>
-internal sealed class Acknowledgements(int partitions)
+internal sealed class Acknowledgements(int partitionCount)
 {
     private static readonly TimeSpan ResendInterval = TimeSpan.FromSeconds(2);
 
-    private readonly Dictionary<int, DateTimeOffset> resendAt = [];
+    private readonly Dictionary<int, DateTimeOffset> resendAtByPartition = [];
     private readonly List<Waiter> waiters = [];
-    private long version;
+    private long latestVersion;
 
     /// <summary>The time of the next resend, or null if all partitions have recorded the latest version.</summary>
-    public DateTimeOffset? NextResendAt => resendAt.Count == 0 ? null : resendAt.Values.Min();
+    public DateTimeOffset? NextResendAt => resendAtByPartition.Count == 0 ? null : resendAtByPartition.Values.Min();
 
     /// <summary>Includes partitions that already recorded this version, because their revocations may still be
     /// unconfirmed.</summary>
-    public void RequestFromAll(long latest)
+    public void RequestFromAllPartitions(long latest)
     {
-        version = latest;
-        for (var i = 0; i < partitions; i++)
-            RequestFrom(i);
+        latestVersion = latest;
+        for (var i = 0; i < partitionCount; i++)
+            RequestFromPartition(i);
     }
 
     /// <summary>Requests an acknowledgement from a restarted partition, which has lost earlier requests.</summary>
-    public void RequestFrom(int partition) => resendAt[partition] = DateTimeOffset.MinValue;
+    public void RequestFromPartition(int partition) => resendAtByPartition[partition] = DateTimeOffset.MinValue;
 
     /// <summary>Returns the partitions to send to now, either for the first time or after a timeout.</summary>
-    public IReadOnlyList<int> TakeDue(DateTimeOffset now)
+    public IReadOnlyList<int> TakePartitionsDueForSend(DateTimeOffset now)
     {
-        List<int> due = [.. resendAt.Where(t => now.HasReached(t.Value, ResendInterval)).Select(t => t.Key).Order()];
+        List<int> due =
+        [
+            .. resendAtByPartition.Where(t => now.HasReached(t.Value, ResendInterval)).Select(t => t.Key).Order(),
+        ];
         foreach (var partition in due)
-            resendAt[partition] = now + ResendInterval;
+            resendAtByPartition[partition] = now + ResendInterval;
         return due;
     }
 
@@ -42,18 +45,18 @@ internal sealed class Acknowledgements(int partitions)
     /// </summary>
     public void WhenAllAcknowledged(Action<ImmutableArray<string>> answer)
     {
-        if (resendAt.Count == 0)
+        if (resendAtByPartition.Count == 0)
             answer([]);
         else
-            waiters.Add(new Waiter(version, [.. resendAt.Keys], answer));
+            waiters.Add(new Waiter(latestVersion, [.. resendAtByPartition.Keys], answer));
     }
 
     /// <summary>Records a partition's acknowledgement of a version.</summary>
     /// <param name="unreached">Nodes that did not confirm the resulting orders in time.</param>
     public void Acknowledge(int partition, long recorded, IReadOnlyList<string> unreached)
     {
-        if (recorded >= version)
-            resendAt.Remove(partition);
+        if (recorded >= latestVersion)
+            resendAtByPartition.Remove(partition);
         var over = waiters.Where(w => w.Acknowledge(partition, recorded, unreached)).ToList();
         waiters.RemoveAll(over.Contains);
         // Run the callbacks last, because one may start the next change.
@@ -61,19 +64,23 @@ internal sealed class Acknowledgements(int partitions)
             one.Complete();
     }
 
-    private sealed class Waiter(long version, HashSet<int> missing, Action<ImmutableArray<string>> answer)
+    private sealed class Waiter(
+        long awaitedVersion,
+        HashSet<int> pendingPartitions,
+        Action<ImmutableArray<string>> onAllAcknowledged
+    )
     {
-        private readonly SortedSet<string> unreachedNodes = new(StringComparer.Ordinal);
+        private readonly SortedSet<string> unconfirmedNodes = new(StringComparer.Ordinal);
 
-        public void Complete() => answer([.. unreachedNodes]);
+        public void Complete() => onAllAcknowledged([.. unconfirmedNodes]);
 
         /// <summary>Returns true if this was the last missing acknowledgement.</summary>
         public bool Acknowledge(int partition, long recorded, IReadOnlyList<string> unreached)
         {
-            if (recorded < version || !missing.Remove(partition))
+            if (recorded < awaitedVersion || !pendingPartitions.Remove(partition))
                 return false;
-            unreachedNodes.UnionWith(unreached);
-            return missing.Count == 0;
+            unconfirmedNodes.UnionWith(unreached);
+            return pendingPartitions.Count == 0;
         }
     }
 }

@@ -12,10 +12,14 @@ namespace Dcron.Actors.ClusterState;
 /// partition's.
 /// </summary>
 /// <param name="stateName">The persistence id, which is also used in log messages.</param>
-/// <param name="factsFrom">The scheduler, for an actor that needs <see cref="Facts"/>. It waits for them before
+/// <param name="schedulerFactsSource">The scheduler, for an actor that needs <see cref="Facts"/>. It waits for them before
 /// <see cref="OnTermEntered"/>.</param>
-internal abstract class ClusterStateActor(string stateName, long term, TimeProvider clock, IActorRef? factsFrom = null)
-    : UntypedPersistentActor
+internal abstract class ClusterStateActor(
+    string stateName,
+    long term,
+    TimeProvider clock,
+    IActorRef? schedulerFactsSource = null
+) : UntypedPersistentActor
 {
     private SchedulerFacts? facts;
 
@@ -38,7 +42,7 @@ internal abstract class ClusterStateActor(string stateName, long term, TimeProvi
     protected abstract void OnTermEntered();
 
     /// <summary>Applies a journal entry or snapshot. Returns false for an unknown type.</summary>
-    protected abstract bool Recover(object entry);
+    protected abstract bool TryApplyStoredEntry(object entry);
 
     /// <summary>Returns false if the message is not handled.</summary>
     protected abstract bool TryHandleMessage(object message);
@@ -65,18 +69,18 @@ internal abstract class ClusterStateActor(string stateName, long term, TimeProvi
         switch (message)
         {
             case TermEntered entered when entered.Term > term:
-                throw TermEndedError(entered.Term);
+                throw CreateTermEndedException(entered.Term);
             case TermEntered:
                 break;
             case RecoveryCompleted:
-                Persist(new TermEntered(term), _ => EnterOrAwaitFacts());
+                Persist(new TermEntered(term), _ => EnterTermOrSubscribeToFacts());
                 break;
             case SnapshotOffer { Snapshot: ClusterStateSnapshot { Term: var taken } } when taken > term:
-                throw TermEndedError(taken);
-            case SnapshotOffer { Snapshot: ClusterStateSnapshot { State: var state } } when Recover(state):
+                throw CreateTermEndedException(taken);
+            case SnapshotOffer { Snapshot: ClusterStateSnapshot { State: var state } } when TryApplyStoredEntry(state):
                 break;
             default:
-                if (!Recover(message))
+                if (!TryApplyStoredEntry(message))
                     throw new InvalidOperationException(
                         $"Cluster state ({stateName}): unknown journal entry {message.GetType().FullName}. Was it written by a newer version?"
                     );
@@ -84,17 +88,17 @@ internal abstract class ClusterStateActor(string stateName, long term, TimeProvi
         }
     }
 
-    private void EnterOrAwaitFacts()
+    private void EnterTermOrSubscribeToFacts()
     {
-        if (factsFrom is null)
+        if (schedulerFactsSource is null)
             OnTermEntered();
         else
-            factsFrom.Tell(new SubscribeToFacts());
+            schedulerFactsSource.Tell(new SubscribeToFacts());
     }
 
-    protected void SaveState(object state) => SaveSnapshot(new ClusterStateSnapshot(term, state));
+    protected void SaveStateSnapshot(object state) => SaveSnapshot(new ClusterStateSnapshot(term, state));
 
-    private InvalidOperationException TermEndedError(long present) =>
+    private InvalidOperationException CreateTermEndedException(long present) =>
         new($"Cluster state ({stateName}) belongs to term {present}; this scheduler's term {term} has ended.");
 
     // Only the latest snapshot is kept: it is small and holds the entire state.
@@ -110,7 +114,7 @@ internal abstract class ClusterStateActor(string stateName, long term, TimeProvi
             case SchedulerFacts m:
                 facts = m;
                 break;
-            case var _ when factsFrom is not null && facts is null:
+            case var _ when schedulerFactsSource is not null && facts is null:
                 Stash.Stash();
                 break;
             case SaveSnapshotSuccess m:

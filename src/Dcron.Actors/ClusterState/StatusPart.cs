@@ -7,6 +7,6 @@ namespace Dcron.Actors.ClusterState;
 /// Feature to scheduler: the feature's part of the scheduler status, valid until it sends the next. The scheduler
 /// caches it, so that a recovering or stuck feature cannot delay the status.
 /// </summary>
-/// <param name="AddTo">It runs in the scheduler, so it must capture only immutable values.</param>
-internal sealed record StatusPart(string Feature, Func<SchedulerShown, SchedulerShown> AddTo)
+/// <param name="AddToStatus">It runs in the scheduler, so it must capture only immutable values.</param>
+internal sealed record StatusPart(string FeatureName, Func<SchedulerShown, SchedulerShown> AddToStatus)
     : INoSerializationVerificationNeeded;

@@ -9,23 +9,23 @@ namespace Dcron.Actors.Crontabs;
 /// The node's side of the crontab exchange with the scheduler: decides when and what to report. It uses no clock or
 /// I/O, and is not thread-safe.
 /// </summary>
-/// <param name="firstNumber">Higher than any report of an earlier planner in this process.</param>
-internal sealed class CrontabSync(string host, long firstNumber)
+/// <param name="initialReportNumber">Higher than any report of an earlier planner in this process.</param>
+internal sealed class CrontabSync(string host, long initialReportNumber)
 {
     private static readonly TimeSpan ResendTimeout = (2 * CrontabExchange.Timeout) + TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan RetryAfter = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan Heartbeat = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(30);
 
-    private long number = firstNumber;
+    private long lastReportNumber = initialReportNumber;
     private SchedulerSession? session;
-    private PendingReport? inFlight;
-    private DateTimeOffset sentAt;
-    private TimeSpan wait;
+    private PendingReport? reportInFlight;
+    private DateTimeOffset lastReportSentAt;
+    private TimeSpan nextReportDelay;
     private bool hasChanges;
-    private bool mustDeclare;
+    private bool mustSendDeclaration;
 
     /// <summary>The scheduler has recorded all outbox entries up to and including this one.</summary>
-    public long RecordedThrough { get; private set; }
+    public long LastAcknowledgedOutboxEntry { get; private set; }
 
     /// <summary>Whether this node has received its pauses and duplicates from the scheduler.</summary>
     public bool HasSynced { get; private set; }
@@ -38,17 +38,17 @@ internal sealed class CrontabSync(string host, long firstNumber)
     public void MarkChanged(bool linesChanged = false)
     {
         hasChanges = true;
-        mustDeclare = mustDeclare || linesChanged;
+        mustSendDeclaration = mustSendDeclaration || linesChanged;
     }
 
-    public bool IsDue(SchedulerSession? current, DateTimeOffset now)
+    public bool IsReportDue(SchedulerSession? current, DateTimeOffset now)
     {
         if (current is null)
             return false;
         if (!ReferenceEquals(current, session))
             return true;
-        var delay = hasChanges || inFlight is not null ? wait : Heartbeat;
-        return now.HasReached(sentAt + delay, Heartbeat);
+        var delay = hasChanges || reportInFlight is not null ? nextReportDelay : HeartbeatInterval;
+        return now.HasReached(lastReportSentAt + delay, HeartbeatInterval);
     }
 
     /// <param name="head">The oldest results, read after the planner's last round was saved.</param>
@@ -61,35 +61,45 @@ internal sealed class CrontabSync(string host, long firstNumber)
         DateTimeOffset now
     )
     {
-        var declares = mustDeclare || inFlight is { Declares: true } || !ReferenceEquals(current, session);
+        var declares =
+            mustSendDeclaration
+            || reportInFlight is { IncludesDeclaration: true }
+            || !ReferenceEquals(current, session);
         var declaration = declares
-            ? new CrontabDeclaration(host, planner.Declare(GetOldestUnreportedTime(head.Results, planner)))
+            ? new CrontabDeclaration(host, planner.DeclareLines(GetOldestUnreportedTime(head.Results, planner)))
             {
-                Inactive = planner.Inactive,
+                Inactive = planner.InactiveLines,
             }
             : null;
         // The declaration and the results together might not fit in a message.
-        if (declares && head.Bytes > MessageSize.BatchBytes)
-            head = new OutboxHead(LocalResults.None, RecordedThrough, 0, IsAll: false);
+        if (declares && head.Bytes > MessageSize.TargetBatchBytes)
+            head = new OutboxHead(LocalResults.None, LastAcknowledgedOutboxEntry, 0, IncludesAllEntries: false);
         session = current;
-        inFlight = new PendingReport(++number, head.Through, declares);
-        sentAt = now;
-        wait = ResendTimeout;
-        hasChanges = !head.IsAll;
-        mustDeclare = false;
+        reportInFlight = new PendingReport(++lastReportNumber, head.LastEntryNumber, declares);
+        lastReportSentAt = now;
+        nextReportDelay = ResendTimeout;
+        hasChanges = !head.IncludesAllEntries;
+        mustSendDeclaration = false;
         FailingSince ??= now;
-        var results = head.IsAll
+        var results = head.IncludesAllEntries
             ? head.Results with
             {
-                Runs = head.Results.Runs.AddRange(planner.Unfinished),
+                Runs = head.Results.Runs.AddRange(planner.UnfinishedRuns),
             }
             : head.Results;
-        return new CrontabReport(current.Term, current.Process, current.Number, number, planner.Now, results)
+        return new CrontabReport(
+            current.Term,
+            current.ExecutorIncarnation,
+            current.Number,
+            lastReportNumber,
+            planner.Now,
+            results
+        )
         {
             Declaration = declaration,
-            IsComplete = head.IsAll,
+            IsComplete = head.IncludesAllEntries,
             IsClockSetBack = planner.IsClockSetBack,
-            Paused = isSaved ? planner.Paused : [],
+            Paused = isSaved ? planner.PausedJobs : [],
         };
     }
 
@@ -99,24 +109,24 @@ internal sealed class CrontabSync(string host, long firstNumber)
     public bool FilterMessage(object message)
     {
         if (message is CrontabOrders orders)
-            return AcceptOrders(orders);
+            return TryAcceptSchedulerReply(orders);
         MarkChanged(linesChanged: message is WatchedCrontabs);
         return message is not Order.SyncCrontabs;
     }
 
-    private bool AcceptOrders(CrontabOrders orders)
+    private bool TryAcceptSchedulerReply(CrontabOrders orders)
     {
-        if (inFlight is not { } flight || flight.Number != orders.Number)
+        if (reportInFlight is not { } flight || flight.Number != orders.Number)
             return false;
         var mustRetry = !orders.IsRecorded || orders.IsProvisional;
-        inFlight = null;
+        reportInFlight = null;
         Problems = orders.Problems;
-        wait = mustRetry ? RetryAfter : TimeSpan.Zero;
+        nextReportDelay = mustRetry ? RetryDelay : TimeSpan.Zero;
         if (mustRetry)
             MarkChanged(linesChanged: orders.IsRejected);
         if (orders.IsRecorded)
         {
-            RecordedThrough = Math.Max(RecordedThrough, flight.Through);
+            LastAcknowledgedOutboxEntry = Math.Max(LastAcknowledgedOutboxEntry, flight.LastOutboxEntry);
             FailingSince = null;
         }
         HasSynced |= orders is { IsRejected: false, IsProvisional: false };
@@ -125,7 +135,7 @@ internal sealed class CrontabSync(string host, long firstNumber)
 
     private static DateTimeOffset GetOldestUnreportedTime(LocalResults results, LocalPlanner planner) =>
         results
-            .Runs.Concat(planner.Unfinished)
+            .Runs.Concat(planner.UnfinishedRuns)
             .Select(run => run.Execution.Id)
             .Concat(results.Records.Select(record => record.Id.Execution))
             .Select(id => id.Due.AddSeconds(-1))
@@ -133,5 +143,5 @@ internal sealed class CrontabSync(string host, long firstNumber)
             .Append(planner.Now)
             .Min();
 
-    private sealed record PendingReport(long Number, long Through, bool Declares);
+    private sealed record PendingReport(long Number, long LastOutboxEntry, bool IncludesDeclaration);
 }

@@ -12,82 +12,82 @@ internal sealed class LocalOutbox
 {
     public const long DefaultMaxBytes = 256L * 1024 * 1024;
 
-    private const int BlockBytes = 4096;
-    private const int MaxEntryBytes = MessageSize.MaxBytes - (2 * MessageSize.BatchBytes);
+    private const int DiskBlockBytes = 4096;
+    private const int MaxEntryBytes = MessageSize.MaxBytes - (2 * MessageSize.TargetBatchBytes);
 
     private readonly string folder;
-    private readonly long bound;
-    private readonly Action<string> warn;
+    private readonly long maxBytes;
+    private readonly Action<string> logWarning;
     private readonly Queue<Entry> entries = new();
-    private readonly Queue<Entry> mayHaveOutput = new();
-    private long lastNumber;
+    private readonly Queue<Entry> entriesThatMayHaveOutput = new();
+    private long lastEntryNumber;
     private long usedBytes;
     private bool isOverflowing;
 
     public LocalOutbox(string folder, Action<string> warn, long bound = DefaultMaxBytes)
     {
         this.folder = folder;
-        this.warn = warn;
-        this.bound = bound;
-        if (LocalStore.Try(() => PrivateFile.CreateFolder(folder)) is not null)
+        this.logWarning = warn;
+        this.maxBytes = bound;
+        if (LocalStore.TryFileOperation(() => PrivateFile.CreateFolder(folder)) is not null)
             return;
         foreach (var file in new DirectoryInfo(folder).GetFiles().OrderBy(file => file.Name, StringComparer.Ordinal))
             if (long.TryParse(file.Name, NumberStyles.None, CultureInfo.InvariantCulture, out var number))
-                Enqueue(new Entry(lastNumber = number) { Bytes = (int)file.Length });
+                Enqueue(new Entry(lastEntryNumber = number) { Bytes = (int)file.Length });
     }
 
-    public bool HasUnwritten => entries.Any(entry => entry.Unwritten is not null);
+    public bool HasUnwrittenEntries => entries.Any(entry => entry.UnwrittenContent is not null);
 
     public void MoveTo(LocalOutbox other, bool onlyUnwritten = false)
     {
-        foreach (var entry in entries.Where(entry => !onlyUnwritten || entry.Unwritten is not null))
+        foreach (var entry in entries.Where(entry => !onlyUnwritten || entry.UnwrittenContent is not null))
             other.Add(Read(entry));
         if (!onlyUnwritten)
-            RemoveThrough(lastNumber);
+            RemoveThrough(lastEntryNumber);
     }
 
     public void Add(LocalResults results)
     {
-        var entry = new Entry(++lastNumber);
+        var entry = new Entry(++lastEntryNumber);
         Write(
             entry,
             LocalFiles.SizeOf(results) > MaxEntryBytes ? WithoutOutput(results, "it was too large to send") : results
         );
         Enqueue(entry);
-        while (usedBytes > bound && mayHaveOutput.TryDequeue(out var oldest))
+        while (usedBytes > maxBytes && entriesThatMayHaveOutput.TryDequeue(out var oldest))
         {
             usedBytes -= oldest.DiskBytes;
             Write(oldest, WithoutOutput(Read(oldest), "the history was away"));
             usedBytes += oldest.DiskBytes;
         }
 
-        if (usedBytes <= bound)
+        if (usedBytes <= maxBytes)
             return;
         if (!isOverflowing)
-            warn(
+            logWarning(
                 $"No scheduler has taken the results in {folder} for too long. The oldest are dropped until this node reaches one."
             );
-        while (usedBytes > bound)
+        while (usedBytes > maxBytes)
             RemoveThrough(entries.Peek().Number);
         isOverflowing = true;
     }
 
     public void RemoveThrough(long number)
     {
-        while (mayHaveOutput.TryPeek(out var entry) && entry.Number <= number)
-            mayHaveOutput.Dequeue();
+        while (entriesThatMayHaveOutput.TryPeek(out var entry) && entry.Number <= number)
+            entriesThatMayHaveOutput.Dequeue();
         while (entries.TryPeek(out var entry) && entry.Number <= number)
         {
             usedBytes -= entries.Dequeue().DiskBytes;
-            LocalStore.Try(() => File.Delete(PathOf(entry)));
+            LocalStore.TryFileOperation(() => File.Delete(GetEntryPath(entry)));
         }
 
         isOverflowing &= entries.Count > 0;
     }
 
-    public OutboxHead ReadHead()
+    public OutboxHead ReadOldestBatch()
     {
-        var head = MessageBudget.Take(entries.Take(500), entry => entry.Bytes, MessageSize.BatchBytes);
+        var head = MessageBudget.TakeWhileFits(entries.Take(500), entry => entry.Bytes, MessageSize.TargetBatchBytes);
         return new OutboxHead(
             LocalResults.Concat([.. head.Select(Read)]),
             head.LastOrDefault()?.Number ?? 0,
@@ -105,8 +105,8 @@ internal sealed class LocalOutbox
     private void Enqueue(Entry entry)
     {
         entries.Enqueue(entry);
-        if (entry.Bytes > BlockBytes)
-            mayHaveOutput.Enqueue(entry);
+        if (entry.Bytes > DiskBlockBytes)
+            entriesThatMayHaveOutput.Enqueue(entry);
         usedBytes += entry.DiskBytes;
     }
 
@@ -114,23 +114,26 @@ internal sealed class LocalOutbox
     {
         var bytes = LocalFiles.Encode(results);
         entry.Bytes = bytes.Length;
-        entry.Unwritten = LocalStore.Try(() => PrivateFile.Write(PathOf(entry), bytes)) is null ? null : bytes;
+        entry.UnwrittenContent = LocalStore.TryFileOperation(() => PrivateFile.Write(GetEntryPath(entry), bytes))
+            is null
+            ? null
+            : bytes;
     }
 
     private LocalResults Read(Entry entry)
     {
         var results = LocalResults.None;
         if (
-            LocalStore.Try(() =>
-                results = LocalFiles.DecodeResults(entry.Unwritten ?? File.ReadAllBytes(PathOf(entry)))
+            LocalStore.TryFileOperation(() =>
+                results = LocalFiles.DecodeResults(entry.UnwrittenContent ?? File.ReadAllBytes(GetEntryPath(entry)))
             ) is
             { } cause
         )
-            warn($"Cannot read {PathOf(entry)}, so its results will be missing from the history: {cause}");
+            logWarning($"Cannot read {GetEntryPath(entry)}, so its results will be missing from the history: {cause}");
         return results;
     }
 
-    private string PathOf(Entry entry) =>
+    private string GetEntryPath(Entry entry) =>
         Path.Combine(folder, entry.Number.ToString("D19", CultureInfo.InvariantCulture));
 
     private sealed class Entry(long number)
@@ -139,11 +142,11 @@ internal sealed class LocalOutbox
 
         public int Bytes { get; set; }
 
-        public int DiskBytes => Math.Max(Bytes, BlockBytes);
+        public int DiskBytes => Math.Max(Bytes, DiskBlockBytes);
 
-        public byte[]? Unwritten { get; set; }
+        public byte[]? UnwrittenContent { get; set; }
     }
 }
 
 /// <summary>The oldest results that fit in one report.</summary>
-internal sealed record OutboxHead(LocalResults Results, long Through, int Bytes, bool IsAll);
+internal sealed record OutboxHead(LocalResults Results, long LastEntryNumber, int Bytes, bool IncludesAllEntries);

@@ -6,17 +6,17 @@ namespace Dcron.Actors.Crontabs;
 /// <summary>The local executor's only peer is the local planner.</summary>
 internal sealed class LocalPeers(IActorRef planner) : IPeers
 {
-    public bool AreLocal => true;
+    public bool IsLocalPlannerOnly => true;
 
-    public IReadOnlyList<ICanTell> LeaseConfirmers() => [planner];
+    public IReadOnlyList<ICanTell> GetLeaseConfirmers() => [planner];
 
-    public IReadOnlyList<ICanTell> Histories() => [planner];
+    public IReadOnlyList<ICanTell> GetHistoryActors() => [planner];
 
-    public IReadOnlyList<ICanTell> Directories() => [];
+    public IReadOnlyList<ICanTell> GetNodeDirectories() => [];
 
-    public ICanTell? Directory(string node) => null;
+    public ICanTell? FindNodeDirectory(string node) => null;
 
-    public ICanTell? Executor(string node) => null;
+    public ICanTell? FindExecutor(string node) => null;
 
-    public ICanTell? OutputReader(string node) => null;
+    public ICanTell? FindLiveOutputActor(string node) => null;
 }

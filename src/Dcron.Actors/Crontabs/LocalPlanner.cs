@@ -13,21 +13,21 @@ namespace Dcron.Actors.Crontabs;
 /// </summary>
 internal sealed class LocalPlanner
 {
-    private const string NodeWasDown = "its node was not running";
+    private const string NodeWasDownReason = "its node was not running";
 
     private readonly Partition partition;
-    private readonly Dictionary<JobId, DateTimeOffset> lastEnds = [];
-    private readonly string boot;
-    private readonly string savedBoot;
+    private readonly Dictionary<JobId, DateTimeOffset> lastResultTimeByJob = [];
+    private readonly string bootId;
+    private readonly string savedBootId;
 
     // Lines that the scheduler does not know yet. Its orders must not clear their inherited pauses.
-    private readonly HashSet<JobId> undeclared = [];
+    private readonly HashSet<JobId> undeclaredJobs = [];
     private ImmutableArray<DeclaredLine> onceLines;
 
     // Attempts that were open in an outdated saved state. The start ledger may be outdated too, so it cannot prove that
     // they never started.
     private List<AttemptId> inDoubtAttempts = [];
-    private bool hasLines;
+    private bool hasReceivedScan;
     private bool isStopping;
 
     /// <param name="saved">The saved state, or null to start all lines from now.</param>
@@ -44,21 +44,21 @@ internal sealed class LocalPlanner
             ArmAhead = TimeSpan.Zero,
             // The local executor always starts eventually. An @reboot line waits for it, even if the boot is slow or
             // the clock is set meanwhile.
-            NoNodeGrace = TimeSpan.FromDays(100 * 365),
-            DoubtGrace = TimeSpan.Zero,
-            Limits = SlotLimits.None,
-            Runaway = RunawayLimits.Off,
-            AcceptsLinks = false,
+            NoEligibleNodeGrace = TimeSpan.FromDays(100 * 365),
+            UnconfirmedAttemptGrace = TimeSpan.Zero,
+            ConcurrencyLimits = SlotLimits.None,
+            RunawayProtection = RunawayLimits.Disabled,
+            AcceptsLinkedExecutors = false,
         };
-        this.boot = boot;
-        savedBoot = saved?.Boot ?? boot;
-        Duplicates = saved?.Duplicates ?? [];
+        this.bootId = boot;
+        savedBootId = saved?.Boot ?? boot;
+        DuplicateLines = saved?.Duplicates ?? [];
         onceLines = saved?.OnceLines ?? [];
         Now = Instants.Later(clock, saved?.Cursor ?? clock);
         partition = new Partition(own, log);
-        partition.Recover(new PartitionSnapshot(saved?.Jobs ?? [], [], []) { Deleted = saved?.Removed ?? [] });
+        partition.Recover(new PartitionSnapshot(saved?.Jobs ?? [], [], []) { DeletedJobs = saved?.Removed ?? [] });
         partition.BeginTerm(Now);
-        if (savedBoot == LocalState.Outdated)
+        if (savedBootId == LocalState.OutdatedBootId)
             inDoubtAttempts =
             [
                 .. saved!.Jobs.SelectMany(job => job.Open).SelectMany(open => open.Attempts).Select(one => one.Id),
@@ -70,53 +70,53 @@ internal sealed class LocalPlanner
 
     public bool IsClockSetBack { get; private set; }
 
-    public ImmutableArray<InactiveLine> Inactive { get; private set; } = [];
+    public ImmutableArray<InactiveLine> InactiveLines { get; private set; } = [];
 
-    public DateTimeOffset? NextWake => partition.Queue.Next;
+    public DateTimeOffset? NextWakeAt => partition.DueQueue.NextWakeAt;
 
-    public ImmutableArray<DuplicateLine> Duplicates { get; private set; }
+    public ImmutableArray<DuplicateLine> DuplicateLines { get; private set; }
 
     public LocalState State =>
         new(
             Now,
-            inDoubtAttempts.Count > 0 ? LocalState.Outdated : boot,
+            inDoubtAttempts.Count > 0 ? LocalState.OutdatedBootId : bootId,
             partition.Jobs.Snapshot(),
-            Duplicates,
-            partition.Deleted.Snapshot(Now).RemoveAll(job => job.Pause is null)
+            DuplicateLines,
+            partition.DeletedJobs.Snapshot(Now).RemoveAll(job => job.Pause is null)
         )
         {
             OnceLines = onceLines,
         };
 
-    public ImmutableArray<JobId> Paused =>
+    public ImmutableArray<JobId> PausedJobs =>
         [.. partition.Jobs.All.Where(job => job is { Pause: not null, IsRevoking: false }).Select(job => job.Name)];
 
-    public IEnumerable<LocalRun> Unfinished =>
+    public IEnumerable<LocalRun> UnfinishedRuns =>
         partition
             .Jobs.All.SelectMany(job => job.Open)
             .Select(open => new LocalRun(
                 open,
-                partition.Started.TryGetValue(open.Attempts[^1].Id, out var at) ? at : null,
-                End: null
+                partition.AttemptStartTimes.TryGetValue(open.Attempts[^1].Id, out var at) ? at : null,
+                FinalOutcome: null
             ));
 
-    public ImmutableArray<AttemptView> Attempts =>
+    public ImmutableArray<AttemptView> UnfinishedAttempts =>
         [
             .. partition
-                .Jobs.All.SelectMany(job => JobViews.ForOpenExecutions(job, partition, Now))
+                .Jobs.All.SelectMany(job => JobViews.CreateOpenExecutionViews(job, partition, Now))
                 .SelectMany(open => open.Attempts)
                 .Where(one => one.Result is null),
         ];
 
-    public IEnumerable<string> Faults =>
+    public IEnumerable<string> QuarantineMessages =>
         partition.Quarantine.Jobs.Select(id =>
             $"The job {id} cannot be planned because of an internal error. See the node's log"
         );
 
     /// <param name="reportedSince">The time of the oldest unreported result.</param>
-    public ImmutableArray<DeclaredLine> Declare(DateTimeOffset reportedSince)
+    public ImmutableArray<DeclaredLine> DeclareLines(DateTimeOffset reportedSince)
     {
-        undeclared.Clear();
+        undeclaredJobs.Clear();
         return
         [
             .. partition
@@ -126,7 +126,7 @@ internal sealed class LocalPlanner
                     Instants.Later(job.CreatedAt, Instants.Earlier(job.Cursor, reportedSince)),
                     job.Pause
                 )),
-            .. onceLines.ExceptBy(Inactive.Select(line => line.Job), line => line.Job.Name),
+            .. onceLines.ExceptBy(InactiveLines.Select(line => line.Job), line => line.Job.Name),
         ];
     }
 
@@ -137,18 +137,18 @@ internal sealed class LocalPlanner
     public LocalRound RunRound(IReadOnlyList<object> messages, DateTimeOffset clock)
     {
         var jump = clock - Now;
-        var duplicates = Duplicates;
+        var duplicates = DuplicateLines;
         var once = onceLines;
-        var isFirst = !hasLines;
+        var isFirst = !hasReceivedScan;
         var resets =
             ClockResets.IsAhead(Now, clock) && messages.Any(message => message is CrontabOrders { ResetsClock: true });
         Now = resets ? clock : Instants.Later(Now, clock);
         IsClockSetBack = ClockResets.IsAhead(Now, clock);
         var round = new PartitionRound(partition, Now);
         if (resets)
-            Rewind(round);
+            RewindAfterClockReset(round);
         if (!isFirst && jump > MisfirePolicy.Threshold)
-            ApplyToAll(round, decision => CatchUp(decision, jump));
+            ApplyToAllJobs(round, decision => CatchUpAfterClockJump(decision, jump));
         isStopping |= messages.Any(message => message is NodeLeaving);
         foreach (var message in messages)
         {
@@ -164,23 +164,23 @@ internal sealed class LocalPlanner
                     HandleNodeReady(round, ready);
                     break;
                 default:
-                    round.Handle(message);
+                    round.TryHandleMessage(message);
                     break;
             }
         }
 
         round.ProcessNodeWaits();
-        var due = partition.Queue.TakeDue(Now);
+        var due = partition.DueQueue.TakeDueJobs(Now);
         if (!isStopping)
             round.PlanDueJobs(due);
         else
             foreach (var id in due)
-                round.Apply(id, decision => Planning.Plan(decision, "its node was stopping"));
+                round.ApplyRuleToJob(id, decision => Planning.PlanDueTimes(decision, "its node was stopping"));
         var hasChanged =
             isFirst
             || resets
             || round.Events.Count > 0
-            || !duplicates.SequenceEqual(Duplicates)
+            || !duplicates.SequenceEqual(DuplicateLines)
             || !once.SequenceEqual(onceLines);
         return new LocalRound(round, TakeResults(round), hasChanged);
     }
@@ -192,22 +192,22 @@ internal sealed class LocalPlanner
             Crontab = job.Crontab! with { IsLocal = isLocal },
         };
 
-    private static void CatchUp(Decision decision, TimeSpan jump)
+    private static void CatchUpAfterClockJump(Decision decision, TimeSpan jump)
     {
         const string cause = "its machine was suspended, or its clock jumped forward";
-        LocalJobs.CatchUp(decision, jump, cause);
-        Planning.Plan(decision, cause);
+        LocalJobs.CatchUpAfterClockJump(decision, jump, cause);
+        Planning.PlanDueTimes(decision, cause);
     }
 
     private void HandleScan(PartitionRound round, WatchedCrontabs scan)
     {
-        if (!hasLines)
-            ApplyToAll(round, decision => HandleMissedDueTimes(decision, scan.CronHasRun));
-        hasLines = true;
-        var lines = scan.Lines.Select(line => line.DeclaredJob).ToLookup(job => job.IsLocal);
-        var inherited = InheritedPauses([.. lines[true], .. lines[false]], scan.Inactive);
+        if (!hasReceivedScan)
+            ApplyToAllJobs(round, decision => HandleMissedDueTimes(decision, scan.HasCronDaemonRunSinceLastLock));
+        hasReceivedScan = true;
+        var lines = scan.Lines.Select(line => line.SanitizedJob).ToLookup(job => job.IsLocal);
+        var inherited = FindInheritedPauses([.. lines[true], .. lines[false]], scan.InactiveLines);
         var known = onceLines.ToDictionary(line => line.Job.Name);
-        Inactive = scan.Inactive;
+        InactiveLines = scan.InactiveLines;
         onceLines =
         [
             .. lines[false]
@@ -219,26 +219,29 @@ internal sealed class LocalPlanner
                         }
                         : new DeclaredLine(job, Now, inherited.GetValueOrDefault(job.Name))
                 ),
-            .. onceLines.IntersectBy(Inactive.Select(line => line.Job), line => line.Job.Name),
+            .. onceLines.IntersectBy(InactiveLines.Select(line => line.Job), line => line.Job.Name),
         ];
-        undeclared.UnionWith(inherited.Keys);
+        undeclaredJobs.UnionWith(inherited.Keys);
         var gone = partition
             .Jobs.All.Select(job => job.Name)
             .Except(lines[true].Select(job => job.Name))
-            .Except(scan.Inactive.Select(line => line.Job))
+            .Except(scan.InactiveLines.Select(line => line.Job))
             .ToList();
-        foreach (var id in lastEnds.Keys.Where(id => partition.Jobs.Find(id) is null))
-            lastEnds.Remove(id);
+        foreach (var id in lastResultTimeByJob.Keys.Where(id => partition.Jobs.Find(id) is null))
+            lastResultTimeByJob.Remove(id);
         foreach (var id in gone)
             round.DeleteJob(id);
         foreach (var job in lines[true])
-            round.SaveLineJob(WithIsLocal(job, false), Now, inherited.GetValueOrDefault(job.Name));
-        foreach (var id in scan.RebootLines)
-            round.RunAtStart(id);
+            round.SaveCrontabLineJob(WithIsLocal(job, false), Now, inherited.GetValueOrDefault(job.Name));
+        foreach (var id in scan.RebootJobsToStart)
+            round.RunRebootJob(id);
     }
 
     /// <summary>Returns the pauses of renamed lines, keyed by their new job names.</summary>
-    private Dictionary<JobId, Pause> InheritedPauses(List<JobDefinition> lines, ImmutableArray<InactiveLine> inactive)
+    private Dictionary<JobId, Pause> FindInheritedPauses(
+        List<JobDefinition> lines,
+        ImmutableArray<InactiveLine> inactive
+    )
     {
         var before = partition
             .Jobs.All.Where(job => !job.Deleted)
@@ -250,7 +253,7 @@ internal sealed class LocalPlanner
             .Except(inactive.Select(line => line.Job))
             .Select(id => before[id].Job);
         return RenamedLines
-            .Match(removed, lines.Where(job => !before.ContainsKey(job.Name)))
+            .MapToPreviousJobs(removed, lines.Where(job => !before.ContainsKey(job.Name)))
             .Where(pair => before[pair.Value].Pause is not null)
             .ToDictionary(pair => pair.Key, pair => before[pair.Value].Pause!);
     }
@@ -258,13 +261,13 @@ internal sealed class LocalPlanner
     private void HandleMissedDueTimes(Decision decision, bool cronHasRun)
     {
         if (cronHasRun)
-            LocalJobs.SkipOverdue(decision, "cron was in charge of this line");
-        else if (savedBoot == LocalState.Outdated)
-            LocalJobs.SkipUnrecorded(decision);
-        else if (savedBoot != boot)
-            LocalJobs.SkipOverdue(decision, NodeWasDown);
+            LocalJobs.SkipOverdueDueTimes(decision, "cron was in charge of this line");
+        else if (savedBootId == LocalState.OutdatedBootId)
+            LocalJobs.SkipUnrecordedDueTimes(decision);
+        else if (savedBootId != bootId)
+            LocalJobs.SkipOverdueDueTimes(decision, NodeWasDownReason);
         else
-            Planning.Plan(decision, NodeWasDown);
+            Planning.PlanDueTimes(decision, NodeWasDownReason);
     }
 
     private void HandleOrders(PartitionRound round, CrontabOrders orders)
@@ -273,15 +276,17 @@ internal sealed class LocalPlanner
         foreach (
             var job in partition
                 .Jobs.All.Where(job =>
-                    (job.Pause is not null && !undeclared.Contains(job.Name)) || pauses.ContainsKey(job.Name)
+                    (job.Pause is not null && !undeclaredJobs.Contains(job.Name)) || pauses.ContainsKey(job.Name)
                 )
                 .ToList()
         )
-            round.Apply(job.Name, decision => LocalJobs.SyncPause(decision, pauses.GetValueOrDefault(job.Name)));
+            round.ApplyRuleToJob(job.Name, decision =>
+                LocalJobs.SyncPause(decision, pauses.GetValueOrDefault(job.Name))
+            );
         onceLines =
         [
             .. onceLines.Select(line =>
-                undeclared.Contains(line.Job.Name)
+                undeclaredJobs.Contains(line.Job.Name)
                     ? line
                     : line with
                     {
@@ -292,52 +297,52 @@ internal sealed class LocalPlanner
         // The scheduler resends these orders, so they can wait until the executor is ready.
         foreach (
             var wanted in orders.Executions.Where(wanted =>
-                wanted.KillReason is not null || partition.Nodes.Eligible.Count > 0
+                wanted.KillReason is not null || partition.Nodes.EligibleNodes.Count > 0
             )
         )
-            round.Apply(wanted.Id.Job, decision => LocalJobs.SyncExecution(decision, wanted));
+            round.ApplyRuleToJob(wanted.Id.Job, decision => LocalJobs.SyncExecution(decision, wanted));
         if (!orders.IsProvisional)
-            Duplicates = orders.Duplicates;
+            DuplicateLines = orders.Duplicates;
     }
 
     // An earlier process that is not among the executor's predecessors ran before a reboot. Which attempts it started
     // is unknown, whatever the clock shows.
     private void HandleNodeReady(PartitionRound round, NodeReady ready)
     {
-        foreach (var id in inDoubtAttempts.Except(ready.Entries.Select(entry => entry.Id)))
-            round.Apply(id.Execution.Job, decision => LocalJobs.EndUnrecorded(decision, id));
+        foreach (var id in inDoubtAttempts.Except(ready.LedgerEntries.Select(entry => entry.Id)))
+            round.ApplyRuleToJob(id.Execution.Job, decision => LocalJobs.MarkUnrecordedAttemptLost(decision, id));
         inDoubtAttempts = [];
-        round.Handle(ready);
+        round.TryHandleMessage(ready);
         var earlier = partition
-            .Jobs.Placements.Select(placed => placed.On)
+            .Jobs.OpenAttemptPlacements.Select(placed => placed.On)
             .Except(ready.Predecessors.Add(ready.Node.Incarnation))
             .ToList();
         foreach (var process in earlier)
-            round.Handle(NodeGone.Unfenced(process));
+            round.TryHandleMessage(NodeGone.CreateUnfenced(process));
     }
 
-    private void Rewind(PartitionRound round)
+    private void RewindAfterClockReset(PartitionRound round)
     {
-        lastEnds.Clear();
-        ApplyToAll(round, decision => ClockResets.Rewind(decision, Now));
+        lastResultTimeByJob.Clear();
+        ApplyToAllJobs(round, decision => ClockResets.RewindTimestamps(decision, Now));
     }
 
-    private void ApplyToAll(PartitionRound round, Action<Decision> rule)
+    private void ApplyToAllJobs(PartitionRound round, Action<Decision> rule)
     {
         foreach (var job in partition.Jobs.Snapshot())
-            round.Apply(job.Name, rule);
+            round.ApplyRuleToJob(job.Name, rule);
     }
 
     private LocalResults TakeResults(PartitionRound round)
     {
         // The scheduler's mirror job derives records for never-started attempts from these runs.
         var skips = ImmutableArray.CreateBuilder<SkipRecord>();
-        while (partition.Outbox.Count > 0)
-            foreach (var send in partition.Outbox.TakeDue(Now))
-                skips.AddRange(partition.Outbox.Acknowledge(send.Batch.Number)!.Skips);
+        while (partition.HistoryOutbox.Count > 0)
+            foreach (var send in partition.HistoryOutbox.TakeBatchesToSend(Now))
+                skips.AddRange(partition.HistoryOutbox.Acknowledge(send.Batch.Number)!.Skips);
         var runs =
             from end in round.Events.OfType<JobEvent.ExecutionEnded>()
-            let execution = partition.Closed.Find(end.Execution, Now)
+            let execution = partition.ClosedExecutions.Find(end.Execution, Now)
             where execution is not null
             select new LocalRun(
                 execution,
@@ -349,9 +354,12 @@ internal sealed class LocalPlanner
 
     // The mirror detects duplicate results by timestamp, so each result of a job needs a distinct one.
     private DateTimeOffset GetUniqueTimestamp(JobEvent.ExecutionEnded end) =>
-        lastEnds[end.Job] = Instants.Later(end.At, lastEnds.GetValueOrDefault(end.Job).AddMilliseconds(1));
+        lastResultTimeByJob[end.Job] = Instants.Later(
+            end.At,
+            lastResultTimeByJob.GetValueOrDefault(end.Job).AddMilliseconds(1)
+        );
 }
 
 /// <param name="Round">Complete it only once the results and the state are on disk, because completing sends its
 /// orders.</param>
-internal sealed record LocalRound(PartitionRound Round, LocalResults Results, bool HasChanged);
+internal sealed record LocalRound(PartitionRound Round, LocalResults Results, bool HasStateChanged);

@@ -31,17 +31,17 @@ internal sealed class LocalPlannerActor : UntypedActor
     private readonly TimeProvider clock;
     private readonly ILoggingAdapter log = Context.GetLogger();
     private readonly LocalPlanner planner;
-    private readonly CrontabSync sync;
+    private readonly CrontabSync schedulerSync;
     private readonly WakeTimer timer;
-    private readonly DateTimeOffset holdUntil;
+    private readonly DateTimeOffset firstSyncDeadline;
     private readonly List<object> inbox = [];
-    private readonly List<(RecordAttempts Batch, IActorRef Executor)> records = [];
-    private List<string> problems = [];
-    private WatchedCrontabs? scan;
+    private readonly List<(RecordAttempts Batch, IActorRef Executor)> pendingRecordBatches = [];
+    private List<string> loggedProblems = [];
+    private WatchedCrontabs? latestScan;
     private string? diskProblem;
-    private long removedThrough;
+    private long lastRemovedOutboxEntry;
     private bool isSaving;
-    private bool isLinked;
+    private bool isExecutorLinked;
 
     public LocalPlannerActor(
         DcronSettings settings,
@@ -59,17 +59,17 @@ internal sealed class LocalPlannerActor : UntypedActor
         var saved = store.State;
         var now = clock.Now();
         planner = new LocalPlanner(settings, saved, boot, now, log);
-        sync = new CrontabSync(Dns.GetHostName(), clock.GetTimestamp());
+        schedulerSync = new CrontabSync(Dns.GetHostName(), clock.GetTimestamp());
         timer = new WakeTimer(clock, Self);
-        holdUntil = saved is null ? now + FirstSyncTimeout : now;
+        firstSyncDeadline = saved is null ? now + FirstSyncTimeout : now;
     }
 
     protected override void PostRestart(Exception reason)
     {
-        crontabs.Problem = "The planner of this node's crontabs has failed. See the node's log";
+        crontabs.PlannerProblem = "The planner of this node's crontabs has failed. See the node's log";
         // Omit the @reboot lines, which may have run already.
-        if ((scan = crontabs.Scan) is not null)
-            inbox.Add(scan with { RebootLines = [] });
+        if ((latestScan = crontabs.LatestScan) is not null)
+            inbox.Add(latestScan with { RebootJobsToStart = [] });
         timer.WakeAt(clock.Now().AddSeconds(1));
     }
 
@@ -80,14 +80,14 @@ internal sealed class LocalPlannerActor : UntypedActor
         switch (message)
         {
             case PulseRequest m:
-                crontabs.LocalPulse = m;
-                Sender.Tell(new Pulse(ExecutorLink.LocalTerm, m.From, m.Stamp));
+                crontabs.LocalExecutorHeartbeat = m;
+                Sender.Tell(new Pulse(ExecutorLink.LocalPlannerTerm, m.From, m.Stamp));
                 return;
             case RecordAttempts m:
-                records.Add((m, Sender));
+                pendingRecordBatches.Add((m, Sender));
                 break;
             case WatchedCrontabs m:
-                inbox.Add(scan = m);
+                inbox.Add(latestScan = m);
                 break;
             case CrontabOrders or Order.SyncCrontabs or NodeReports or NodeLeaving or NodeReady:
                 inbox.Add(message);
@@ -109,42 +109,42 @@ internal sealed class LocalPlannerActor : UntypedActor
 
     private void RunRound()
     {
-        if (isSaving || scan is null)
+        if (isSaving || latestScan is null)
             return;
         var now = clock.Now();
         var wasSetBack = planner.IsClockSetBack;
-        var round = planner.RunRound(inbox.FindAll(sync.FilterMessage), now);
-        if (round.HasChanged || wasSetBack != planner.IsClockSetBack || records.Count > 0)
-            sync.MarkChanged();
-        var session = crontabs.Session is var current && sync.IsDue(current, now) ? current : null;
-        var saved = new SavedRound(round, [.. records], session, new CommitResult(null, diskProblem));
+        var round = planner.RunRound(inbox.FindAll(schedulerSync.FilterMessage), now);
+        if (round.HasStateChanged || wasSetBack != planner.IsClockSetBack || pendingRecordBatches.Count > 0)
+            schedulerSync.MarkChanged();
+        var session = crontabs.Session is var current && schedulerSync.IsReportDue(current, now) ? current : null;
+        var saved = new SavedRound(round, [.. pendingRecordBatches], session, new CommitResult(null, diskProblem));
         inbox.Clear();
-        records.Clear();
+        pendingRecordBatches.Clear();
         if (
-            round.HasChanged
+            round.HasStateChanged
             || saved.Records.Count > 0
             || session is not null
-            || removedThrough != sync.RecordedThrough
+            || lastRemovedOutboxEntry != schedulerSync.LastAcknowledgedOutboxEntry
         )
-            Save(saved);
+            BeginSavingRound(saved);
         else
             FinishRound(saved);
     }
 
-    private void Save(SavedRound pending)
+    private void BeginSavingRound(SavedRound pending)
     {
-        var state = pending.Round.HasChanged ? planner.State : null;
-        var through = sync.RecordedThrough;
+        var state = pending.Round.HasStateChanged ? planner.State : null;
+        var through = schedulerSync.LastAcknowledgedOutboxEntry;
         var results = pending
             .Records.Select(one => new LocalResults([], [], one.Batch.Records))
             .Append(pending.Round.Results)
             .Where(part => !part.IsEmpty);
         isSaving = true;
-        removedThrough = through;
+        lastRemovedOutboxEntry = through;
         _ = Task.Run(() =>
                 pending with
                 {
-                    Disk = store.Commit(state, results, through, readsHead: pending.Session is not null),
+                    CommitResult = store.Commit(state, results, through, readsHead: pending.Session is not null),
                 }
             )
             .PipeTo(Self);
@@ -154,60 +154,66 @@ internal sealed class LocalPlannerActor : UntypedActor
     {
         var now = clock.Now();
         isSaving = false;
-        diskProblem = saved.Disk.Problem;
-        crontabs.Duplicates = planner.Duplicates;
-        crontabs.Attempts = planner.Attempts;
-        saved.Round.Round.Complete(Self);
+        diskProblem = saved.CommitResult.SaveError;
+        crontabs.DuplicateLines = planner.DuplicateLines;
+        crontabs.UnfinishedLocalAttempts = planner.UnfinishedAttempts;
+        saved.Round.Round.SendOrdersAndReplies(Self);
         foreach (var (batch, executor) in saved.Records)
-            executor.Tell(new AttemptsRecorded(batch.From, batch.Number));
-        if (saved is { Session: { } session, Disk.Head: { } head })
+            executor.Tell(new AttemptsRecorded(batch.Sender, batch.BatchNumber));
+        if (saved is { Session: { } session, CommitResult.OutboxHead: { } head })
             session.Relay.Tell(
-                sync.CreateReport(session, planner, head, isSaved: diskProblem is null, now),
+                schedulerSync.CreateReport(session, planner, head, isSaved: diskProblem is null, now),
                 ActorRefs.NoSender
             );
-        if (!isLinked && (sync.HasSynced || now.HasReached(holdUntil, FirstSyncTimeout)))
+        if (!isExecutorLinked && (schedulerSync.HasSynced || now.HasReached(firstSyncDeadline, FirstSyncTimeout)))
             LinkExecutor();
         PublishProblems(now);
-        timer.WakeAt(Instants.Earliest(planner.NextWake, now.AddSeconds(1)));
-        if (inbox.Count > 0 || records.Count > 0)
+        timer.WakeAt(Instants.Earliest(planner.NextWakeAt, now.AddSeconds(1)));
+        if (inbox.Count > 0 || pendingRecordBatches.Count > 0)
             Self.Tell(Wake.Instance);
     }
 
     private void LinkExecutor()
     {
-        isLinked = true;
+        isExecutorLinked = true;
         var executor = Context.ActorSelection($"/user/{ClusterPeers.ExecutorName}");
         var partitions = new[] { Self };
         Context.ActorOf(
-            Props.Create(() => new ExecutorLink(ExecutorLink.LocalTerm, node, executor, partitions, clock))
+            Props.Create(() => new ExecutorLink(ExecutorLink.LocalPlannerTerm, node, executor, partitions, clock))
         );
     }
 
     private void PublishProblems(DateTimeOffset now)
     {
-        List<string> current = [.. GetOwnProblems(now), .. planner.Faults, .. sync.Problems, .. scan?.Problems ?? []];
-        var misnamed = crontabs.Misnamed.Select(path =>
+        List<string> current =
+        [
+            .. GetOwnProblems(now),
+            .. planner.QuarantineMessages,
+            .. schedulerSync.Problems,
+            .. latestScan?.Problems ?? [],
+        ];
+        var misnamed = crontabs.MisnamedFiles.Select(path =>
             $"{path}: the file does not run: {CrontabReader.IgnoredFileNameReason}"
         );
-        List<string> logged = [.. current, .. misnamed, .. scan?.Hints ?? []];
+        List<string> logged = [.. current, .. misnamed, .. latestScan?.Hints ?? []];
         if (crontabs.WhyNoLineRuns is not null)
             logged.Add("the file has no valid line, so nothing runs and this node is not ready");
-        foreach (var problem in logged.Except(problems))
+        foreach (var problem in logged.Except(loggedProblems))
             log.Warning("Watched crontabs: {0}", problem);
-        if (crontabs.Problem is not null && current.Count == 0)
+        if (crontabs.PlannerProblem is not null && current.Count == 0)
             log.Info("Watched crontabs: all problems are resolved");
-        problems = logged;
-        crontabs.Problem = current.Count == 0 ? null : NodeProblems.Join(current);
+        loggedProblems = logged;
+        crontabs.PlannerProblem = current.Count == 0 ? null : NodeProblems.Join(current);
     }
 
     private IEnumerable<string> GetOwnProblems(DateTimeOffset now)
     {
         if (planner.IsClockSetBack)
-            yield return $"The clock was set back, so no line runs before {Instants.Text(planner.Now)}. {MissReason.ClockSetBack.Remedy("").TrimEnd('.')}";
+            yield return $"The clock was set back, so no line runs before {Instants.Format(planner.Now)}. {MissReason.ClockSetBack.GetRemedy("").TrimEnd('.')}";
         if (diskProblem is not null)
             yield return diskProblem;
-        if (sync.FailingSince is { } since && now - since > SyncProblemThreshold)
-            yield return $"No result of a plain line has been recorded since {Instants.Text(since)}. Check the scheduler and its store";
+        if (schedulerSync.FailingSince is { } since && now - since > SyncProblemThreshold)
+            yield return $"No result of a plain line has been recorded since {Instants.Format(since)}. Check the scheduler and its store";
     }
 
     /// <param name="Session">Null if no report is due.</param>
@@ -215,6 +221,6 @@ internal sealed class LocalPlannerActor : UntypedActor
         LocalRound Round,
         IReadOnlyList<(RecordAttempts Batch, IActorRef Executor)> Records,
         SchedulerSession? Session,
-        CommitResult Disk
+        CommitResult CommitResult
     );
 }

@@ -11,18 +11,18 @@ namespace Dcron.Actors.Crontabs;
 /// </summary>
 internal sealed class LocalStore : IDisposable
 {
-    private const string OutboxName = "outbox";
+    private const string OutboxFolderName = "outbox";
 
     /// <summary>A container has 64 MiB of shared memory by default.</summary>
-    private const long MaxResultsInFallback = 16L * 1024 * 1024;
+    private const long MaxFallbackOutboxBytes = 16L * 1024 * 1024;
 
     private readonly Lock gate = new();
-    private readonly FileStream ownership;
+    private readonly FileStream lockFile;
     private readonly FallbackFolder fallback;
-    private readonly Action<string> warn;
+    private readonly Action<string> logWarning;
     private readonly LocalOutbox outbox;
     private LocalState? state;
-    private string? problem;
+    private string? lastSaveError;
 
     /// <exception cref="IOException">Another process of this node is running, or the directory cannot be
     /// created.</exception>
@@ -30,21 +30,24 @@ internal sealed class LocalStore : IDisposable
     {
         StateFile = Path.Combine(folder, "state");
         this.fallback = fallback;
-        this.warn = warn;
+        this.logWarning = warn;
         PrivateFile.CreateFolder(folder);
-        ownership = AcquireLock(folder);
-        outbox = new LocalOutbox(Path.Combine(folder, OutboxName), warn);
-        if (fallback.Find() is { } kept)
-            new LocalOutbox(Path.Combine(kept, OutboxName), warn).MoveTo(outbox);
-        var file = fallback.GetLatestPath(StateFile) is var latest && File.Exists(latest) ? latest : OutdatedFile;
-        if (File.Exists(file) && Try(() => state = LocalFiles.DecodeState(File.ReadAllBytes(file))) is { } cause)
+        lockFile = AcquireLock(folder);
+        outbox = new LocalOutbox(Path.Combine(folder, OutboxFolderName), warn);
+        if (fallback.FindExistingPath() is { } kept)
+            new LocalOutbox(Path.Combine(kept, OutboxFolderName), warn).MoveTo(outbox);
+        var file = fallback.GetLatestPath(StateFile) is var latest && File.Exists(latest) ? latest : OutdatedStateFile;
+        if (
+            File.Exists(file)
+            && TryFileOperation(() => state = LocalFiles.DecodeState(File.ReadAllBytes(file))) is { } cause
+        )
             warn(
                 $"Cannot read {file}, so crontab lines begin anew, and are not paused until this node reaches the scheduler: {cause}"
             );
         // The fallback copy is gone, as in a new container. On a read-only disk, the last process could not even rename
         // the outdated file.
-        if (state is not null && (file == OutdatedFile || (file == StateFile && !ownership.CanWrite)))
-            state = state with { Boot = LocalState.Outdated };
+        if (state is not null && (file == OutdatedStateFile || (file == StateFile && !lockFile.CanWrite)))
+            state = state with { Boot = LocalState.OutdatedBootId };
     }
 
     public string StateFile { get; }
@@ -59,13 +62,13 @@ internal sealed class LocalStore : IDisposable
         }
     }
 
-    private string OutdatedFile => StateFile + ".outdated";
+    private string OutdatedStateFile => StateFile + ".outdated";
 
     /// <exception cref="IOException">Another process of this node is running.</exception>
     public static FileStream AcquireLock(string folder) => FallbackFolder.TakeLock(Path.Combine(folder, "lock"));
 
     /// <summary>Runs a file operation. Returns the error message, or null on success.</summary>
-    public static string? Try(Action operation)
+    public static string? TryFileOperation(Action operation)
     {
         try
         {
@@ -99,9 +102,9 @@ internal sealed class LocalStore : IDisposable
             outbox.RemoveThrough(recordedThrough);
             foreach (var part in results)
                 outbox.Add(part);
-            if ((next ?? (problem is null ? null : state)) is { } unsaved)
-                Save(state = unsaved);
-            return new CommitResult(readsHead ? outbox.ReadHead() : null, problem);
+            if ((next ?? (lastSaveError is null ? null : state)) is { } unsaved)
+                SaveState(state = unsaved);
+            return new CommitResult(readsHead ? outbox.ReadOldestBatch() : null, lastSaveError);
         }
     }
 
@@ -109,39 +112,48 @@ internal sealed class LocalStore : IDisposable
     {
         lock (gate)
         {
-            if (outbox.HasUnwritten)
-                Try(() =>
+            if (outbox.HasUnwrittenEntries)
+                TryFileOperation(() =>
                     outbox.MoveTo(
-                        new(Path.Combine(fallback.Open(), OutboxName), warn, MaxResultsInFallback),
+                        new(
+                            Path.Combine(fallback.GetOrCreatePath(), OutboxFolderName),
+                            logWarning,
+                            MaxFallbackOutboxBytes
+                        ),
                         onlyUnwritten: true
                     )
                 );
-            ownership.Dispose();
+            lockFile.Dispose();
         }
     }
 
-    private void Save(LocalState next)
+    private void SaveState(LocalState next)
     {
         var bytes = LocalFiles.Encode(next);
         var cause = (string?)null;
-        var failure = Try(() => cause = fallback.Write(StateFile, path => PrivateFile.Write(path, bytes)));
+        var failure = TryFileOperation(() =>
+            cause = fallback.WriteWithFallback(StateFile, path => PrivateFile.Write(path, bytes))
+        );
         if ((failure ?? cause) is null)
         {
-            problem = null;
-            Try(() => File.Delete(OutdatedFile));
+            lastSaveError = null;
+            TryFileOperation(() => File.Delete(OutdatedStateFile));
             return;
         }
 
         // Rename the outdated state file, or a process without the fallback copy would load it and repeat a due time. A
         // rename needs no free space.
-        if (File.Exists(StateFile) && Try(() => File.Move(StateFile, OutdatedFile, overwrite: true)) is not null)
-            Try(() => File.Delete(StateFile));
+        if (
+            File.Exists(StateFile)
+            && TryFileOperation(() => File.Move(StateFile, OutdatedStateFile, overwrite: true)) is not null
+        )
+            TryFileOperation(() => File.Delete(StateFile));
         var effect =
             failure is null ? "Lines still run, but a reboot would lose new pauses and unreported results"
             : File.Exists(StateFile) ? "Lines may not start"
             : "Lines still run, but a restart would lose new pauses and unreported results";
-        problem = $"Cannot write {StateFile}. {effect}. Free or repair the disk: {failure ?? cause}";
+        lastSaveError = $"Cannot write {StateFile}. {effect}. Free or repair the disk: {failure ?? cause}";
     }
 }
 
-internal sealed record CommitResult(OutboxHead? Head, string? Problem);
+internal sealed record CommitResult(OutboxHead? OutboxHead, string? SaveError);

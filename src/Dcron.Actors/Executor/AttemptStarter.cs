@@ -8,8 +8,8 @@ namespace Dcron.Actors.Executor;
 /// <summary>Starts due attempts, applies the overlap and misfire policies, and records the results.</summary>
 internal sealed class AttemptStarter(
     ExecutorLedger ledger,
-    StartLedger starts,
-    RunningWork running,
+    StartLedger startLedger,
+    RunningWork runningWork,
     Orphans orphans,
     ExecutorReports reports,
     ExecutorCrontabs crontabs,
@@ -25,37 +25,37 @@ internal sealed class AttemptStarter(
 )
 {
     /// <summary>Keeps heartbeats and revocations in the mailbox from being starved.</summary>
-    private const int MaxStarts = 10_000;
+    private const int MaxStartsPerRound = 10_000;
 
     /// <summary>Limits the immediate results that wait to be recorded while more attempts are due.</summary>
     private const int MaxImmediateResults = 100_000;
 
     // Reused across rounds to avoid allocations.
-    private readonly List<DueStart> due = [];
+    private readonly List<DueStart> dueBatch = [];
     private readonly List<(WorkEnded Ended, DateTimeOffset StartedAt)> immediateResults = [];
 
     private DateTimeOffset clockCheckedAt = createdAt;
-    private DateTimeOffset? missedSince;
+    private DateTimeOffset? clockGapStartedAt;
 
     /// <summary>
     /// Neither this process nor an earlier one has started an attempt with a later start time, even if the clock was
     /// set back since.
     /// </summary>
-    public DateTimeOffset LastStart { get; private set; } = createdAt;
+    public DateTimeOffset LatestStartTime { get; private set; } = createdAt;
 
     // Also gates overlap decisions: a node that may not start attempts must not stop others. Free slots are not
     // considered.
-    public bool CanStartAttempts => !drain.IsDraining && lease.IsValid && starts.MayStart;
+    public bool CanStartAttempts => !drain.IsDraining && lease.IsValid && startLedger.MayStartAttempts;
 
     /// <summary>Whether the attempts that were missed during a clock gap have yet to be skipped.</summary>
-    public bool HasClockGap => missedSince is not null;
+    public bool HasClockGap => clockGapStartedAt is not null;
 
-    private DateTimeOffset? NextOverlapDecisionAt => CanStartAttempts ? ledger.NextOverlapDecision : null;
+    private DateTimeOffset? NextOverlapDecisionAt => CanStartAttempts ? ledger.NextOverlapDecisionAt : null;
 
-    public void StartDue()
+    public void StartDueAttempts()
     {
-        running.StopOverdue();
-        SkipMissed();
+        runningWork.StopTimedOutAttempts();
+        SkipMissedAttempts();
         // A finished attempt must not count as running in its job's next overlap decision.
         if (NextOverlapDecisionAt <= clock.Now())
             RecordImmediateResults();
@@ -63,22 +63,22 @@ internal sealed class AttemptStarter(
         // Start everything before recording immediate results, because thousands of attempts may be due in the same
         // second.
         for (
-            var left = MaxStarts;
-            left > 0 && CanStartAttempts && TakeDue(Math.Min(left, ledger.Capacity.Limit));
-            left -= due.Count
+            var left = MaxStartsPerRound;
+            left > 0 && CanStartAttempts && TryTakeDueBatch(Math.Min(left, ledger.Capacity.SlotLimit));
+            left -= dueBatch.Count
         )
         {
-            if (!starts.TryRecordStarts(due))
+            if (!startLedger.TryRecordStarts(dueBatch))
             {
                 FailDueAttempts();
                 break;
             }
 
-            foreach (var (attempt, at) in due)
+            foreach (var (attempt, at) in dueBatch)
             {
                 if (attempt.LineDigest is not null)
-                    StartLine(attempt, at);
-                else if (running.Start(attempt, adopter.CreateHandover(attempt, at)) is { } ended)
+                    StartCrontabLine(attempt, at);
+                else if (runningWork.Start(attempt, adopter.CreateHandover(attempt, at)) is { } ended)
                     immediateResults.Add((ended, at));
                 else
                     RecordStarted(attempt, at);
@@ -87,19 +87,24 @@ internal sealed class AttemptStarter(
 
         FinishSkippedAttempts();
         // Without a lease, due attempts wait for a renewal instead of the timer.
-        var next = CanStartAttempts ? ledger.NextStart : null;
+        var next = CanStartAttempts ? ledger.NextStartAt : null;
         if (immediateResults.Count >= MaxImmediateResults || !(next <= clock.Now()))
             RecordImmediateResults();
         if (reports.BatchDeadline is not null)
             reports.SendOrDelay();
         timer.WakeAt(
-            Instants.Earliest(next, NextOverlapDecisionAt, clock.Now() + running.NextDeadline, reports.BatchDeadline)
+            Instants.Earliest(
+                next,
+                NextOverlapDecisionAt,
+                clock.Now() + runningWork.TimeUntilNextTimeout,
+                reports.BatchDeadline
+            )
         );
     }
 
-    private void StartLine(ArmedAttempt ordered, DateTimeOffset at)
+    private void StartCrontabLine(ArmedAttempt ordered, DateTimeOffset at)
     {
-        if (crontabs.Resolve(ordered, out var why) is { } line)
+        if (crontabs.ResolveLine(ordered, out var why) is { } line)
         {
             var attempt = ordered with
             {
@@ -109,7 +114,7 @@ internal sealed class AttemptStarter(
                 Timeout = line.Job.Timeout,
             };
             crontabs.TrackRunningLine(attempt);
-            running.Start(attempt, adopter.CreateHandover(attempt, at), line.Launch);
+            runningWork.Start(attempt, adopter.CreateHandover(attempt, at), line.LaunchOptions);
             RecordStarted(attempt, at);
             return;
         }
@@ -117,18 +122,18 @@ internal sealed class AttemptStarter(
         reports.AddResult(ordered, new AttemptResult(Outcome.Skipped, null, why, null, at));
     }
 
-    public void ReviewBacklogs()
+    public void TrimSlotBacklogs()
     {
-        if (ledger.AwaitingSlot == 0 || !CanStartAttempts)
+        if (ledger.AwaitingSlotCount == 0 || !CanStartAttempts)
             return;
         ledger.TrimBacklogs(clock.Now());
         FinishSkippedAttempts();
-        StartDue();
+        StartDueAttempts();
     }
 
     private void FinishSkippedAttempts()
     {
-        if (ledger.TakeSkipped() is not { Count: > 0 } skipped)
+        if (ledger.TakeSkippedAttempts() is not { Count: > 0 } skipped)
             return;
         foreach (var (attempt, reason) in skipped)
             reports.AddResult(attempt, new AttemptResult(Outcome.Skipped, null, reason, null, clock.Now()));
@@ -138,15 +143,15 @@ internal sealed class AttemptStarter(
     {
         if (!CanStartAttempts)
             return;
-        foreach (var overlapped in ledger.DecideOverlaps(clock.Now()))
+        foreach (var overlapped in ledger.ApplyOverlapPolicies(clock.Now()))
             StopAttempt(overlapped.Attempt.Id, overlapped.Outcome, overlapped.Reason);
     }
 
     public void StopAttempt(AttemptId id, Outcome outcome, string reason)
     {
-        orphans.End(id);
+        orphans.Terminate(id);
         if (ledger.IsRunning(id))
-            running.Stop(id, Outcome.Cancelled, reason);
+            runningWork.Stop(id, Outcome.Cancelled, reason);
         else if (ledger.FindArmed(id) is { } armed)
             reports.AddResult(armed, new AttemptResult(outcome, null, reason, null, clock.Now()));
     }
@@ -179,20 +184,20 @@ internal sealed class AttemptStarter(
     }
 
     // A node that may not start attempts must not skip them either: after a long suspend, its work has been reassigned.
-    private void SkipMissed()
+    private void SkipMissedAttempts()
     {
         DetectClockGap();
-        if (missedSince is not { } since || !CanStartAttempts)
+        if (clockGapStartedAt is not { } since || !CanStartAttempts)
             return;
-        missedSince = null;
+        clockGapStartedAt = null;
         var now = clock.Now();
-        foreach (var missed in ledger.FindMissed(since, now))
+        foreach (var missed in ledger.FindAttemptsPastStartDeadline(since, now))
             reports.AddResult(
                 missed,
                 new AttemptResult(
                     Outcome.Skipped,
                     null,
-                    $"misfire: its time passed unseen on node {settings.NodeName}, which slept from {Instants.Text(since)} to {Instants.Text(now)} or had its clock put forward",
+                    $"misfire: its time passed unseen on node {settings.NodeName}, which slept from {Instants.Format(since)} to {Instants.Format(now)} or had its clock put forward",
                     null,
                     now
                 )
@@ -204,29 +209,29 @@ internal sealed class AttemptStarter(
     {
         var now = clock.Now();
         if (now - clockCheckedAt > MisfirePolicy.Threshold)
-            missedSince ??= clockCheckedAt;
+            clockGapStartedAt ??= clockCheckedAt;
         clockCheckedAt = now;
     }
 
     // Collects a batch, which is written to the start ledger before any of it starts.
-    private bool TakeDue(int max)
+    private bool TryTakeDueBatch(int max)
     {
-        due.Clear();
+        dueBatch.Clear();
         var now = clock.Now();
-        while (due.Count < max && ledger.StartNextDue(now) is { } start)
+        while (dueBatch.Count < max && ledger.StartNextDue(now) is { } start)
         {
-            due.Add(start);
-            LastStart = Instants.Later(LastStart, Instants.Later(now, start.Attempt.StartAt));
+            dueBatch.Add(start);
+            LatestStartTime = Instants.Later(LatestStartTime, Instants.Later(now, start.Attempt.StartAt));
         }
 
-        return due.Count > 0;
+        return dueBatch.Count > 0;
     }
 
     // The start ledger could not be written, so the next process would see these attempts as never started. They must
     // not start.
     private void FailDueAttempts()
     {
-        foreach (var (attempt, at) in due)
+        foreach (var (attempt, at) in dueBatch)
             reports.AddResult(
                 attempt,
                 new AttemptResult(
@@ -239,18 +244,18 @@ internal sealed class AttemptStarter(
             );
     }
 
-    public void OnEnded(WorkEnded ended)
+    public void OnWorkEnded(WorkEnded ended)
     {
-        running.Forget(ended.Attempt.Id);
+        runningWork.RemoveAttempt(ended.Attempt.Id);
         crontabs.ForgetRunningLine(ended.Attempt.Id);
         RecordResult(ended, ledger.GetStartTime(ended.Attempt.Id));
         // A slot has become free.
-        StartDue();
+        StartDueAttempts();
     }
 
     private void RecordResult(WorkEnded ended, DateTimeOffset startedAt)
     {
-        var result = new AttemptResult(ended.Outcome, ended.ExitCode, ended.Reason, startedAt, ended.At)
+        var result = new AttemptResult(ended.Outcome, ended.ExitCode, ended.Reason, startedAt, ended.EndedAt)
         {
             Usage = ended.Usage,
         };

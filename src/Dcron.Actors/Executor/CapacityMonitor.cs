@@ -12,16 +12,16 @@ internal sealed class CapacityMonitor(
     ILoggingAdapter log
 )
 {
-    private long idleFiles;
-    private bool warnedOfFileLimit;
+    private long openFilesWhenIdle;
+    private bool hasWarnedOfFileLimit;
 
-    public void Measure()
+    public void UpdateCapacity()
     {
-        var files = runners.MeasureOpenFiles(ComputeCapacity(files: null).RequiredFiles);
+        var files = runners.MeasureOpenFiles(ComputeCapacity(files: null).RequiredFileDescriptors);
         // The measurement itself needs a descriptor: if it fails for lack of one, the lowered limit must stay.
         if (
             files is null
-            && (ledger.Capacity.Requests ?? ledger.Capacity).OpenFileLimit is not null
+            && (ledger.Capacity.RequestPoolCapacity ?? ledger.Capacity).OpenFileLimit is not null
             && ledger.SlotsInUse > 0
         )
             return;
@@ -30,27 +30,32 @@ internal sealed class CapacityMonitor(
             // New attempts have not opened their files yet, so the subtraction may underestimate the node's own open
             // files. Use the idle count as a minimum.
             if (ledger.SlotsInUse == 0)
-                idleFiles = measured.Open;
-            var ofAttempts = ExecutorCapacity.FilesFor(
+                openFilesWhenIdle = measured.OpenCount;
+            var ofAttempts = ExecutorCapacity.CountRequiredFileDescriptors(
                 ledger.SlotsInUse - ledger.RequestSlotsInUse,
                 ledger.RequestSlotsInUse
             );
-            files = measured with { Open = Math.Max(idleFiles, measured.Open - ofAttempts) };
+            files = measured with { OpenCount = Math.Max(openFilesWhenIdle, measured.OpenCount - ofAttempts) };
         }
 
         ledger.Capacity = ComputeCapacity(files);
         // Do not warn if only request slots are reduced: hundreds remain, and a waiting request reports the limit.
-        if (warnedOfFileLimit || ledger.Capacity.OpenFileLimit is not { } limit)
+        if (hasWarnedOfFileLimit || ledger.Capacity.OpenFileLimit is not { } limit)
             return;
-        warnedOfFileLimit = true;
+        hasWarnedOfFileLimit = true;
         log.Warning(
             "The open file limit of {0} allows only {1} attempts at once, not {2} (dcron.executor.max-running). Raise it with LimitNOFILE or ulimit -n.",
             limit,
-            ledger.Capacity.Limit,
-            settings.MaxRunning
+            ledger.Capacity.SlotLimit,
+            settings.MaxRunningAttempts
         );
     }
 
     private ExecutorCapacity ComputeCapacity(OpenFiles? files) =>
-        ExecutorCapacity.Create(settings.MaxRunning, settings.MaxRunningIsConfigured, settings.ReservedSlots, files);
+        ExecutorCapacity.Create(
+            settings.MaxRunningAttempts,
+            settings.MaxRunningIsConfigured,
+            settings.ReservedSlots,
+            files
+        );
 }

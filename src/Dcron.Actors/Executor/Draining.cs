@@ -6,34 +6,37 @@ using Dcron.Actors.Settings;
 
 namespace Dcron.Actors.Executor;
 
-/// <summary>
-/// Drains the executor before the node leaves the cluster, so that every result still reaches the scheduler. Armed
-/// attempts move to other nodes. Running ones get <c>dcron.node.drain-timeout</c> to finish, are then asked to stop,
-/// and are killed <see cref="KillAfter"/> later, regardless of the job's grace period. A downed node stops its attempts
-/// immediately, because they may already be running elsewhere. Adoptable commands are exempt, unless the node stops
-/// permanently.
-/// </summary>
+/// <summary>Drains the executor before the node leaves the cluster, so that every result still reaches the scheduler.
+/// Armed attempts move to other nodes. Running ones get <c>dcron.node.drain-timeout</c> to finish, are then asked to
+/// stop, and are killed <see cref="KillGracePeriod"/> later, regardless of the job's grace period. A downed node stops
+/// its attempts immediately, because they may already be running elsewhere. Adoptable commands are exempt, unless the
+/// node stops permanently.</summary>
 internal static class Draining
 {
-    private static readonly TimeSpan KillAfter = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan KillGracePeriod = TimeSpan.FromSeconds(10);
 
     private static readonly TimeSpan FinalReportTimeout = TimeSpan.FromSeconds(5);
 
     public static TimeSpan GetMaxDuration(DcronSettings settings) =>
-        settings.DrainTimeout + KillAfter + FinalReportTimeout + TimeSpan.FromSeconds(5);
+        settings.DrainTimeout + KillGracePeriod + FinalReportTimeout + TimeSpan.FromSeconds(5);
 
     /// <summary>Raises the timeout of the shutdown phase to cover the drain.</summary>
-    public static Config Config(DcronSettings settings) =>
+    public static Config CreateShutdownConfig(DcronSettings settings) =>
         ConfigurationFactory.ParseString(
             $"akka.coordinated-shutdown.phases.{CoordinatedShutdown.PhaseBeforeServiceUnbind}.timeout = {(long)GetMaxDuration(settings).TotalMilliseconds} ms"
         );
 
-    public static void Register(ActorSystem system, IActorRef executor, DcronSettings settings, TimeProvider clock) =>
+    public static void RegisterShutdownTask(
+        ActorSystem system,
+        IActorRef executor,
+        DcronSettings settings,
+        TimeProvider clock
+    ) =>
         CoordinatedShutdown
             .Get(system)
             .AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "drain-executor", () =>
             {
-                if (NodeRemoval.IsRemoved(system))
+                if (NodeRemoval.IsSelfDowned(system))
                     return DrainAsync(executor, StopWork.AfterDowning, TimeSpan.Zero, clock);
                 var stop = WillRestart(system) ? StopWork.ForRestart : StopWork.Instance;
                 return DrainAsync(executor, stop, settings.DrainTimeout, clock);
@@ -60,10 +63,10 @@ internal static class Draining
     /// </summary>
     public static Task ReportStopAsync(ActorSystem system, Incarnation self, DateTimeOffset stoppedBy)
     {
-        if (NodeRemoval.IsRemoved(system))
+        if (NodeRemoval.IsSelfDowned(system))
             return Task.CompletedTask;
         var notice = new DrainNotice(Term: 0, self) { StoppedBy = stoppedBy };
-        foreach (var watch in new ClusterPeers(system).CrashDetectors())
+        foreach (var watch in new ClusterPeers(system).GetCrashDetectors())
             watch.Tell(notice, ActorRefs.NoSender);
         return Task.CompletedTask;
     }
@@ -80,7 +83,7 @@ internal static class Draining
         if (await WaitForDrainAsync(timeout))
             return Done.Instance;
         executor.Tell(EndAll.Instance);
-        if (await WaitForDrainAsync(KillAfter))
+        if (await WaitForDrainAsync(KillGracePeriod))
             return Done.Instance;
         executor.Tell(KillAll.Instance);
         await WaitForDrainAsync(FinalReportTimeout);

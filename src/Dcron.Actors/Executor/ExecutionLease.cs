@@ -12,7 +12,7 @@ namespace Dcron.Actors.Executor;
 internal sealed class ExecutionLease(TimeSpan length, IBootClock clock)
 {
     private readonly long length = (long)length.TotalMilliseconds;
-    private readonly Dictionary<Address, Confirmation> confirmed = [];
+    private readonly Dictionary<Address, Confirmation> confirmationsByNode = [];
     private IReadOnlyList<Address> schedulers = [];
     private IReadOnlyList<Address> schedulersIncludingJoining = [];
     private long? validFrom;
@@ -26,8 +26,8 @@ internal sealed class ExecutionLease(TimeSpan length, IBootClock clock)
     {
         this.schedulers = schedulers;
         schedulersIncludingJoining = joining is { Count: > 0 } ? [.. schedulers, .. joining] : schedulers;
-        foreach (var gone in confirmed.Keys.Except(schedulersIncludingJoining).ToList())
-            confirmed.Remove(gone);
+        foreach (var gone in confirmationsByNode.Keys.Except(schedulersIncludingJoining).ToList())
+            confirmationsByNode.Remove(gone);
         validFrom = ComputeValidFrom();
         var now = clock.Milliseconds;
         firstRequestAt ??= now;
@@ -35,39 +35,43 @@ internal sealed class ExecutionLease(TimeSpan length, IBootClock clock)
     }
 
     /// <summary>Whether there is no valid lease although the first request is at least one lease period old.</summary>
-    public bool IsMissing => !IsValid && firstRequestAt is { } at && clock.Milliseconds - at >= length;
+    public bool IsRenewalOverdue => !IsValid && firstRequestAt is { } at && clock.Milliseconds - at >= length;
 
     public bool IsValid => validFrom is { } at && clock.Milliseconds - at < length;
 
     /// <param name="stamp">The timestamp of the answered request.</param>
-    public void Confirm(Address by, long stamp, MembershipVerdict verdict = default)
+    public void RecordConfirmation(Address by, long stamp, MembershipVerdict verdict = default)
     {
-        var known = confirmed.GetValueOrDefault(by);
+        var known = confirmationsByNode.GetValueOrDefault(by);
         if (stamp > clock.Milliseconds || (known is not null && stamp <= known.Stamp))
             return;
         // Subtract the read's age from the request time, which gives a safe lower bound for when the table was read.
         var readAt = verdict.ObservationAge is { } age
             ? stamp - (long)Math.Ceiling(age.TotalMilliseconds)
-            : known?.ReadAt;
-        confirmed[by] = new Confirmation(
+            : known?.TableReadAt;
+        confirmationsByNode[by] = new Confirmation(
             stamp,
-            verdict.HasList,
-            verdict.KeepsExecutor,
-            verdict.HasList && !verdict.KeepsExecutor ? null : readAt
+            verdict.HasMembershipTable,
+            verdict.IsExecutorMember,
+            verdict.HasMembershipTable && !verdict.IsExecutorMember ? null : readAt
         );
         validFrom = ComputeValidFrom();
     }
 
     private long? ComputeValidFrom() =>
-        confirmed.Values.Any(c => c.HasTable) ? ComputeValidFromTable() : ComputeValidFromMajority();
+        confirmationsByNode.Values.Any(c => c.HasMembershipTable)
+            ? ComputeValidFromTable()
+            : ComputeValidFromMajority();
 
     private long? ComputeValidFromTable()
     {
-        var read = confirmed.Values.Max(c => c.ReadAt);
+        var read = confirmationsByNode.Values.Max(c => c.TableReadAt);
         var isSpared =
             schedulersIncludingJoining.Count > 0
-            && schedulersIncludingJoining.All(a => confirmed.TryGetValue(a, out var c) && c.HasNotDowned);
-        var spared = isSpared ? schedulersIncludingJoining.Min(a => confirmed[a].Stamp) : (long?)null;
+            && schedulersIncludingJoining.All(a =>
+                confirmationsByNode.TryGetValue(a, out var c) && c.HasNotDownedExecutor
+            );
+        var spared = isSpared ? schedulersIncludingJoining.Min(a => confirmationsByNode[a].Stamp) : (long?)null;
         return read > spared || spared is null ? read : spared;
     }
 
@@ -77,7 +81,7 @@ internal sealed class ExecutionLease(TimeSpan length, IBootClock clock)
         var count = 0;
         var lowest = false;
         foreach (
-            var (by, stamp) in confirmed
+            var (by, stamp) in confirmationsByNode
                 .Where(c => schedulers.Contains(c.Key))
                 .Select(c => (c.Key, c.Value.Stamp))
                 .OrderByDescending(c => c.Stamp)
@@ -92,6 +96,11 @@ internal sealed class ExecutionLease(TimeSpan length, IBootClock clock)
         return null;
     }
 
-    /// <param name="ReadAt">A lower bound for when the confirming node last read the membership table.</param>
-    private sealed record Confirmation(long Stamp, bool HasTable, bool HasNotDowned, long? ReadAt);
+    /// <param name="TableReadAt">A lower bound for when the confirming node last read the membership table.</param>
+    private sealed record Confirmation(
+        long Stamp,
+        bool HasMembershipTable,
+        bool HasNotDownedExecutor,
+        long? TableReadAt
+    );
 }

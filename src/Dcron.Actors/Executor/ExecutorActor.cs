@@ -21,31 +21,31 @@ namespace Dcron.Actors.Executor;
 internal sealed class ExecutorActor : UntypedActor
 {
     /// <summary>Results are batched while at least this many due attempts wait for a slot.</summary>
-    internal const int BatchingThreshold = 100;
+    internal const int ResultBatchingThreshold = 100;
 
     internal static readonly TimeSpan MaxBatchDelay = TimeSpan.FromMilliseconds(250);
 
     private static readonly TimeSpan TickInterval = TimeSpan.FromSeconds(1);
 
     private readonly string nodeName;
-    private readonly Incarnation self;
+    private readonly Incarnation ownIncarnation;
     private readonly IPeers peers;
     private readonly TimeProvider clock;
     private readonly ExecutorLedger ledger = new();
-    private readonly StartLedger starts;
-    private readonly RunningWork running;
+    private readonly StartLedger startLedger;
+    private readonly RunningWork runningWork;
     private readonly Orphans orphans;
     private readonly SchedulerConnection connection;
     private readonly ExecutorReports reports;
     private readonly ExecutorCrontabs crontabs;
-    private readonly CapacityMonitor capacity;
+    private readonly CapacityMonitor capacityMonitor;
     private readonly WorkAdopter adopter;
     private readonly ExecutorDrain drain;
     private readonly AttemptStarter starter;
-    private readonly LeaseRenewer renewer;
+    private readonly LeaseRenewer leaseRenewer;
     private readonly ExecutorMeters meters;
     private readonly WakeTimer timer;
-    private readonly ITimer everySecond;
+    private readonly ITimer tickTimer;
     private int isTickQueued;
 
     public ExecutorActor(
@@ -60,7 +60,7 @@ internal sealed class ExecutorActor : UntypedActor
     )
     {
         nodeName = settings.NodeName;
-        this.self = self;
+        this.ownIncarnation = self;
         this.peers = peers;
         this.clock = clock;
         var log = Context.GetLogger();
@@ -68,37 +68,37 @@ internal sealed class ExecutorActor : UntypedActor
         meters = crontabs?.Meters ?? new();
         var createdAt = clock.Now();
         var actor = Self;
-        starts = StartLedger.Open(
-            settings.StartsFile,
+        startLedger = StartLedger.Open(
+            settings.StartLedgerPath,
             self,
-            BootId.Current(clock, bootClock),
+            BootId.GetCurrent(clock, bootClock),
             log,
-            fallback: settings.Fallback
+            fallback: settings.DiskFailureFallback
         );
         connection = new SchedulerConnection(ledger, self, settings, profile, log);
-        reports = new ExecutorReports(ledger, starts, runners.Shims, self, connection, peers, actor, clock, log);
-        running = new RunningWork(
+        reports = new ExecutorReports(ledger, startLedger, runners.Shims, self, connection, peers, actor, clock, log);
+        runningWork = new RunningWork(
             runners,
             new OutputCopier(log, clock, new SystemLog()),
             settings,
             traces,
             clock,
             ended => actor.Tell(ended, ActorRefs.NoSender),
-            starts.RecordProcess
+            startLedger.RecordProcess
         )
         {
-            Outputs = crontabs?.Outputs ?? [],
-            Lines = crontabs?.Lines,
+            OutputBuffers = crontabs?.OutputBuffers ?? [],
+            LineLog = crontabs?.LineLog,
         };
-        orphans = new Orphans(settings.Orphans, clock, ended => actor.Tell(ended, ActorRefs.NoSender));
-        var lease = new ExecutionLease(settings.Lease, bootClock);
-        timer = WakeTimer.Punctual(clock, Self);
+        orphans = new Orphans(settings.OrphanedCommandPolicy, clock, ended => actor.Tell(ended, ActorRefs.NoSender));
+        var lease = new ExecutionLease(settings.LeaseDuration, bootClock);
+        timer = WakeTimer.CreateHighPrecision(clock, Self);
         this.crontabs = new ExecutorCrontabs(crontabs, ledger, connection, peers, settings);
-        capacity = new CapacityMonitor(ledger, runners, settings, log);
+        capacityMonitor = new CapacityMonitor(ledger, runners, settings, log);
         adopter = new WorkAdopter(
             ledger,
-            starts,
-            running,
+            startLedger,
+            runningWork,
             orphans,
             reports,
             this.crontabs,
@@ -110,8 +110,8 @@ internal sealed class ExecutorActor : UntypedActor
         );
         drain = new ExecutorDrain(
             ledger,
-            starts,
-            running,
+            startLedger,
+            runningWork,
             orphans,
             reports,
             adopter,
@@ -124,8 +124,8 @@ internal sealed class ExecutorActor : UntypedActor
         );
         starter = new AttemptStarter(
             ledger,
-            starts,
-            running,
+            startLedger,
+            runningWork,
             orphans,
             reports,
             this.crontabs,
@@ -139,7 +139,7 @@ internal sealed class ExecutorActor : UntypedActor
             clock,
             createdAt
         );
-        renewer = new LeaseRenewer(
+        leaseRenewer = new LeaseRenewer(
             lease,
             ledger,
             starter,
@@ -153,30 +153,30 @@ internal sealed class ExecutorActor : UntypedActor
             bootClock,
             log
         );
-        everySecond = clock.CreateTimer(_ => QueueTick(actor), null, TimeSpan.Zero, TickInterval);
+        tickTimer = clock.CreateTimer(_ => QueueTick(actor), null, TimeSpan.Zero, TickInterval);
     }
 
     protected override void PreStart()
     {
-        var outputs = running.Outputs;
+        var outputs = runningWork.OutputBuffers;
         var time = clock;
         Context.ActorOf(Props.Create(() => new LiveOutputActor(outputs, time)), LiveOutputActor.Name);
-        capacity.Measure();
-        adopter.Adopt();
+        capacityMonitor.UpdateCapacity();
+        adopter.AdoptPreviousWork();
     }
 
     protected override void PostStop()
     {
         timer.Dispose();
-        everySecond.Dispose();
-        if (!crontabs.IsWatching)
+        tickTimer.Dispose();
+        if (!crontabs.IsWatchingCrontabs)
             meters.Dispose();
         crontabs.DisconnectPlanner();
-        running.StopAllAsLost(except: drain.IsLeftToSuccessor);
+        runningWork.StopAllAsLost(except: drain.IsHandedOverToNextProcess);
         crontabs.ForgetRunningLines();
         orphans.Dispose();
-        reports.FlushSettled();
-        starts.Dispose();
+        reports.FlushAcknowledgedAttempts();
+        startLedger.Dispose();
     }
 
     protected override void OnReceive(object message)
@@ -184,13 +184,13 @@ internal sealed class ExecutorActor : UntypedActor
         switch (message)
         {
             case Wake:
-                starter.StartDue();
+                starter.StartDueAttempts();
                 break;
             case OrderBatch m:
                 OnOrders(m);
                 break;
             case WorkEnded m:
-                starter.OnEnded(m);
+                starter.OnWorkEnded(m);
                 drain.CheckProgress();
                 break;
             case OrphanEnded m:
@@ -201,12 +201,12 @@ internal sealed class ExecutorActor : UntypedActor
                 reports.SendOrDelay();
                 break;
             case Pulse m:
-                renewer.OnPulse(m, Sender.Path.Address);
+                leaseRenewer.OnLeaseConfirmation(m, Sender.Path.Address);
                 break;
             case Tick:
                 OnTick();
                 break;
-            case AttemptsRecorded m when m.To == self:
+            case AttemptsRecorded m when m.To == ownIncarnation:
                 if (reports.HandleHistoryAcknowledgement(m.Number))
                     drain.CheckProgress();
                 break;
@@ -216,17 +216,17 @@ internal sealed class ExecutorActor : UntypedActor
             case CrontabReport m:
                 connection.Scheduler.Tell(m);
                 break;
-            case CrontabOrders m when m.To == self && m.Term == ledger.Term:
+            case CrontabOrders m when m.To == ownIncarnation && m.Term == ledger.Term:
                 crontabs.SendToPlanner(m);
                 break;
             case StopWork m:
-                drain.Begin(m, Sender);
+                drain.RequestDrain(m, Sender);
                 break;
             case AskStopTime:
                 drain.BlockStarts();
                 // Reports the last start, not the current time, because attempts that became due during the drain have
                 // not started either.
-                Sender.Tell(starter.LastStart);
+                Sender.Tell(starter.LatestStartTime);
                 break;
             case EndAll:
                 drain.EndAllWork();
@@ -235,7 +235,7 @@ internal sealed class ExecutorActor : UntypedActor
                 drain.KillAllWork();
                 break;
             case AskAttempts m:
-                Sender.Tell(ShowAttempts(m));
+                Sender.Tell(ListUnfinishedAttempts(m));
                 break;
             case ExecutorMessage:
                 break; // Addressed to another incarnation.
@@ -250,25 +250,25 @@ internal sealed class ExecutorActor : UntypedActor
         var previousTerm = ledger.Term;
         if (!connection.TryConnect(hello, Sender))
             return;
-        if (!connection.AwaitsRestart)
-            adopter.TerminateUnconfirmed();
-        connection.SendLedger(hello, previousTerm, adopter.Predecessors, crontabs.IsWatching);
+        if (!connection.SchedulerAwaitsNodeRestart)
+            adopter.TerminateUnconfirmedAttempts();
+        connection.SendLedger(hello, previousTerm, adopter.Predecessors, crontabs.IsWatchingCrontabs);
         crontabs.ConnectPlanner(hello, Self);
         reports.RequeueAll(clock.Now());
-        drain.SendNoticeIfNeeded();
+        drain.SendDrainNoticeIfNeeded();
     }
 
     private void OnOrders(OrderBatch batch)
     {
-        if (!connection.Accepts(batch))
+        if (!connection.ShouldAcceptBatch(batch))
             return;
-        if (connection.TryAdvanceTo(batch))
+        if (connection.TryAdvanceBatchSequence(batch))
         {
             foreach (var order in batch.Orders)
                 ExecuteOrder(order);
-            if (batch.Number == 1)
-                adopter.Confirm();
-            starter.StartDue();
+            if (batch.SequenceNumber == 1)
+                adopter.ConfirmAdoption();
+            starter.StartDueAttempts();
             drain.CheckProgress();
         }
 
@@ -283,7 +283,7 @@ internal sealed class ExecutorActor : UntypedActor
                 starter.Arm(x.Attempt);
                 break;
             case Order.Disarm x:
-                reports.Add(ledger.Disarm(x.Attempt, x.Revocation));
+                reports.Add(ledger.Disarm(x.Attempt, x.RevocationId));
                 break;
             case Order.Acknowledge x:
                 reports.HandleSchedulerAcknowledgement(x.Attempt);
@@ -314,25 +314,25 @@ internal sealed class ExecutorActor : UntypedActor
         Volatile.Write(ref isTickQueued, 0);
         starter.DetectClockGap();
         var now = clock.Now();
-        capacity.Measure();
-        starter.ReviewBacklogs();
-        if (!peers.AreLocal)
-            meters.UpdateGauges(ledger.ArmedCount, crontabs.RunningOnNode, ledger.Term);
-        renewer.RequestLease(now, Self);
-        connection.AskForHelloIfRetagged();
-        renewer.WarnIfLeaseMissing(now);
+        capacityMonitor.UpdateCapacity();
+        starter.TrimSlotBacklogs();
+        if (!peers.IsLocalPlannerOnly)
+            meters.UpdateGauges(ledger.ArmedCount, crontabs.RunningAttemptsOnNode, ledger.Term);
+        leaseRenewer.RequestLease(now, Self);
+        connection.RequestHandshakeIfTagsChanged();
+        leaseRenewer.WarnIfLeaseMissing(now);
         reports.RequeueOverdue(now);
-        reports.FlushSettled();
+        reports.FlushAcknowledgedAttempts();
         if (starter.HasClockGap)
-            starter.StartDue();
-        drain.SendNoticeIfNeeded();
-        reports.SendHistory();
+            starter.StartDueAttempts();
+        drain.SendDrainNoticeIfNeeded();
+        reports.SendHistoryRecords();
         drain.CheckProgress();
     }
 
-    private NodeAttempts ShowAttempts(AskAttempts asked) =>
+    private NodeAttempts ListUnfinishedAttempts(AskAttempts asked) =>
         NodeAttempts.FromAttempts(
-            crontabs.ListLocalAttempts(asked.Job).Concat(ledger.GetUnfinished(clock.Now(), asked.Job)),
+            crontabs.ListLocalAttempts(asked.Job).Concat(ledger.GetUnfinishedAttempts(clock.Now(), asked.Job)),
             asked.Max
         ) with
         {

@@ -17,22 +17,22 @@ internal sealed class ExecutorCrontabs(
 )
 {
     /// <summary>Null in the local executor, and on a node that watches nothing.</summary>
-    private NodeCrontabs? RelayedCrontabs => peers.AreLocal ? null : crontabs;
+    private NodeCrontabs? RelayedCrontabs => peers.IsLocalPlannerOnly ? null : crontabs;
 
-    private ImmutableArray<AttemptView> LocalAttempts => RelayedCrontabs?.Attempts ?? [];
+    private ImmutableArray<AttemptView> LocalAttempts => RelayedCrontabs?.UnfinishedLocalAttempts ?? [];
 
-    public bool IsWatching => crontabs is not null;
+    public bool IsWatchingCrontabs => crontabs is not null;
 
-    /// <inheritdoc cref="NodeCrontabs.LocalPulse"/>
-    public PulseRequest? LocalPulse => RelayedCrontabs?.LocalPulse;
+    /// <inheritdoc cref="NodeCrontabs.LocalExecutorHeartbeat"/>
+    public PulseRequest? LocalExecutorHeartbeat => RelayedCrontabs?.LocalExecutorHeartbeat;
 
-    public int RunningOnNode =>
+    public int RunningAttemptsOnNode =>
         ledger.RunningCount + LocalAttempts.Count(attempt => attempt.State == AttemptState.Running);
 
     public string? Problem =>
-        RelayedCrontabs is not null && !connection.AwaitsRestart
+        RelayedCrontabs is not null && !connection.SchedulerAwaitsNodeRestart
             ? "Plain lines run without history, and once lines do not run, because the scheduler runs an earlier release. Upgrade the scheduler nodes"
-            : RelayedCrontabs?.ScanProblem ?? RelayedCrontabs?.Problem;
+            : RelayedCrontabs?.ScanProblem ?? RelayedCrontabs?.PlannerProblem;
 
     public void ConnectPlanner(Hello hello, IActorRef executor)
     {
@@ -52,38 +52,41 @@ internal sealed class ExecutorCrontabs(
     public void TrackRunningLine(ArmedAttempt attempt)
     {
         if (attempt.LineDigest is { } digest)
-            crontabs?.Running[attempt.Id] = digest;
+            crontabs?.RunningLineDigests[attempt.Id] = digest;
     }
 
-    public void ForgetRunningLine(AttemptId id) => crontabs?.Running.TryRemove(id, out _);
+    public void ForgetRunningLine(AttemptId id) => crontabs?.RunningLineDigests.TryRemove(id, out _);
 
     public void ForgetRunningLines()
     {
-        foreach (var id in crontabs?.Running.Keys.Where(ledger.IsRunning) ?? [])
+        foreach (var id in crontabs?.RunningLineDigests.Keys.Where(ledger.IsRunning) ?? [])
             ForgetRunningLine(id);
     }
 
-    /// <inheritdoc cref="NodeCrontabs.Resolve"/>
-    public WatchedLine? Resolve(ArmedAttempt ordered, out string why)
+    /// <inheritdoc cref="NodeCrontabs.ResolveLine"/>
+    public WatchedLine? ResolveLine(ArmedAttempt ordered, out string why)
     {
-        why = StoredReason.Declined(settings.NodeName);
-        if (crontabs?.Resolve(ordered, out why) is { } line)
+        why = StoredReason.FormatDeclined(settings.NodeName);
+        if (crontabs?.ResolveLine(ordered, out why) is { } line)
             return line;
 
         // A declined attempt is retried, which is pointless for a per-node line that cannot be read.
-        if (crontabs?.Scan?.Inactive.FirstOrDefault(one => one.Job == ordered.Id.Execution.Job) is { Cause: var cause })
-            why = peers.AreLocal
-                ? StoredReason.Inactive(settings.NodeName, cause)
-                : StoredReason.DeclinedAsInactive(settings.NodeName, cause);
+        if (
+            crontabs?.LatestScan?.InactiveLines.FirstOrDefault(one => one.Job == ordered.Id.Execution.Job) is
+            { Cause: var cause }
+        )
+            why = peers.IsLocalPlannerOnly
+                ? StoredReason.FormatInactiveLine(settings.NodeName, cause)
+                : StoredReason.FormatDeclinedAsInactive(settings.NodeName, cause);
         return null;
     }
 
     public IEnumerable<AttemptView> ListLocalAttempts(JobId? job) =>
-        LocalAttempts.Where(local => job is null || local.Id.Execution.Job == job).Select(WithLocalQueue);
+        LocalAttempts.Where(local => job is null || local.Id.Execution.Job == job).Select(MarkQueuedIfWaiting);
 
     // The local planner arms nothing ahead, so an armed attempt is waiting in the local executor.
-    private AttemptView WithLocalQueue(AttemptView local) =>
-        local.State == AttemptState.Armed && LocalPulse?.Queued > 0
+    private AttemptView MarkQueuedIfWaiting(AttemptView local) =>
+        local.State == AttemptState.Armed && LocalExecutorHeartbeat?.Queued > 0
             ? local with
             {
                 State = AttemptState.Queued,

@@ -10,8 +10,8 @@ namespace Dcron.Actors.Executor;
 /// <summary>The executor's part of a graceful shutdown, whose timeouts <see cref="Draining"/> enforces.</summary>
 internal sealed class ExecutorDrain(
     ExecutorLedger ledger,
-    StartLedger starts,
-    RunningWork running,
+    StartLedger startLedger,
+    RunningWork runningWork,
     Orphans orphans,
     ExecutorReports reports,
     WorkAdopter adopter,
@@ -27,39 +27,39 @@ internal sealed class ExecutorDrain(
 
     /// <summary>The final part of a drain, in which no per-node line starts. After a restart, due times missed in a gap
     /// this short still run.</summary>
-    private static readonly TimeSpan LineStopWindow = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan NoNewLinesWindow = TimeSpan.FromSeconds(30);
 
     private PendingDrain? pendingDrain;
     private IActorRef? drainRequester;
     private bool isDowned;
     private bool handsOverCommands;
-    private DateTimeOffset giveUpArmedAt;
+    private DateTimeOffset revocationDeadline;
 
     public bool IsDraining => drainRequester is not null;
 
     /// <summary>Running attempts that the drain does not wait for.</summary>
-    private int LeftToSuccessor => handsOverCommands ? runners.Shims!.AdoptableCount : 0;
+    private int HandedOverAttemptCount => handsOverCommands ? runners.Shims!.AdoptableCount : 0;
 
-    public bool IsLeftToSuccessor(AttemptId id) => handsOverCommands && runners.Shims!.IsAdoptable(id);
+    public bool IsHandedOverToNextProcess(AttemptId id) => handsOverCommands && runners.Shims!.IsAdoptable(id);
 
     // Per-node lines keep starting while running ones finish. No other node runs them, so one long run must not block
     // them all for the whole drain timeout.
-    public void Begin(StopWork stop, IActorRef asker)
+    public void RequestDrain(StopWork stop, IActorRef asker)
     {
         handsOverCommands = stop != StopWork.Instance && adopter.CanHandOverCommands;
         List<AttemptId> awaited =
-            peers.AreLocal && settings.DrainTimeout > LineStopWindow
+            peers.IsLocalPlannerOnly && settings.DrainTimeout > NoNewLinesWindow
                 ?
                 [
                     .. ledger
-                        .Entries()
+                        .GetEntries()
                         .Select(entry => entry.Id)
-                        .Where(id => ledger.IsRunning(id) && !IsLeftToSuccessor(id)),
+                        .Where(id => ledger.IsRunning(id) && !IsHandedOverToNextProcess(id)),
                 ]
                 : [];
         if (awaited.Count == 0)
         {
-            Drain(stop, asker);
+            StartDraining(stop, asker);
             return;
         }
 
@@ -67,19 +67,19 @@ internal sealed class ExecutorDrain(
         log.Info("Waiting for {0} running crontab lines to finish. Lines continue to start meanwhile.", awaited.Count);
     }
 
-    private void Drain(StopWork stop, IActorRef asker)
+    private void StartDraining(StopWork stop, IActorRef asker)
     {
         pendingDrain = null;
         drainRequester = asker;
         isDowned = stop == StopWork.AfterDowning;
-        giveUpArmedAt = clock.Now() + RevocationTimeout;
-        var left = LeftToSuccessor;
+        revocationDeadline = clock.Now() + RevocationTimeout;
+        var left = HandedOverAttemptCount;
         var others = ledger.RunningCount - left;
         if (left > 0)
             log.Info("Running commands left for the next process of this node to adopt: {0}.", left);
         if (isDowned)
             log.Info("This node is no longer in the cluster: terminating its {0} running attempts.", others);
-        else if (peers.AreLocal)
+        else if (peers.IsLocalPlannerOnly)
             log.Info("Waiting for {0} running crontab lines to finish.", others);
         else
             log.Info(
@@ -93,54 +93,56 @@ internal sealed class ExecutorDrain(
 
     // Also sent if the start ledger is unwritable and nothing can start. Otherwise attempts placed here would wait
     // forever.
-    public void SendNoticeIfNeeded()
+    public void SendDrainNoticeIfNeeded()
     {
-        if (IsDraining || !starts.MayStart)
+        if (IsDraining || !startLedger.MayStartAttempts)
             connection.SendDrainNotice();
     }
 
     public void CheckProgress()
     {
-        if (pendingDrain is { } pending && IsDue(pending))
+        if (pendingDrain is { } pending && IsPendingDrainDue(pending))
         {
-            Drain(pending.Stop, pending.Asker);
+            StartDraining(pending.Request, pending.Requester);
             return;
         }
 
-        if (drainRequester is null || ledger.RunningCount > LeftToSuccessor)
+        if (drainRequester is null || ledger.RunningCount > HandedOverAttemptCount)
             return;
         // Wait for the scheduler to revoke the armed attempts, but not indefinitely, because there may be no scheduler.
         if (!isDowned)
         {
-            var isDoneWithArmed = ledger.ArmedCount == 0 || clock.Now() >= giveUpArmedAt;
-            if (!isDoneWithArmed || !AreResultsSettled())
+            var isDoneWithArmed = ledger.ArmedCount == 0 || clock.Now() >= revocationDeadline;
+            if (!isDoneWithArmed || !AreResultsAcknowledged())
                 return;
         }
         HandOverCommands();
         drainRequester.Tell(WorkStopped.Instance);
     }
 
-    private bool IsDue(PendingDrain drain) =>
-        !drain.Awaited.Exists(ledger.IsRunning)
-        || clock.GetElapsedTime(drain.Since) >= settings.DrainTimeout - LineStopWindow;
+    private bool IsPendingDrainDue(PendingDrain drain) =>
+        !drain.AwaitedAttempts.Exists(ledger.IsRunning)
+        || clock.GetElapsedTime(drain.RequestTimestamp) >= settings.DrainTimeout - NoNewLinesWindow;
 
-    private bool AreResultsSettled() =>
-        ledger.RunningCount == 0 ? ledger.IsIdle : ledger.Entries().All(entry => entry.Phase != LedgerPhase.Finished);
+    private bool AreResultsAcknowledged() =>
+        ledger.RunningCount == 0
+            ? ledger.IsIdle
+            : ledger.GetEntries().All(entry => entry.Phase != LedgerPhase.Finished);
 
     /// <summary>Prevents further starts, even if no drain was requested.</summary>
     public void BlockStarts() => drainRequester ??= ActorRefs.Nobody;
 
     public void EndAllWork()
     {
-        running.StopAllAsLost(except: IsLeftToSuccessor);
-        orphans.EndAll();
-        if (ledger.RunningCount <= LeftToSuccessor)
+        runningWork.StopAllAsLost(except: IsHandedOverToNextProcess);
+        orphans.TerminateAll();
+        if (ledger.RunningCount <= HandedOverAttemptCount)
             HandOverCommands();
     }
 
     public void KillAllWork()
     {
-        running.KillAll(except: IsLeftToSuccessor);
+        runningWork.KillAll(except: IsHandedOverToNextProcess);
         HandOverCommands();
     }
 
@@ -150,9 +152,14 @@ internal sealed class ExecutorDrain(
     {
         if (!handsOverCommands)
             return;
-        reports.FlushSettled();
+        reports.FlushAcknowledgedAttempts();
         _ = runners.Shims!.DetachAsync();
     }
 
-    private sealed record PendingDrain(StopWork Stop, IActorRef Asker, List<AttemptId> Awaited, long Since);
+    private sealed record PendingDrain(
+        StopWork Request,
+        IActorRef Requester,
+        List<AttemptId> AwaitedAttempts,
+        long RequestTimestamp
+    );
 }

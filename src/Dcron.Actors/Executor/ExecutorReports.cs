@@ -16,9 +16,9 @@ namespace Dcron.Actors.Executor;
 /// </summary>
 internal sealed class ExecutorReports(
     ExecutorLedger ledger,
-    StartLedger starts,
+    StartLedger startLedger,
     Shims? shims,
-    Incarnation self,
+    Incarnation ownIncarnation,
     SchedulerConnection connection,
     IPeers peers,
     IActorRef executor,
@@ -28,36 +28,36 @@ internal sealed class ExecutorReports(
 {
     private const int MaxReportsPerMessage = 500;
 
-    private readonly HistoryOutbox history = new();
-    private readonly List<Report> pending = [];
+    private readonly HistoryOutbox historyOutbox = new();
+    private readonly List<Report> pendingReports = [];
     private readonly ReportRetry retry = new();
 
     /// <summary>A user's command may be waiting for such a reply, so it must not be delayed.</summary>
-    private bool hasAnswer;
+    private bool hasPendingOrderReply;
 
     /// <summary>Null if no report is being delayed.</summary>
     public DateTimeOffset? BatchDeadline { get; private set; }
 
     public void Add(Report report)
     {
-        pending.Add(report);
-        hasAnswer |= report is Report.Disarmed or Report.DisarmRefused;
+        pendingReports.Add(report);
+        hasPendingOrderReply |= report is Report.Disarmed or Report.DisarmRefused;
         // Flush through the mailbox, so that reports from already queued messages join the same batch.
-        if (pending.Count == 1)
+        if (pendingReports.Count == 1)
             executor.Tell(Flush.Instance);
     }
 
     /// <summary>Records an attempt's result, whether or not it ran.</summary>
     public void AddResult(ArmedAttempt attempt, AttemptResult result, string output = "", long cut = 0)
     {
-        ledger.Finish(attempt.Id, result);
+        ledger.RecordResult(attempt.Id, result);
         if (result.StartedAt is not null)
-            starts.RecordResult(attempt.Id, result);
+            startLedger.RecordResult(attempt.Id, result);
         foreach (
-            var id in history.Add(
+            var id in historyOutbox.Add(
                 new AttemptRecord(attempt.Id, attempt.Trigger, attempt.Revision, result, output, cut, attempt.History)
                 {
-                    ToStartAt = attempt.ToStartAt,
+                    ExpectedStartAt = attempt.ExpectedStartAt,
                     PlannedAt = attempt.PlannedAt,
                     Request = attempt.Request,
                 }
@@ -66,7 +66,7 @@ internal sealed class ExecutorReports(
         {
             log.Error("The history has been unavailable for too long: attempt {0} will not be recorded.", id);
             if (ledger.RecordHistoryAck(id))
-                Settle(id);
+                MarkFullyAcknowledged(id);
         }
 
         Add(new Report.Finished(attempt.Id, result));
@@ -79,8 +79,8 @@ internal sealed class ExecutorReports(
         var now = clock.Now();
         var until = BatchDeadline ?? now + ExecutorActor.MaxBatchDelay;
         if (
-            ledger.AwaitingSlot >= ExecutorActor.BatchingThreshold
-            && !hasAnswer
+            ledger.AwaitingSlotCount >= ExecutorActor.ResultBatchingThreshold
+            && !hasPendingOrderReply
             && !now.HasReached(until, ExecutorActor.MaxBatchDelay)
         )
         {
@@ -93,29 +93,29 @@ internal sealed class ExecutorReports(
             return;
         }
 
-        Send();
+        SendPendingReports();
     }
 
-    private void Send()
+    private void SendPendingReports()
     {
         BatchDeadline = null;
         var scheduler = connection.Scheduler;
-        starts.Flush();
+        startLedger.Flush();
         var parts = ForwardingRef.IsRemote(scheduler)
-            ? MessageBudget.Split(pending, MaxReportsPerMessage, MessageSize.Of)
-            : pending.InBatches(MaxReportsPerMessage);
+            ? MessageBudget.SplitIntoBatches(pendingReports, MaxReportsPerMessage, MessageSize.Of)
+            : pendingReports.InBatches(MaxReportsPerMessage);
         foreach (var part in parts)
-            scheduler.Tell(new ReportBatch(ledger.Term, self, part));
-        pending.Clear();
-        hasAnswer = false;
-        SendHistory();
+            scheduler.Tell(new ReportBatch(ledger.Term, ownIncarnation, part));
+        pendingReports.Clear();
+        hasPendingOrderReply = false;
+        SendHistoryRecords();
     }
 
     /// <summary>Queues all unacknowledged results for a new scheduler session.</summary>
     public void RequeueAll(DateTimeOffset now)
     {
-        pending.Clear();
-        retry.Restart(now);
+        pendingReports.Clear();
+        retry.ResetBackoff(now);
         RequeueUnacknowledged(DateTimeOffset.MaxValue);
     }
 
@@ -129,51 +129,51 @@ internal sealed class ExecutorReports(
     public void HandleSchedulerAcknowledgement(AttemptId id)
     {
         if (ledger.RecordSchedulerAck(id))
-            Settle(id);
+            MarkFullyAcknowledged(id);
     }
 
     /// <summary>Returns false if the batch was already acknowledged.</summary>
     public bool HandleHistoryAcknowledgement(long number)
     {
-        if (history.Acknowledge(number) is not { } batch)
+        if (historyOutbox.Acknowledge(number) is not { } batch)
             return false;
         foreach (var record in batch.Attempts)
             if (ledger.RecordHistoryAck(record.Id))
-                Settle(record.Id);
-        SendHistory();
+                MarkFullyAcknowledged(record.Id);
+        SendHistoryRecords();
         return true;
     }
 
-    public void SendHistory()
+    public void SendHistoryRecords()
     {
         if (BatchDeadline is not null)
             return;
-        var targets = peers.Histories();
+        var targets = peers.GetHistoryActors();
         if (targets.Count == 0)
             return;
-        foreach (var send in history.TakeDue(clock.Now()))
-            targets[send.Target % targets.Count]
-                .Tell(new RecordAttempts(self, send.Batch.Number, send.Batch.Attempts), executor);
+        foreach (var send in historyOutbox.TakeBatchesToSend(clock.Now()))
+            targets[send.TargetNodeIndex % targets.Count]
+                .Tell(new RecordAttempts(ownIncarnation, send.Batch.Number, send.Batch.Attempts), executor);
     }
 
     /// <summary>A shim drops a result only after the start ledger has recorded its acknowledgement. Otherwise the next
     /// process would report it without output.</summary>
-    public void FlushSettled()
+    public void FlushAcknowledgedAttempts()
     {
-        starts.Flush();
-        shims?.ForgetSettled();
+        startLedger.Flush();
+        shims?.ReleaseAcknowledgedResults();
     }
 
-    private void Settle(AttemptId id)
+    private void MarkFullyAcknowledged(AttemptId id)
     {
-        starts.RecordSettled(id);
-        shims?.Settle(id);
+        startLedger.RecordSettled(id);
+        shims?.MarkResultAcknowledged(id);
     }
 
     private bool RequeueUnacknowledged(DateTimeOffset endedBefore)
     {
-        var unacknowledged = ledger.GetUnacknowledged(endedBefore);
-        pending.AddRange(unacknowledged);
+        var unacknowledged = ledger.GetUnacknowledgedResults(endedBefore);
+        pendingReports.AddRange(unacknowledged);
         if (unacknowledged.Count > 0)
             executor.Tell(Flush.Instance);
         return unacknowledged.Count > 0;

@@ -17,7 +17,7 @@ internal sealed class LeaseRenewer(
     ExecutorCrontabs crontabs,
     RunnerSet runners,
     IPeers peers,
-    Incarnation self,
+    Incarnation ownIncarnation,
     DcronSettings settings,
     Reloadable<NodeProfile?> profile,
     IBootClock bootClock,
@@ -26,61 +26,70 @@ internal sealed class LeaseRenewer(
 {
     private static readonly TimeSpan LeaseWarningInterval = TimeSpan.FromSeconds(30);
 
-    private readonly LeaseRenewalPacer pulses = new(
-        peers.AreLinked ? LeaseRenewalPacer.GetIntervalSeconds(settings.Lease) : 1
+    private readonly LeaseRenewalPacer renewalPacer = new(
+        peers.UsesLink ? LeaseRenewalPacer.GetIntervalSeconds(settings.LeaseDuration) : 1
     );
     private readonly RoundTrips roundTrips = new(bootClock);
-    private DateTimeOffset warnAgainAt;
+    private DateTimeOffset nextWarningAt;
 
-    public void OnPulse(Pulse pulse, Address from)
+    public void OnLeaseConfirmation(Pulse pulse, Address from)
     {
-        if (pulse.To != self)
+        if (pulse.Recipient != ownIncarnation)
             return;
-        roundTrips.Record(from, pulse.Stamp);
+        roundTrips.Record(from, pulse.RequestBootClockMs);
         var hadLease = lease.IsValid;
-        lease.Confirm(from, pulse.Stamp, pulse.Verdict);
+        lease.RecordConfirmation(from, pulse.RequestBootClockMs, pulse.MembershipStatus);
         if (hadLease || !lease.IsValid)
             return;
-        if (!peers.AreLocal)
+        if (!peers.IsLocalPlannerOnly)
             log.Info("Execution lease acquired: this node can start armed attempts.");
-        starter.StartDue();
+        starter.StartDueAttempts();
     }
 
     public void RequestLease(DateTimeOffset now, IActorRef executor)
     {
-        var confirmers = peers.LeaseConfirmers();
-        var joining = peers.JoiningConfirmers();
+        var confirmers = peers.GetLeaseConfirmers();
+        var joining = peers.GetJoiningLeaseConfirmers();
         var stamp = lease.BeginRequest([.. confirmers.Select(AddressOf)], [.. joining.Select(AddressOf)]);
-        if (!pulses.TryBeginRenewal(lease.IsValid, now, stamp))
+        if (!renewalPacer.TryBeginRenewal(lease.IsValid, now, stamp))
             return;
         var queued =
-            (starter.CanStartAttempts ? ledger.AwaitingOverlap + ledger.AwaitingSlot : ledger.CountWaiting(now))
-            + (crontabs.LocalPulse?.Queued ?? 0);
-        var capacity = ledger.Capacity.Limit;
+            (
+                starter.CanStartAttempts
+                    ? ledger.BlockedByOverlapCount + ledger.AwaitingSlotCount
+                    : ledger.CountWaiting(now)
+            ) + (crontabs.LocalExecutorHeartbeat?.Queued ?? 0);
+        var capacity = ledger.Capacity.SlotLimit;
         var request = new PulseRequest(
             settings.NodeName,
-            self,
+            ownIncarnation,
             stamp,
             now,
             ledger.ArmedCount,
-            crontabs.RunningOnNode,
+            crontabs.RunningAttemptsOnNode,
             queued
         )
         {
             Capacity = capacity,
-            MaxRequests = ledger.Capacity.Requests?.Limit ?? 0,
+            MaxRequests = ledger.Capacity.RequestPoolCapacity?.SlotLimit ?? 0,
             RunningRequests = ledger.RequestSlotsInUse,
-            InheritsAllVariables = runners.Rules.Inherited.IsUnrestricted,
-            CouldAdopt = settings.Orphans != OrphanPolicy.Adopt && !settings.ShimProgram.IsEmpty,
+            InheritsAllVariables = runners.Rules.InheritedVariables.IsUnrestricted,
+            CouldAdopt = settings.OrphanedCommandPolicy != OrphanPolicy.Adopt && !settings.ShimCommandLine.IsEmpty,
             Adoptable =
                 (adopter.CanHandOverCommands ? runners.Shims!.AdoptableCount : 0)
-                + (crontabs.LocalPulse?.Adoptable ?? 0),
-            ShimProblem = runners.Shims?.Problem ?? crontabs.LocalPulse?.ShimProblem,
+                + (crontabs.LocalExecutorHeartbeat?.Adoptable ?? 0),
+            ShimProblem = runners.Shims?.Problem ?? crontabs.LocalExecutorHeartbeat?.ShimProblem,
             CrontabProblem = crontabs.Problem,
-            Profile = peers.AreLinked ? profile.Value : null,
+            Profile = peers.UsesLink ? profile.Value : null,
         };
         foreach (var directory in confirmers.Concat(joining))
-            directory.Tell(request with { RoundTrip = roundTrips.ShortestTo(AddressOf(directory)) }, executor);
+            directory.Tell(
+                request with
+                {
+                    RoundTrip = roundTrips.GetShortestRoundTrip(AddressOf(directory)),
+                },
+                executor
+            );
     }
 
     private static Address AddressOf(ICanTell directory) =>
@@ -89,15 +98,15 @@ internal sealed class LeaseRenewer(
     // Warns immediately, then twice a minute.
     public void WarnIfLeaseMissing(DateTimeOffset now)
     {
-        if (!lease.IsMissing || ledger.ArmedCount == 0)
-            warnAgainAt = DateTimeOffset.MinValue;
-        else if (now >= warnAgainAt)
+        if (!lease.IsRenewalOverdue || ledger.ArmedCount == 0)
+            nextWarningAt = DateTimeOffset.MinValue;
+        else if (now >= nextWarningAt)
         {
             log.Warning(
                 "No valid execution lease: too few scheduler nodes confirm this node. {0} armed attempts are on hold.",
                 ledger.ArmedCount
             );
-            warnAgainAt = now + LeaseWarningInterval;
+            nextWarningAt = now + LeaseWarningInterval;
         }
     }
 }

@@ -14,28 +14,28 @@ namespace Dcron.Actors.Executor;
 /// </summary>
 internal sealed class LiveOutputActor : UntypedActor
 {
-    public const string Name = ClusterPeers.OutputName;
+    public const string Name = ClusterPeers.LiveOutputName;
 
     /// <summary>After this time, a reader gets a response even if it is empty.</summary>
     public static readonly TimeSpan LongPollTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Must stay well below the remoting frame size.</summary>
-    private const int MaxBytes = 64 * 1024;
+    private const int MaxPartBytes = 64 * 1024;
 
     // Polling coalesces small writes, because each response is a message.
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan ReaderIdleTimeout = TimeSpan.FromSeconds(30);
 
-    private readonly ConcurrentDictionary<AttemptId, OutputBuffer> running;
+    private readonly ConcurrentDictionary<AttemptId, OutputBuffer> runningOutputs;
     private readonly TimeProvider clock;
     private readonly WakeTimer timer;
     private readonly Dictionary<AttemptId, (OutputBuffer Output, DateTimeOffset AskedAt)> retainedBuffers = [];
-    private readonly List<Reader> waiting = [];
+    private readonly List<Reader> waitingReaders = [];
 
     /// <param name="running">The output buffers of the running attempts.</param>
     public LiveOutputActor(ConcurrentDictionary<AttemptId, OutputBuffer> running, TimeProvider clock)
     {
-        this.running = running;
+        this.runningOutputs = running;
         this.clock = clock;
         timer = new WakeTimer(clock, Self);
     }
@@ -61,14 +61,14 @@ internal sealed class LiveOutputActor : UntypedActor
     private void HandleRequest(AskOutput asked)
     {
         var now = clock.GetUtcNow();
-        var isRunning = running.TryGetValue(asked.Attempt, out var output);
+        var isRunning = runningOutputs.TryGetValue(asked.Attempt, out var output);
         if (isRunning)
             retainedBuffers[asked.Attempt] = (output!, now);
         // An ended attempt's buffer serves only readers that have already started. New readers use the history, where
         // the output may have been deleted.
-        var answer = isRunning || asked.Offset > 0 ? Read(asked) : OutputRead.Nothing;
+        var answer = isRunning || asked.Offset > 0 ? ReadOutputPart(asked) : OutputRead.AttemptNotOnNode;
         if (asked.Wait && answer is { Here: true, Ended: false, Part: null })
-            waiting.Add(new Reader(asked, Sender, now + LongPollTimeout));
+            waitingReaders.Add(new Reader(asked, Sender, now + LongPollTimeout));
         else
             Sender.Tell(answer);
         SetTimer(now);
@@ -77,12 +77,12 @@ internal sealed class LiveOutputActor : UntypedActor
     private void PollWaitingReaders()
     {
         var now = clock.GetUtcNow();
-        waiting.RemoveAll(reader =>
+        waitingReaders.RemoveAll(reader =>
         {
-            var answer = Read(reader.Asked);
-            if (answer is { Here: true, Ended: false, Part: null } && now < reader.Until)
+            var answer = ReadOutputPart(reader.Request);
+            if (answer is { Here: true, Ended: false, Part: null } && now < reader.Deadline)
                 return false;
-            reader.Asker.Tell(answer);
+            reader.ReplyTo.Tell(answer);
             return true;
         });
         foreach (var (attempt, (_, askedAt)) in retainedBuffers)
@@ -91,26 +91,26 @@ internal sealed class LiveOutputActor : UntypedActor
         SetTimer(now);
     }
 
-    private OutputRead Read(AskOutput asked)
+    private OutputRead ReadOutputPart(AskOutput asked)
     {
         if (!retainedBuffers.TryGetValue(asked.Attempt, out var known))
-            return OutputRead.Nothing;
+            return OutputRead.AttemptNotOnNode;
         // Check before reading, because nothing is written after the attempt ends.
-        var ended = !running.ContainsKey(asked.Attempt);
-        var part = known.Output.Read(asked.Offset, MaxBytes, ended);
-        var written = known.Output.Written;
+        var ended = !runningOutputs.ContainsKey(asked.Attempt);
+        var part = known.Output.Read(asked.Offset, MaxPartBytes, ended);
+        var written = known.Output.BytesWritten;
         return new OutputRead(Here: true, ended && (part is null || part.Next >= written), written, part);
     }
 
     private void SetTimer(DateTimeOffset now)
     {
         DateTimeOffset? wakeAt = null;
-        if (waiting.Count > 0)
+        if (waitingReaders.Count > 0)
             wakeAt = now + PollInterval;
         else if (retainedBuffers.Count > 0)
             wakeAt = now + ReaderIdleTimeout;
         timer.WakeAt(wakeAt);
     }
 
-    private sealed record Reader(AskOutput Asked, IActorRef Asker, DateTimeOffset Until);
+    private sealed record Reader(AskOutput Request, IActorRef ReplyTo, DateTimeOffset Deadline);
 }

@@ -16,32 +16,34 @@ namespace Dcron.Actors.Executor;
 /// </summary>
 public sealed class NodeCrontabs(ILogger? log = null) : IDisposable
 {
-    private volatile Dictionary<JobId, WatchedLine> lines = [];
+    private volatile Dictionary<JobId, WatchedLine> linesByJob = [];
 
     public CrontabSettings Settings { get; init; } = new();
 
     /// <summary>The first error in a <c>dcrond --crontab</c> file that has no valid line. Null if the file has a valid
     /// line or is empty.</summary>
     public string? WhyNoLineRuns =>
-        Settings.File is not null && Scan is { Lines: [], Problems: [var first, ..] } ? first : null;
+        Settings.StandaloneCrontabPath is not null && LatestScan is { Lines: [], Problems: [var first, ..] }
+            ? first
+            : null;
 
     /// <inheritdoc cref="WatchedCrontabs.MisnamedFiles"/>
-    public ImmutableArray<string> Misnamed => Scan?.MisnamedFiles ?? [];
+    public ImmutableArray<string> MisnamedFiles => LatestScan?.MisnamedFiles ?? [];
 
-    internal LineLog Lines { get; } = new(log ?? NullLogger.Instance);
+    internal LineLog LineLog { get; } = new(log ?? NullLogger.Instance);
 
     /// <summary>Null before the first scan.</summary>
-    internal WatchedCrontabs? Scan { get; private set; }
+    internal WatchedCrontabs? LatestScan { get; private set; }
 
-    internal ImmutableArray<DuplicateLine> Duplicates { get; set; } = [];
+    internal ImmutableArray<DuplicateLine> DuplicateLines { get; set; } = [];
 
     /// <summary>The unfinished attempts of per-node lines.</summary>
-    internal ImmutableArray<AttemptView> Attempts { get; set; } = [];
+    internal ImmutableArray<AttemptView> UnfinishedLocalAttempts { get; set; } = [];
 
     /// <summary>The local executor's latest report of its load and its shim.</summary>
-    internal PulseRequest? LocalPulse { get; set; }
+    internal PulseRequest? LocalExecutorHeartbeat { get; set; }
 
-    internal string? Problem { get; set; }
+    internal string? PlannerProblem { get; set; }
 
     internal string? ScanProblem { get; set; }
 
@@ -50,40 +52,40 @@ public sealed class NodeCrontabs(ILogger? log = null) : IDisposable
     /// <summary>Null until a scheduler that supports crontabs has connected to the cluster's executor.</summary>
     internal SchedulerSession? Session { get; set; }
 
-    internal ConcurrentDictionary<AttemptId, OutputBuffer> Outputs { get; } = [];
+    internal ConcurrentDictionary<AttemptId, OutputBuffer> OutputBuffers { get; } = [];
 
     /// <summary>The digests of the lines that are running in either actor system.</summary>
-    internal ConcurrentDictionary<AttemptId, string> Running { get; } = [];
+    internal ConcurrentDictionary<AttemptId, string> RunningLineDigests { get; } = [];
 
     internal ExecutorMeters Meters { get; } = new();
 
-    /// <inheritdoc cref="LineLog.ReportStop"/>
-    public void ReportStop() => Lines.ReportStop();
+    /// <inheritdoc cref="LineLog.LogRunningJobsAtShutdown"/>
+    public void LogRunningJobsAtShutdown() => LineLog.LogRunningJobsAtShutdown();
 
     public void Dispose() => Meters.Dispose();
 
-    internal void Publish(WatchedCrontabs scan)
+    internal void PublishScan(WatchedCrontabs scan)
     {
-        lines = scan.Lines.ToDictionary(line => line.Job.Name);
-        Scan = scan;
+        linesByJob = scan.Lines.ToDictionary(line => line.Job.Name);
+        LatestScan = scan;
         Planner.Tell(scan, ActorRefs.NoSender);
     }
 
     /// <summary>
     /// Finds the line that an order refers to in this node's own files. Returns null if the attempt must be skipped.
     /// </summary>
-    internal WatchedLine? Resolve(ArmedAttempt attempt, out string whySkipped)
+    internal WatchedLine? ResolveLine(ArmedAttempt attempt, out string whySkipped)
     {
         var job = attempt.Id.Execution.Job;
         var node = attempt.Id.Node;
-        var line = lines.GetValueOrDefault(job);
-        var duplicate = attempt.Trigger == Trigger.Manual ? null : Duplicates.FirstOrDefault(one => one.Job == job);
+        var line = linesByJob.GetValueOrDefault(job);
+        var duplicate = attempt.Trigger == Trigger.Manual ? null : DuplicateLines.FirstOrDefault(one => one.Job == job);
         if (line is null || line.Job.Crontab!.Digest != attempt.LineDigest)
-            whySkipped = StoredReason.Declined(node);
+            whySkipped = StoredReason.FormatDeclined(node);
         else if (duplicate is not null)
-            whySkipped = StoredReason.Duplicate(duplicate.Of);
+            whySkipped = StoredReason.FormatDuplicate(duplicate.Of);
         else if (FindRunUnderEarlierName(attempt) is { } earlier)
-            whySkipped = StoredReason.Overlap(earlier);
+            whySkipped = StoredReason.FormatOverlap(earlier);
         else
             whySkipped = "";
         return whySkipped.Length == 0 ? line : null;
@@ -93,11 +95,11 @@ public sealed class NodeCrontabs(ILogger? log = null) : IDisposable
     private ExecutionId? FindRunUnderEarlierName(ArmedAttempt attempt) =>
         attempt.Overlap == OverlapPolicy.Allow
             ? null
-            : Running
-                .Where(run => run.Value == attempt.LineDigest && !lines.ContainsKey(run.Key.Execution.Job))
+            : RunningLineDigests
+                .Where(run => run.Value == attempt.LineDigest && !linesByJob.ContainsKey(run.Key.Execution.Job))
                 .Select(run => (ExecutionId?)run.Key.Execution)
                 .FirstOrDefault();
 }
 
 /// <param name="Relay">Passes a <see cref="CrontabReport"/> on to the scheduler.</param>
-internal sealed record SchedulerSession(long Term, Incarnation Process, long Number, IActorRef Relay);
+internal sealed record SchedulerSession(long Term, Incarnation ExecutorIncarnation, long Number, IActorRef Relay);

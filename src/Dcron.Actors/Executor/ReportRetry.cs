@@ -9,26 +9,27 @@ internal sealed class ReportRetry
     public static readonly TimeSpan InitialBackoff = TimeSpan.FromSeconds(2);
     public static readonly TimeSpan MaxBackoff = TimeSpan.FromMinutes(1);
 
-    private TimeSpan wait = InitialBackoff;
+    private TimeSpan currentBackoff = InitialBackoff;
     private DateTimeOffset nextRetryAt;
 
     /// <summary>Called after all results have been sent.</summary>
-    public void Restart(DateTimeOffset now)
+    public void ResetBackoff(DateTimeOffset now)
     {
-        wait = InitialBackoff;
+        currentBackoff = InitialBackoff;
         nextRetryAt = now + InitialBackoff;
     }
 
     /// <summary>Results that ended before the returned time must be resent. Null if no retry is due yet.</summary>
-    public DateTimeOffset? GetResendCutoff(DateTimeOffset now) => now.HasReached(nextRetryAt, wait) ? now - wait : null;
+    public DateTimeOffset? GetResendCutoff(DateTimeOffset now) =>
+        now.HasReached(nextRetryAt, currentBackoff) ? now - currentBackoff : null;
 
     /// <param name="any">Whether anything was resent.</param>
     public void ScheduleNext(bool any, DateTimeOffset now)
     {
         if (!any)
-            wait = InitialBackoff;
+            currentBackoff = InitialBackoff;
         else
-            wait = wait * 2 < MaxBackoff ? wait * 2 : MaxBackoff;
-        nextRetryAt = now + wait;
+            currentBackoff = currentBackoff * 2 < MaxBackoff ? currentBackoff * 2 : MaxBackoff;
+        nextRetryAt = now + currentBackoff;
     }
 }

@@ -12,33 +12,33 @@ internal sealed class RoundTrips(IBootClock clock)
     // The receiver uses the last five heartbeats, one per second, so older samples are irrelevant.
     private const long SampleLifetimeMs = 4_500;
 
-    private readonly Dictionary<Address, Queue<(long Asked, long Took)>> measured = [];
+    private readonly Dictionary<Address, Queue<(long Asked, long Took)>> samplesByNode = [];
 
     public void Record(Address from, long asked)
     {
         var took = clock.Milliseconds - asked;
         if (took is < 0 or >= SampleLifetimeMs)
             return;
-        if (!measured.TryGetValue(from, out var last))
-            measured[from] = last = new Queue<(long, long)>();
-        DropOld(last);
+        if (!samplesByNode.TryGetValue(from, out var last))
+            samplesByNode[from] = last = new Queue<(long, long)>();
+        RemoveExpiredSamples(last);
         // Add 1 ms, because both clock readings are rounded down.
         last.Enqueue((asked, took + 1));
     }
 
     /// <summary>Null if there is no recent sample.</summary>
-    public TimeSpan? ShortestTo(Address node)
+    public TimeSpan? GetShortestRoundTrip(Address node)
     {
-        if (!measured.TryGetValue(node, out var last))
+        if (!samplesByNode.TryGetValue(node, out var last))
             return null;
-        DropOld(last);
+        RemoveExpiredSamples(last);
         if (last.Count > 0)
             return TimeSpan.FromMilliseconds(last.Min(r => r.Took));
-        measured.Remove(node);
+        samplesByNode.Remove(node);
         return null;
     }
 
-    private void DropOld(Queue<(long Asked, long Took)> last)
+    private void RemoveExpiredSamples(Queue<(long Asked, long Took)> last)
     {
         while (last.TryPeek(out var oldest) && clock.Milliseconds - oldest.Asked >= SampleLifetimeMs)
             last.Dequeue();

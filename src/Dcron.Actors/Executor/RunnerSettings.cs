@@ -7,15 +7,15 @@ namespace Dcron.Actors.Executor;
 /// <summary>Reads <see cref="RunnerOptions"/> from HOCON.</summary>
 public static class RunnerSettings
 {
-    private const string Section = "dcron.executor";
+    private const string SectionPath = "dcron.executor";
     private const string TrustFolder = "trust",
-        OwnCertificate = "dcron.trust.certificate";
+        NodeCertificateSetting = "dcron.trust.certificate";
 
     // Protected from jobs. The whole data directory cannot be, because under systemd it is their working directory.
-    private static readonly string[] PathsWithKeys = [TrustFolder, "keys", "store", "node.conf"];
+    private static readonly string[] PathsWithPrivateKeys = [TrustFolder, "keys", "store", "node.conf"];
 
     // Protected from jobs. Closing a second descriptor of a database file would also release SQLite's locks on it.
-    private static readonly string[] Databases =
+    private static readonly string[] DatabaseFileNames =
     [
         "journal.db",
         "journal.db-wal",
@@ -26,9 +26,9 @@ public static class RunnerSettings
     ];
 
     // A certificate's file may hold its key, too.
-    private static readonly string[] KeySettings =
+    private static readonly string[] PrivateKeyFileSettings =
     [
-        OwnCertificate,
+        NodeCertificateSetting,
         "dcron.trust.key",
         "dcron.http.tls.certificate",
         "dcron.http.tls.key",
@@ -36,9 +36,9 @@ public static class RunnerSettings
         "akka.persistence.etcd.tls.key-file",
     ];
 
-    private static readonly string[] Signals = ["traces", "metrics", "logs"];
+    private static readonly string[] TelemetrySignals = ["traces", "metrics", "logs"];
 
-    private static readonly string[] ConnectionStrings =
+    private static readonly string[] ConnectionStringSettings =
     [
         "dcron.postgresql.connection-string",
         "akka.persistence.journal.sql.connection-string",
@@ -48,23 +48,24 @@ public static class RunnerSettings
 
     public static RunnerOptions Read(Config config)
     {
-        var own = config.GetConfig(Section);
+        var own = config.GetConfig(SectionPath);
         var data = config.GetString("dcron.data-dir", "");
         var limits = own.GetConfig("limits");
         return new RunnerOptions
         {
-            Allow = GetEntries(own, "allow")
+            AllowListsByName = GetEntries(own, "allow")
                 .ToDictionary(list => list.Key, list => own.GetStringList($"allow.{list.Key}").ToArray()),
             AllowByLabel =
             [
-                .. GetEntries(own, "allow-by-label").Select(label => (label.Key.Trim('"'), ReadLists(label.Value))),
+                .. GetEntries(own, "allow-by-label")
+                    .Select(label => (label.Key.Trim('"'), ReadStringLists(label.Value))),
             ],
-            ProtectedPaths = [.. ProtectedPaths(config, data)],
-            PrivateOutputFiles = own.GetBoolean("private-output-files"),
-            CompleteOutputFiles = own.GetBoolean("complete-output-files"),
+            ProtectedPaths = [.. GetProtectedPaths(config, data)],
+            AreOutputFilesPrivate = own.GetBoolean("private-output-files"),
+            HidesOutputFilesUntilComplete = own.GetBoolean("complete-output-files"),
             OutputFileLimit = own.GetByteSize("output-file-limit") ?? 0,
             InheritEnvironment = [.. own.GetStringList("inherit-environment")],
-            CredentialVariables = [.. CredentialVariables(config)],
+            CredentialVariables = [.. GetCredentialVariables(config)],
             SecretsFolder = Path.Combine(data, own.GetString("secrets-dir")),
             SecretRules =
             [
@@ -77,37 +78,37 @@ public static class RunnerSettings
                 limits.GetTimeSpan("cpu-time"),
                 limits.GetInt("processes")
             ),
-            Cgroup = limits.GetString("cgroup"),
+            ParentCgroup = limits.GetString("cgroup"),
         };
     }
 
     private static IEnumerable<KeyValuePair<string, HoconValue>> GetEntries(Config config, string path) =>
         config.GetConfig(path) is { IsEmpty: false } section ? section.AsEnumerable() : [];
 
-    private static IReadOnlyDictionary<string, string[]> ReadLists(HoconValue section) =>
+    private static IReadOnlyDictionary<string, string[]> ReadStringLists(HoconValue section) =>
         section.GetObject()?.Items.ToDictionary(list => list.Key, list => list.Value.GetStringList().ToArray()) ?? [];
 
-    private static IEnumerable<string> ProtectedPaths(Config config, string data)
+    private static IEnumerable<string> GetProtectedPaths(Config config, string data)
     {
         var hasKeys =
-            config.GetString(OwnCertificate, "").Length > 0
+            config.GetString(NodeCertificateSetting, "").Length > 0
             || (data.Length > 0 && Directory.Exists(Path.Combine(data, TrustFolder)));
-        var named = KeySettings.Select(key => config.GetString(key, "")).Where(file => file.Length > 0);
+        var named = PrivateKeyFileSettings.Select(key => config.GetString(key, "")).Where(file => file.Length > 0);
         string[] channelKeys = config.GetString("dcron.alerts.key-dir", "") is { Length: > 0 } keyDir ? [keyDir] : [];
-        return (hasKeys ? PathsWithKeys : [])
-            .Concat(Databases)
+        return (hasKeys ? PathsWithPrivateKeys : [])
+            .Concat(DatabaseFileNames)
             .Concat(channelKeys)
             .Select(name => Path.Combine(data, name))
             .Concat(named);
     }
 
-    private static List<string> CredentialVariables(Config config)
+    private static List<string> GetCredentialVariables(Config config)
     {
         List<string> credentials = [];
         // If all telemetry is disabled, these variables are meant for the jobs.
-        if (Signals.Any(signal => config.GetBoolean($"dcron.telemetry.{signal}", true)))
+        if (TelemetrySignals.Any(signal => config.GetBoolean($"dcron.telemetry.{signal}", true)))
             credentials.AddRange(["OTEL_EXPORTER_OTLP_*HEADERS", "OTEL_EXPORTER_OTLP_*CLIENT_KEY"]);
-        if (ConnectionStrings.Any(key => IsPostgreSqlWithoutPassword(config.GetString(key, ""))))
+        if (ConnectionStringSettings.Any(key => IsPostgreSqlWithoutPassword(config.GetString(key, ""))))
             credentials.AddRange(["PGPASSWORD", "PGPASSFILE"]);
         return credentials;
     }

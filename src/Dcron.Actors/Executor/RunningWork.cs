@@ -10,41 +10,41 @@ using Dcron.Runners.Shell.Shim;
 namespace Dcron.Actors.Executor;
 
 /// <summary>Starts this node's attempts, enforces their timeouts and reports their results.</summary>
-/// <param name="began">Called with an attempt's process id, on any thread.</param>
+/// <param name="onProcessStarted">Called with an attempt's process id, on any thread.</param>
 internal sealed class RunningWork(
     RunnerSet runners,
     OutputCopier copier,
     DcronSettings settings,
     ExecutionTraces? traces,
     TimeProvider clock,
-    Action<WorkEnded> ended,
-    Action<AttemptId, int> began
+    Action<WorkEnded> onWorkEnded,
+    Action<AttemptId, int> onProcessStarted
 )
 {
     private const int MaxStaleDeadlines = 1000;
 
     private static readonly OutputBuffer NoOutput = new(capacity: 0);
 
-    private readonly Dictionary<AttemptId, AttemptStop> running = [];
+    private readonly Dictionary<AttemptId, AttemptStop> runningAttempts = [];
 
     // Monotonic timestamps, which clock adjustments do not affect.
     private readonly PriorityQueue<AttemptId, long> deadlines = new();
 
-    public int Count => running.Count;
+    public int Count => runningAttempts.Count;
 
     /// <summary>The output of each running attempt. Other actors may read it.</summary>
-    public ConcurrentDictionary<AttemptId, OutputBuffer> Outputs { get; init; } = [];
+    public ConcurrentDictionary<AttemptId, OutputBuffer> OutputBuffers { get; init; } = [];
 
-    public LineLog? Lines { get; init; }
+    public LineLog? LineLog { get; init; }
 
     /// <summary>Null if no running attempt has a timeout.</summary>
-    public TimeSpan? NextDeadline
+    public TimeSpan? TimeUntilNextTimeout
     {
         get
         {
             while (deadlines.TryPeek(out var id, out var at))
             {
-                if (running.TryGetValue(id, out var work) && work.Reason is null)
+                if (runningAttempts.TryGetValue(id, out var work) && work.Reason is null)
                     return clock.GetElapsedTime(clock.GetTimestamp(), at);
                 deadlines.Dequeue();
             }
@@ -74,7 +74,7 @@ internal sealed class RunningWork(
     /// <summary>Takes over a command that an earlier process started. Its shim keeps enforcing the timeout.</summary>
     public void Adopt(ArmedAttempt attempt, ShimCommand command) =>
         RunInBackground(new Run(attempt, settings.NodeName, command.Output, clock), (run, stop) =>
-            new(command.WaitAsync(run, stop))
+            new(command.WaitForResultAsync(run, stop))
         );
 
     private void Launch(
@@ -84,13 +84,13 @@ internal sealed class RunningWork(
         Func<Run, CancellationToken, ValueTask<RunEnd>> perform
     )
     {
-        var run = new Run(attempt, settings.NodeName, new OutputBuffer(settings.OutputLimit), clock, pid =>
-            began(attempt.Id, pid)
+        var run = new Run(attempt, settings.NodeName, new OutputBuffer(settings.OutputLimitBytes), clock, pid =>
+            onProcessStarted(attempt.Id, pid)
         )
         {
-            TraceParent = traces?.TraceParentOf(attempt.Id),
+            TraceParent = traces?.GetTraceParent(attempt.Id),
             Handover = handover,
-            Cron = cron,
+            CronLaunch = cron,
         };
         if (attempt.Timeout is { } timeout)
             deadlines.Enqueue(
@@ -103,24 +103,24 @@ internal sealed class RunningWork(
     private void RunInBackground(Run run, Func<Run, CancellationToken, ValueTask<RunEnd>> perform)
     {
         var stop = new AttemptStop();
-        running.Add(run.Attempt.Id, stop);
-        Outputs[run.Attempt.Id] = run.Output;
+        runningAttempts.Add(run.Attempt.Id, stop);
+        OutputBuffers[run.Attempt.Id] = run.Output;
         // A reload must not change the policy of an attempt that has started.
-        var policy = runners.Rules.Allow;
+        var policy = runners.Rules.Policy;
         // Starting a process or request is slow, so use another thread to avoid delaying other due attempts.
         _ = Task.Run(async () =>
         {
             ResourceUsage? usage = null;
-            var logging = Lines?.Begin(run);
+            var logging = LineLog?.BeginLoggingRun(run);
             var end = stop.ApplyStopReason(
                 await perform(
                     run with
                     {
-                        Kill = stop.Killed,
-                        StopReason = () => stop.Reason,
+                        KillToken = stop.KillToken,
+                        GetStopReason = () => stop.Reason,
                         OnResourceUsage = used => usage = used,
                     },
-                    stop.Requested
+                    stop.StopToken
                 )
             );
             var over = new WorkEnded(
@@ -128,60 +128,60 @@ internal sealed class RunningWork(
                 end.Outcome,
                 end.ExitCode,
                 end.Reason,
-                end.At ?? clock.Now(),
+                end.EndedAt ?? clock.Now(),
                 run.Output
             )
             {
                 Usage = usage,
-                Files = end.Files,
+                OutputFiles = end.OutputFileResults,
             };
             // A line that is logged live has no other output destination.
             if (logging is not null)
                 await logging(end);
-            ended(logging is null ? await copier.CopyAsync(over, policy, stop.Killed) : over);
+            onWorkEnded(logging is null ? await copier.CopyAsync(over, policy, stop.KillToken) : over);
         });
     }
 
-    public void StopOverdue()
+    public void StopTimedOutAttempts()
     {
-        while (NextDeadline <= TimeSpan.Zero)
-            running[deadlines.Dequeue()].TimeOut();
+        while (TimeUntilNextTimeout <= TimeSpan.Zero)
+            runningAttempts[deadlines.Dequeue()].StopForTimeout();
     }
 
     public void Stop(AttemptId id, Outcome outcome, string reason)
     {
-        if (running.TryGetValue(id, out var work))
-            work.Request(outcome, reason);
+        if (runningAttempts.TryGetValue(id, out var work))
+            work.RequestStop(outcome, reason);
     }
 
     /// <summary>Stops the running attempts as lost, because the node is shutting down.</summary>
     public void StopAllAsLost(Func<AttemptId, bool> except)
     {
-        foreach (var (id, work) in running)
+        foreach (var (id, work) in runningAttempts)
             if (!except(id))
-                work.Request(Outcome.Lost, CutOff.FormatReason(settings.NodeName));
+                work.RequestStop(Outcome.Lost, CutOff.FormatReason(settings.NodeName));
     }
 
     /// <summary>Kills the running attempts immediately, and cancels their output copies.</summary>
     public void KillAll(Func<AttemptId, bool> except)
     {
-        foreach (var (id, work) in running)
+        foreach (var (id, work) in runningAttempts)
             if (!except(id))
                 work.Kill();
     }
 
-    public void Forget(AttemptId id)
+    public void RemoveAttempt(AttemptId id)
     {
-        Outputs.TryRemove(id, out _);
-        running.Remove(id);
-        if (deadlines.Count > MaxStaleDeadlines && deadlines.Count > 4 * running.Count)
+        OutputBuffers.TryRemove(id, out _);
+        runningAttempts.Remove(id);
+        if (deadlines.Count > MaxStaleDeadlines && deadlines.Count > 4 * runningAttempts.Count)
             PruneDeadlines();
     }
 
     // Without pruning, a one-day timeout would stay queued for a day after its attempt ended.
     private void PruneDeadlines()
     {
-        var live = deadlines.UnorderedItems.Where(d => running.ContainsKey(d.Element)).ToList();
+        var live = deadlines.UnorderedItems.Where(d => runningAttempts.ContainsKey(d.Element)).ToList();
         deadlines.Clear();
         deadlines.EnqueueRange(live);
     }
@@ -193,12 +193,12 @@ internal readonly record struct WorkEnded(
     Outcome Outcome,
     int? ExitCode,
     string Reason,
-    DateTimeOffset At,
+    DateTimeOffset EndedAt,
     OutputBuffer Output
 )
 {
     public ResourceUsage? Usage { get; init; }
 
-    /// <inheritdoc cref="RunEnd.Files"/>
-    public IReadOnlyList<OutputFileResult>? Files { get; init; }
+    /// <inheritdoc cref="RunEnd.OutputFileResults"/>
+    public IReadOnlyList<OutputFileResult>? OutputFiles { get; init; }
 }

@@ -10,14 +10,14 @@ namespace Dcron.Actors.Executor;
 /// </summary>
 internal sealed class SchedulerConnection(
     ExecutorLedger ledger,
-    Incarnation self,
+    Incarnation ownIncarnation,
     DcronSettings settings,
     Reloadable<NodeProfile?> profile,
     ILoggingAdapter log
 )
 {
     /// <summary>Keeps a message well below the remoting frame size.</summary>
-    private const int MaxEntries = 5000;
+    private const int MaxLedgerEntriesPerMessage = 5000;
 
     private const int MaxLoggedOrders = 3;
 
@@ -28,12 +28,12 @@ internal sealed class SchedulerConnection(
     public IActorRef Scheduler { get; private set; } = ActorRefs.Nobody;
 
     /// <summary>False if the scheduler's release records a departed node's attempts as lost immediately.</summary>
-    public bool AwaitsRestart { get; private set; } = true;
+    public bool SchedulerAwaitsNodeRestart { get; private set; } = true;
 
     /// <summary>Returns false if the hello is for another process or from a stale term.</summary>
     public bool TryConnect(Hello hello, IActorRef sender)
     {
-        if (hello.To != self)
+        if (hello.To != ownIncarnation)
             return false;
         var before = ledger.Term;
         if (!ledger.TryAcceptTerm(hello.Term))
@@ -50,11 +50,11 @@ internal sealed class SchedulerConnection(
             log.Info("Connected to the active scheduler (term {0}).", hello.Term);
         Scheduler = sender;
         lastBatchNumber = 0;
-        if (settings.IsAdoptionEnabled && AwaitsRestart && !hello.AwaitsReturn)
+        if (settings.IsAdoptionEnabled && SchedulerAwaitsNodeRestart && !hello.AwaitsReturn)
             log.Warning(
                 "The active scheduler runs an earlier release, so commands will not survive a restart of this node. Upgrade the scheduler nodes."
             );
-        AwaitsRestart = hello.AwaitsReturn;
+        SchedulerAwaitsNodeRestart = hello.AwaitsReturn;
         return true;
     }
 
@@ -68,13 +68,13 @@ internal sealed class SchedulerConnection(
         // A repeated hello gets the ledger again, but the scheduler may keep the first answer.
         if ((hello.Term, hello.Session) != (session.Term, session.Number))
             session = (hello.Term, hello.Session, profile.Value);
-        var parts = ledger.Entries().Chunk(MaxEntries).DefaultIfEmpty([]).ToList();
+        var parts = ledger.GetEntries().Chunk(MaxLedgerEntriesPerMessage).DefaultIfEmpty([]).ToList();
         foreach (var (part, entries) in parts.Index())
         {
             Scheduler.Tell(
                 new LedgerReport(
                     hello.Term,
-                    self,
+                    ownIncarnation,
                     previousTerm,
                     [.. entries],
                     hello.Session,
@@ -84,7 +84,7 @@ internal sealed class SchedulerConnection(
                 {
                     Predecessors = predecessors,
                     Profile = profile.Value,
-                    ReturnGrace = settings.IsAdoptionEnabled ? settings.ReturnGrace : TimeSpan.Zero,
+                    ReturnGrace = settings.IsAdoptionEnabled ? settings.NodeReturnGrace : TimeSpan.Zero,
                     WatchesCrontabs = watchesCrontabs,
                 }
             );
@@ -92,10 +92,10 @@ internal sealed class SchedulerConnection(
     }
 
     /// <summary>Returns false for orders that are addressed to another process or come from a stale term.</summary>
-    public bool Accepts(OrderBatch batch)
+    public bool ShouldAcceptBatch(OrderBatch batch)
     {
-        if (batch.To != self)
-            LogMisaddressed(batch);
+        if (batch.Recipient != ownIncarnation)
+            LogMisaddressedOrders(batch);
         else if (batch.Term < ledger.Term)
             log.Warning("Rejected orders from term {0}: this node is in term {1}.", batch.Term, ledger.Term);
         else
@@ -104,29 +104,29 @@ internal sealed class SchedulerConnection(
     }
 
     // Batches apply in sequence. A duplicate is only acknowledged, and the scheduler resends one that arrived early.
-    public bool TryAdvanceTo(OrderBatch batch)
+    public bool TryAdvanceBatchSequence(OrderBatch batch)
     {
-        if (batch.Number != lastBatchNumber + 1)
+        if (batch.SequenceNumber != lastBatchNumber + 1)
             return false;
-        lastBatchNumber = batch.Number;
+        lastBatchNumber = batch.SequenceNumber;
         return true;
     }
 
     public void Acknowledge(OrderBatch batch, IActorRef sender) =>
-        sender.Tell(new OrdersTaken(batch.Term, self, lastBatchNumber));
+        sender.Tell(new OrdersTaken(batch.Term, ownIncarnation, lastBatchNumber));
 
-    public void SendDrainNotice() => Scheduler.Tell(new DrainNotice(ledger.Term, self));
+    public void SendDrainNotice() => Scheduler.Tell(new DrainNotice(ledger.Term, ownIncarnation));
 
     // Reloaded tags are sent with the ledger. A scheduler plans on a node only after it has the ledger, so it never
     // uses stale startup tags.
-    public void AskForHelloIfRetagged()
+    public void RequestHandshakeIfTagsChanged()
     {
         var tags = profile.Value?.Tags;
         // Releases that do not await a node's restart do not support reloads either.
-        if (!AwaitsRestart)
+        if (!SchedulerAwaitsNodeRestart)
             WarnOfIgnoredTags(tags);
         else if (!ReferenceEquals(tags, session.Profile?.Tags))
-            Scheduler.Tell(new OrdersTaken(ledger.Term, self, lastBatchNumber) { WantsHello = true });
+            Scheduler.Tell(new OrdersTaken(ledger.Term, ownIncarnation, lastBatchNumber) { WantsHello = true });
     }
 
     private void WarnOfIgnoredTags(ImmutableSortedDictionary<string, string>? tags)
@@ -139,14 +139,14 @@ internal sealed class SchedulerConnection(
         );
     }
 
-    private void LogMisaddressed(OrderBatch batch)
+    private void LogMisaddressedOrders(OrderBatch batch)
     {
         var named = string.Join(", ", batch.Orders.Take(MaxLoggedOrders).Select(DescribeOrder));
         var more = batch.Orders.Length > MaxLoggedOrders ? $" and {batch.Orders.Length - MaxLoggedOrders} more" : "";
         log.Info(
             "Ignoring orders addressed to another process of this node (incarnation {0}; this is {1}): {2}{3}.",
-            batch.To,
-            self,
+            batch.Recipient,
+            ownIncarnation,
             named,
             more
         );

@@ -12,8 +12,8 @@ namespace Dcron.Actors.Executor;
 /// <summary>Adopts work from the node's previous process: commands in shims, and orphans without a shim.</summary>
 internal sealed class WorkAdopter(
     ExecutorLedger ledger,
-    StartLedger starts,
-    RunningWork running,
+    StartLedger startLedger,
+    RunningWork runningWork,
     Orphans orphans,
     ExecutorReports reports,
     ExecutorCrontabs crontabs,
@@ -24,53 +24,55 @@ internal sealed class WorkAdopter(
     ILoggingAdapter log
 )
 {
-    private readonly List<AttemptId> unconfirmedExclusive = [];
+    private readonly List<AttemptId> unconfirmedExclusiveAttempts = [];
 
     public ImmutableArray<Incarnation> Predecessors { get; private set; } = [];
 
-    public bool CanHandOverCommands => settings.IsAdoptionEnabled && connection.AwaitsRestart;
+    public bool CanHandOverCommands => settings.IsAdoptionEnabled && connection.SchedulerAwaitsNodeRestart;
 
     // An older scheduler may already have restarted these attempts elsewhere, and would not terminate them here.
-    public void TerminateUnconfirmed()
+    public void TerminateUnconfirmedAttempts()
     {
-        foreach (var id in unconfirmedExclusive)
+        foreach (var id in unconfirmedExclusiveAttempts)
             TerminateAfterLateReturn(id);
     }
 
     // The first order batch proves that the scheduler has the ledger.
-    public void Confirm()
+    public void ConfirmAdoption()
     {
-        unconfirmedExclusive.Clear();
-        runners.Shims?.Confirm();
+        unconfirmedExclusiveAttempts.Clear();
+        runners.Shims?.ConfirmAdoption();
     }
 
     public void TerminateAfterLateReturn(AttemptId id) =>
-        running.Stop(id, Outcome.Lost, $"terminated because node {settings.NodeName} returned too late");
+        runningWork.Stop(id, Outcome.Lost, $"terminated because node {settings.NodeName} returned too late");
 
     public Handover? CreateHandover(ArmedAttempt attempt, DateTimeOffset startedAt)
     {
         if (!CanHandOverCommands || attempt.Work is not ShellWork)
             return null;
-        TimeSpan? fence = attempt.Exclusive && !settings.IsOnlyScheduler ? settings.ReturnGrace : null;
+        TimeSpan? fence = attempt.Exclusive && !settings.IsOnlyScheduler ? settings.NodeReturnGrace : null;
         return new Handover(AttemptContext.Encode(attempt), startedAt, fence);
     }
 
     // This process reports the attempts that earlier processes started.
-    public void Adopt()
+    public void AdoptPreviousWork()
     {
-        var held = (runners.Shims?.TakeAdopted() ?? []).ToDictionary(command => command.Id);
-        var recorded = starts.Unsettled.ToDictionary(before => before.Id);
+        var held = (runners.Shims?.TakeAdoptedCommands() ?? []).ToDictionary(command => command.Id);
+        var recorded = startLedger.InheritedUnsettledAttempts.ToDictionary(before => before.Id);
         // The start ledger lists only the latest processes, but an attempt's entry proves that the ledger is complete
         // since that attempt's owner ran. A shim without an entry proves nothing: counting its owner as a predecessor
         // would treat the owner's other attempts as never started, and run them again.
-        var owners = held.Values.Where(command => recorded.ContainsKey(command.Id)).Select(command => command.Owner);
-        Predecessors = [.. owners.Except(starts.Predecessors), .. starts.Predecessors];
+        var owners = held
+            .Values.Where(command => recorded.ContainsKey(command.Id))
+            .Select(command => command.OwnerIncarnation);
+        Predecessors = [.. owners.Except(startLedger.Predecessors), .. startLedger.Predecessors];
         foreach (var command in held.Values)
         {
             if (recorded.Remove(command.Id, out var before))
                 AdoptCommand(command, before.Result);
-            else if (command.HasEnded && starts.Predecessors.Contains(command.Owner))
-                runners.Shims!.Settle(command.Id); // Settled before the crash.
+            else if (command.HasEnded && startLedger.Predecessors.Contains(command.OwnerIncarnation))
+                runners.Shims!.MarkResultAcknowledged(command.Id); // Settled before the crash.
             else
                 AdoptCommand(command, recorded: null);
         }
@@ -90,20 +92,24 @@ internal sealed class WorkAdopter(
 
     private void AdoptCommand(ShimCommand command, AttemptResult? recorded)
     {
-        var attempt = AttemptContext.Decode(command.Context);
+        var attempt = AttemptContext.Decode(command.HandoverContext);
         ledger.Adopt(attempt, command.StartedAt, supervised: true);
         if (recorded is null)
         {
             if (command.Process is { } process)
-                starts.RecordProcess(attempt.Id, process.Pid);
+                startLedger.RecordProcess(attempt.Id, process.Pid);
             if (attempt.Exclusive)
-                unconfirmedExclusive.Add(attempt.Id);
+                unconfirmedExclusiveAttempts.Add(attempt.Id);
             crontabs.TrackRunningLine(attempt);
-            running.Adopt(attempt, command);
+            runningWork.Adopt(attempt, command);
         }
         else
         {
-            var output = OutputCopier.GetHistoryOutputAfterEarlierCopy(attempt, command.Output, command.Files);
+            var output = OutputCopier.GetHistoryOutputAfterEarlierCopy(
+                attempt,
+                command.Output,
+                command.OutputFileResults
+            );
             reports.AddResult(attempt, recorded, output.ToText(), output.OmittedBytes);
         }
     }
@@ -119,7 +125,7 @@ internal sealed class WorkAdopter(
 
     public void OnOrphanEnded(OrphanEnded ended)
     {
-        orphans.Forget(ended.Attempt.Id);
+        orphans.StopWatching(ended.Attempt.Id);
         RecordOrphanResult(ended);
     }
 

@@ -22,7 +22,7 @@ internal sealed class StallMonitor : UntypedActor
 
     private static readonly TimeSpan MinProbeTimeout = TimeSpan.FromSeconds(2);
 
-    private readonly StallTimes times;
+    private readonly StallTimes stallThresholds;
     private readonly IReadOnlyList<IActorRef> partitions;
     private readonly IPeers peers;
     private readonly TimeProvider clock;
@@ -34,11 +34,11 @@ internal sealed class StallMonitor : UntypedActor
 
     public StallMonitor(DcronSettings settings, IReadOnlyList<IActorRef> partitions, IPeers peers, TimeProvider clock)
     {
-        times = new StallTimes(settings.StallAfter);
+        stallThresholds = new StallTimes(settings.StallThreshold);
         this.partitions = partitions;
         this.peers = peers;
         this.clock = clock;
-        detector = new StallDetector(times, settings.NodeName, partitions.Count, clock.Now());
+        detector = new StallDetector(stallThresholds, settings.NodeName, partitions.Count, clock.Now());
         meters = new StallMeters(settings.NodeName);
         timer = new WakeTimer(clock, Self);
     }
@@ -50,7 +50,7 @@ internal sealed class StallMonitor : UntypedActor
             )
         );
 
-    protected override void PreStart() => timer.WakeAt(clock.Now() + times.SampleInterval);
+    protected override void PreStart() => timer.WakeAt(clock.Now() + stallThresholds.SampleInterval);
 
     protected override void PostStop()
     {
@@ -65,10 +65,10 @@ internal sealed class StallMonitor : UntypedActor
             case Wake:
                 OnWake();
                 break;
-            case Sampled { Sample: { } sample } m:
+            case PartitionSampled { Sample: { } sample } m:
                 detector.RecordSample(m.Partition, sample);
                 break;
-            case Sampled:
+            case PartitionSampled:
                 break;
             case NodesShown m:
                 detector.RecordNodes(m.Nodes);
@@ -85,7 +85,7 @@ internal sealed class StallMonitor : UntypedActor
     private void OnWake()
     {
         var now = clock.Now();
-        timer.WakeAt(now + times.SampleInterval);
+        timer.WakeAt(now + stallThresholds.SampleInterval);
         var report = detector.Evaluate(now);
         LogChanges(report);
         meters.UpdateGauges(report.Stalls);
@@ -96,27 +96,28 @@ internal sealed class StallMonitor : UntypedActor
 
         Context.ActorSelection($"/user/{ClusterPeers.DirectoryName}").Tell(new AskNodes(), Self);
         foreach (var node in detector.NodesToProbe)
-            Probe(node, now);
+            ProbeExecutor(node, now);
         // Queries expire, so that a partition that was stuck does not compute a sample for each queued one.
-        var expiresAt = now + times.StallAfter;
+        var expiresAt = now + stallThresholds.StallAfter;
         foreach (var (index, partition) in partitions.Index())
             partition.Tell(
                 new PartitionQuery(
-                    (state, at) => new Sampled(index, at > expiresAt ? null : state.SampleWork(at)),
+                    (state, at) => new PartitionSampled(index, at > expiresAt ? null : state.SampleWork(at)),
                     Self
                 )
             );
     }
 
-    private void Probe(string node, DateTimeOffset now)
+    private void ProbeExecutor(string node, DateTimeOffset now)
     {
-        if (peers.Executor(node) is not { } executor)
+        if (peers.FindExecutor(node) is not { } executor)
         {
             detector.RecordProbe(node, new ExecutorProbe(now, null));
             return;
         }
 
-        var timeout = times.SampleInterval > MinProbeTimeout ? times.SampleInterval : MinProbeTimeout;
+        var timeout =
+            stallThresholds.SampleInterval > MinProbeTimeout ? stallThresholds.SampleInterval : MinProbeTimeout;
         _ = executor
             .Ask<NodeAttempts>(new AskAttempts(0), timeout, CancellationToken.None)
             .PipeTo(
@@ -138,7 +139,7 @@ internal sealed class StallMonitor : UntypedActor
     }
 
     /// <param name="Sample">Null if the query had expired.</param>
-    private sealed record Sampled(int Partition, WorkSample? Sample)
+    private sealed record PartitionSampled(int Partition, WorkSample? Sample)
         : INoSerializationVerificationNeeded,
             IDeadLetterSuppression;
 

@@ -66,7 +66,7 @@ internal static class BatchBisector
         var bare = refused with
         {
             Output = "",
-            OutputCut = refused.OutputCut + Encoding.UTF8.GetByteCount(refused.Output),
+            TruncatedOutputBytes = refused.TruncatedOutputBytes + Encoding.UTF8.GetByteCount(refused.Output),
             Result = refused.Result with { Reason = "output left out: the history refused it" },
         };
         try

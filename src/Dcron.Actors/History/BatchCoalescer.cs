@@ -4,15 +4,15 @@ namespace Dcron.Actors.History;
 internal sealed class BatchCoalescer
 {
     /// <summary>Reused, because a new dictionary per write would dominate the allocations for packed results.</summary>
-    private readonly Dictionary<AttemptId, AttemptRecord> best = [];
+    private readonly Dictionary<AttemptId, AttemptRecord> bestRecordByAttempt = [];
 
     public List<AttemptRecord> MergeAttempts(List<WriteQueue.Batch> batches)
     {
         foreach (var attempt in batches.SelectMany(b => b.Attempts))
-            if (!best.TryAdd(attempt.Id, attempt))
-                best[attempt.Id] = Evidence.ChooseBetter(best[attempt.Id], attempt);
-        List<AttemptRecord> records = [.. best.Values];
-        best.Clear();
+            if (!bestRecordByAttempt.TryAdd(attempt.Id, attempt))
+                bestRecordByAttempt[attempt.Id] = Evidence.ChooseMoreReliable(bestRecordByAttempt[attempt.Id], attempt);
+        List<AttemptRecord> records = [.. bestRecordByAttempt.Values];
+        bestRecordByAttempt.Clear();
         return records;
     }
 

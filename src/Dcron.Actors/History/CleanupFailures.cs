@@ -3,7 +3,7 @@ namespace Dcron.Actors.History;
 /// <summary>The background tasks that keep the history small. Each can fail while the others work.</summary>
 internal enum CleanupTask
 {
-    Tidy,
+    StoreMaintenance,
     TrimJobs,
     TrimByAge,
 }
@@ -13,26 +13,26 @@ internal enum CleanupTask
 /// </summary>
 internal sealed class CleanupFailures
 {
-    private readonly Dictionary<CleanupTask, (DateTimeOffset Since, string Reason)> failing = [];
-    private readonly HashSet<JobId> untrimmed = [];
+    private readonly Dictionary<CleanupTask, (DateTimeOffset Since, string Reason)> failuresByTask = [];
+    private readonly HashSet<JobId> untrimmedJobs = [];
 
     /// <summary>Describes the oldest failure, or is empty.</summary>
     public string Warning =>
-        failing.Count > 0 && failing.Values.MinBy(failure => failure.Since) is var (since, reason)
+        failuresByTask.Count > 0 && failuresByTask.Values.MinBy(failure => failure.Since) is var (since, reason)
             ? $"History cleanup has been failing since {since:u}, so the history may keep growing. {reason}"
             : "";
 
     /// <param name="jobs">The jobs that were being trimmed. The failure lasts until all of them have been.</param>
     public void RecordFailure(CleanupTask task, string reason, DateTimeOffset now, IEnumerable<JobId> jobs)
     {
-        failing[task] = (failing.TryGetValue(task, out var earlier) ? earlier.Since : now, reason);
-        untrimmed.UnionWith(jobs);
+        failuresByTask[task] = (failuresByTask.TryGetValue(task, out var earlier) ? earlier.Since : now, reason);
+        untrimmedJobs.UnionWith(jobs);
     }
 
     public void RecordSuccess(CleanupTask task, IEnumerable<JobId> jobs)
     {
-        untrimmed.ExceptWith(jobs);
-        if (task != CleanupTask.TrimJobs || untrimmed.Count == 0)
-            failing.Remove(task);
+        untrimmedJobs.ExceptWith(jobs);
+        if (task != CleanupTask.TrimJobs || untrimmedJobs.Count == 0)
+            failuresByTask.Remove(task);
     }
 }

@@ -5,21 +5,21 @@ namespace Dcron.Actors.History;
 /// <summary>Pending requests to delete a job's entire history, processed one job at a time in request order.</summary>
 internal sealed class Deletions
 {
-    public static readonly HistoryPolicy KeepNothing = new(0, null);
+    public static readonly HistoryPolicy KeepNothingPolicy = new(0, null);
 
-    private readonly List<JobId> jobs = [];
-    private readonly Dictionary<JobId, List<IActorRef>> askers = [];
+    private readonly List<JobId> pendingJobs = [];
+    private readonly Dictionary<JobId, List<IActorRef>> requestersByJob = [];
 
-    public bool HasPending => jobs.Count > 0;
+    public bool HasPending => pendingJobs.Count > 0;
 
-    public JobId Next => jobs[0];
+    public JobId NextJob => pendingJobs[0];
 
     public void Add(JobId job, IActorRef asker)
     {
-        if (!askers.TryGetValue(job, out var waiting))
+        if (!requestersByJob.TryGetValue(job, out var waiting))
         {
-            askers[job] = waiting = [];
-            jobs.Add(job);
+            requestersByJob[job] = waiting = [];
+            pendingJobs.Add(job);
         }
 
         waiting.Add(asker);
@@ -28,8 +28,8 @@ internal sealed class Deletions
     /// <summary>Sends the result of a job's deletion to all its requesters.</summary>
     public void Complete(JobId job, object answer)
     {
-        jobs.Remove(job);
-        if (!askers.Remove(job, out var waiting))
+        pendingJobs.Remove(job);
+        if (!requestersByJob.Remove(job, out var waiting))
             return;
         foreach (var asker in waiting)
             asker.Tell(answer);

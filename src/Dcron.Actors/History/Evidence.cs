@@ -11,23 +11,23 @@ public static class Evidence
     /// one (Lost), then a known start time beats none, then output beats none. Deleted output beats output, so that a
     /// resent record cannot restore it.
     /// </summary>
-    public static int Score(AttemptRecord record) =>
-        Score(record.Result)
+    public static int ScoreReliability(AttemptRecord record) =>
+        ScoreReliability(record.Result)
         + record.Output switch
         {
             "" => 0,
-            OutputNotes.Deleted => 2,
+            OutputNotes.DeletedNote => 2,
             _ => 1,
         };
 
     /// <summary>Scores a result without its output.</summary>
-    public static int Score(AttemptResult result)
+    public static int ScoreReliability(AttemptResult result)
     {
         var observed = result.Outcome == Outcome.Lost ? 0 : 4;
         var hasStart = result.StartedAt is null ? 0 : 2;
         return observed + hasStart;
     }
 
-    public static AttemptRecord ChooseBetter(AttemptRecord earlier, AttemptRecord later) =>
-        Score(later) >= Score(earlier) ? later : earlier;
+    public static AttemptRecord ChooseMoreReliable(AttemptRecord earlier, AttemptRecord later) =>
+        ScoreReliability(later) >= ScoreReliability(earlier) ? later : earlier;
 }

@@ -13,12 +13,12 @@ namespace Dcron.Actors.History;
 /// </summary>
 public sealed class HistoryActor : UntypedActor
 {
-    private const int MaxPage = 1_000;
-    private const int JobsPerStep = 20;
-    private const int RowsPerJob = 200;
-    private const int RowsPerStep = 2_000;
-    private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
-    private static readonly TimeSpan EvictionReportedFor = TimeSpan.FromDays(1);
+    private const int MaxPageSize = 1_000;
+    private const int JobsPerTrimStep = 20;
+    private const int MaxRowsTrimmedPerJob = 200;
+    private const int RowsPerTrimStep = 2_000;
+    private static readonly TimeSpan MaintenanceInterval = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan EvictionWarningDuration = TimeSpan.FromDays(1);
     private static readonly TimeSpan InitialBackoff = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(30);
 
@@ -26,30 +26,30 @@ public sealed class HistoryActor : UntypedActor
     private readonly TimeProvider clock;
     private readonly TimeSpan maxAge;
     private readonly ILoggingAdapter log = Context.GetLogger();
-    private readonly CancellationTokenSource shutdown = new();
-    private readonly CancellationToken stopping;
-    private readonly WriteQueue queue = new(maxBytes: 64L * 1024 * 1024);
-    private readonly TrimPlan trims = new();
+    private readonly CancellationTokenSource shutdownSource = new();
+    private readonly CancellationToken shutdownToken;
+    private readonly WriteQueue writeQueue = new(maxBytes: 64L * 1024 * 1024);
+    private readonly TrimPlan trimPlan = new();
     private readonly Deletions deletions = new();
     private readonly Queue<(DeleteOutput Asked, IActorRef Asker)> outputDeletions = [];
-    private readonly CleanupFailures cleanup = new();
+    private readonly CleanupFailures cleanupFailures = new();
     private readonly BatchCoalescer coalescer = new();
     private readonly ITimer minuteTimer;
     private readonly ITimer retryTimer;
 
-    private Task opening = Task.CompletedTask;
-    private bool isOpen;
+    private Task openStoreTask = Task.CompletedTask;
+    private bool isStoreOpen;
     private bool isBusy;
     private bool isBackingOff;
     private bool isTrimming;
     private bool needsMaintenance = true;
     private bool mayHaveExpiredRows;
-    private long rejectedBatches;
+    private long rejectedBatchCount;
     private HistoryEviction? loggedEviction;
     private (long Count, string Latest) rejectedRecords = (0, "");
     private TimeSpan backoff = InitialBackoff;
-    private (string Reason, DateTimeOffset Since, int Times)? failure;
-    private List<WriteQueue.Batch> writing = [];
+    private (string Reason, DateTimeOffset Since, int Times)? currentWriteFailure;
+    private List<WriteQueue.Batch> batchesBeingWritten = [];
 
     /// <param name="maxAge">The maximum age of a finished record, or zero for no age limit.</param>
     public HistoryActor(IExecutionStore store, TimeProvider clock, TimeSpan maxAge)
@@ -57,9 +57,14 @@ public sealed class HistoryActor : UntypedActor
         this.store = store;
         this.clock = clock;
         this.maxAge = maxAge;
-        stopping = shutdown.Token;
+        shutdownToken = shutdownSource.Token;
         var self = Self;
-        minuteTimer = clock.CreateTimer(_ => self.Tell(MinutePassed.Instance), null, Minute, Minute);
+        minuteTimer = clock.CreateTimer(
+            _ => self.Tell(MinutePassed.Instance),
+            null,
+            MaintenanceInterval,
+            MaintenanceInterval
+        );
         retryTimer = clock.CreateTimer(
             _ => self.Tell(RetryDue.Instance),
             null,
@@ -74,8 +79,8 @@ public sealed class HistoryActor : UntypedActor
     {
         minuteTimer.Dispose();
         retryTimer.Dispose();
-        shutdown.Cancel();
-        shutdown.Dispose();
+        shutdownSource.Cancel();
+        shutdownSource.Dispose();
     }
 
     protected override void OnReceive(object message)
@@ -83,41 +88,45 @@ public sealed class HistoryActor : UntypedActor
         switch (message)
         {
             case RecordAttempts m:
-                EnqueueBatch(m.Number, new AttemptsRecorded(m.From, m.Number), m.Records, []);
+                EnqueueBatch(m.BatchNumber, new AttemptsRecorded(m.Sender, m.BatchNumber), m.Records, []);
                 break;
             case RecordFromScheduler m:
-                EnqueueBatch(m.Number, new SchedulerRecorded(m.Number), m.Attempts, m.Skips);
+                EnqueueBatch(m.BatchNumber, new SchedulerRecorded(m.BatchNumber), m.Attempts, m.Skips);
                 break;
             case ListExecutions m:
-                Read(async () =>
+                RunQueryAndReply(async () =>
                     HistoryReplies.ForPage(
-                        await store.ListAsync(m.Job, m.Cursor, Math.Clamp(m.Limit, 1, MaxPage), stopping),
+                        await store.ListAsync(m.Job, m.Cursor, Math.Clamp(m.Limit, 1, MaxPageSize), shutdownToken),
                         id => ExecutionCursor.After(id).ToString()
                     )
                 );
                 break;
             case SearchExecutions m:
-                Read(async () =>
+                RunQueryAndReply(async () =>
                     HistoryReplies.ForPage(
-                        await store.SearchAsync(m.Query, m.Cursor, Math.Clamp(m.Limit, 1, MaxPage), stopping),
+                        await store.SearchAsync(m.Query, m.Cursor, Math.Clamp(m.Limit, 1, MaxPageSize), shutdownToken),
                         id => id.ToString()
                     )
                 );
                 break;
             case ReadChart m:
-                Read(async () => new ChartRead(await store.ChartAsync(m, stopping)));
+                RunQueryAndReply(async () => new ChartRead(await store.ReadChartAsync(m, shutdownToken)));
                 break;
             case FindExecution m:
-                Read(async () => HistoryReplies.ForExecution(await store.FindAsync(m.Id, stopping)));
+                RunQueryAndReply(async () => HistoryReplies.ForExecution(await store.FindAsync(m.Id, shutdownToken)));
                 break;
             case ReadRange m:
-                Read(async () =>
-                    HistoryReplies.ForRange(m, await store.ReadRangeAsync(m.Job, m.After, m.Through, stopping))
+                RunQueryAndReply(async () =>
+                    HistoryReplies.ForRange(m, await store.ReadRangeAsync(m.Job, m.After, m.Through, shutdownToken))
                 );
                 break;
             case ReadSummary m when ForwardingRef.IsRemote(Sender) is var isRemote:
-                Read(async () =>
-                    HistoryReplies.ForSummaries(m, await store.SummarizeAsync(m.After, m.Through, stopping), isRemote)
+                RunQueryAndReply(async () =>
+                    HistoryReplies.ForSummaries(
+                        m,
+                        await store.SummarizeAsync(m.After, m.Through, shutdownToken),
+                        isRemote
+                    )
                 );
                 break;
             case DeleteHistory m:
@@ -129,7 +138,7 @@ public sealed class HistoryActor : UntypedActor
                 StartNextOperation();
                 break;
             case TrimJobs m:
-                trims.RequestTrim(m.Jobs);
+                trimPlan.RequestTrim(m.Jobs);
                 break;
             case AskHistoryHealth:
                 Sender.Tell(GetHealth());
@@ -153,16 +162,18 @@ public sealed class HistoryActor : UntypedActor
     }
 
     private HistoryHealth GetHealth() =>
-        new(failure?.Reason, failure?.Since, failure?.Times ?? 0, queue.Count)
+        new(currentWriteFailure?.Reason, currentWriteFailure?.Since, currentWriteFailure?.Times ?? 0, writeQueue.Count)
         {
             Refused = rejectedRecords.Count,
             LatestRefusal = rejectedRecords.Latest,
             ReadsPacks = true,
             LowSpace = store.LowSpaceWarning,
-            CleanupFailure = cleanup.Warning,
+            CleanupFailure = cleanupFailures.Warning,
             Summarizes = true,
             Eviction =
-                store.LastEviction is { } last && clock.GetUtcNow() - last.At < EvictionReportedFor ? last.Warning : "",
+                store.LastEviction is { } last && clock.GetUtcNow() - last.EvictedAt < EvictionWarningDuration
+                    ? last.Warning
+                    : "",
         };
 
     private void HandleOperationDone(OperationDone done)
@@ -171,7 +182,7 @@ public sealed class HistoryActor : UntypedActor
             isTrimming = false;
         else
             isBusy = false;
-        done.Then();
+        done.Continuation();
         StartNextOperation();
     }
 
@@ -182,23 +193,23 @@ public sealed class HistoryActor : UntypedActor
         IReadOnlyList<SkipRecord> skips
     )
     {
-        if (!queue.TryEnqueue(Sender, number, ack, attempts, skips))
-            rejectedBatches++;
+        if (!writeQueue.TryEnqueue(Sender, number, ack, attempts, skips))
+            rejectedBatchCount++;
         else
             StartNextOperation();
     }
 
     // Reads do not wait for writes. They wait for the store to open, and fail if opening fails.
-    private void Read(Func<Task<object>> read)
+    private void RunQueryAndReply(Func<Task<object>> read)
     {
-        var opened = opening;
+        var opened = openStoreTask;
         _ = Task.Run(
                 async () =>
                 {
                     await opened;
                     return await read();
                 },
-                stopping
+                shutdownToken
             )
             .PipeTo(Sender, Self, failure: e => new HistoryFailed(GetInnermostMessage(e)));
     }
@@ -212,46 +223,46 @@ public sealed class HistoryActor : UntypedActor
         if (isBusy || isBackingOff)
             return;
         if (
-            isOpen
+            isStoreOpen
             && !isTrimming
-            && writing.Count == 0
-            && (deletions.HasPending || needsMaintenance || mayHaveExpiredRows || trims.HasQueuedJobs)
+            && batchesBeingWritten.Count == 0
+            && (deletions.HasPending || needsMaintenance || mayHaveExpiredRows || trimPlan.HasQueuedJobs)
         )
-            Trim();
-        if (!isOpen)
-            Open();
-        else if (writing.Count == 0 && outputDeletions.TryDequeue(out var next))
+            StartNextTrimStep();
+        if (!isStoreOpen)
+            OpenStore();
+        else if (batchesBeingWritten.Count == 0 && outputDeletions.TryDequeue(out var next))
             DeleteOutput(next.Asked, next.Asker);
-        else if (writing.Count > 0 || !queue.IsEmpty)
-            Write();
+        else if (batchesBeingWritten.Count > 0 || !writeQueue.IsEmpty)
+            WriteQueuedBatches();
     }
 
     private void DeleteOutput(DeleteOutput asked, IActorRef asker) =>
         TrackOperation(
-            Task.Run(() => OutputDeletion.StepAsync(store, asked, stopping), stopping),
+            Task.Run(() => OutputDeletion.DeleteNextPageAsync(store, asked, shutdownToken), shutdownToken),
             done => asker.Tell(done),
             why => asker.Tell(new HistoryFailed(why))
         );
 
-    private void Open()
+    private void OpenStore()
     {
         var task = RunInBackground(store.InitializeAsync);
-        opening = task;
-        TrackOperation(task, _ => OnOpened(), OnFailed);
+        openStoreTask = task;
+        TrackOperation(task, _ => OnStoreOpened(), OnOpenOrWriteFailed);
     }
 
-    private void OnOpened()
+    private void OnStoreOpened()
     {
-        isOpen = true;
-        if (writing.Count == 0)
+        isStoreOpen = true;
+        if (batchesBeingWritten.Count == 0)
             ClearFailure();
     }
 
-    private void Write()
+    private void WriteQueuedBatches()
     {
-        if (writing.Count == 0)
-            writing = queue.DequeueForWrite();
-        var batches = writing;
+        if (batchesBeingWritten.Count == 0)
+            batchesBeingWritten = writeQueue.DequeueForWrite();
+        var batches = batchesBeingWritten;
         var began = clock.GetTimestamp();
         TrackOperation(
             Task.Run(
@@ -261,19 +272,19 @@ public sealed class HistoryActor : UntypedActor
                         store,
                         coalescer.MergeAttempts(batches),
                         BatchCoalescer.MergeSkips(batches),
-                        stopping
+                        shutdownToken
                     );
                     JournalMeters.RecordHistoryWrite(clock.GetElapsedTime(began));
                     return refusals;
                 },
-                stopping
+                shutdownToken
             ),
-            OnWritten,
-            OnFailed
+            OnBatchesWritten,
+            OnOpenOrWriteFailed
         );
     }
 
-    private void OnWritten(IReadOnlyList<string> refusals)
+    private void OnBatchesWritten(IReadOnlyList<string> refusals)
     {
         foreach (var refusal in refusals)
             log.Error("{0}", refusal);
@@ -281,59 +292,63 @@ public sealed class HistoryActor : UntypedActor
             rejectedRecords = (rejectedRecords.Count + refusals.Count, refusals[^1]);
 
         var now = clock.GetUtcNow();
-        foreach (var batch in writing)
+        foreach (var batch in batchesBeingWritten)
         {
             foreach (var attempt in batch.Attempts)
-                trims.RecordAttempt(attempt, now);
+                trimPlan.RecordAttempt(attempt, now);
             foreach (var skip in batch.Skips)
-                trims.RecordSkip(skip, now);
+                trimPlan.RecordSkip(skip, now);
             batch.Sender.Tell(batch.Ack);
         }
 
-        queue.Release(writing);
-        writing = [];
+        writeQueue.Release(batchesBeingWritten);
+        batchesBeingWritten = [];
         ClearFailure();
     }
 
     private void ClearFailure()
     {
         backoff = InitialBackoff;
-        if (failure is not { } past)
+        if (currentWriteFailure is not { } past)
             return;
-        failure = null;
+        currentWriteFailure = null;
         log.Info("History writes resumed after {0:0} s", (clock.GetUtcNow() - past.Since).TotalSeconds);
     }
 
-    private void OnFailed(string reason)
+    private void OnOpenOrWriteFailed(string reason)
     {
-        isOpen = false;
+        isStoreOpen = false;
         isBackingOff = true;
         retryTimer.Change(backoff, Timeout.InfiniteTimeSpan);
         backoff = backoff * 2 > MaxBackoff ? MaxBackoff : backoff * 2;
-        if (failure is null)
+        if (currentWriteFailure is null)
             log.Warning(
                 "Cannot write the history; retrying until it succeeds. Job starts are not delayed. {0}",
                 reason
             );
-        failure = (reason, failure?.Since ?? clock.GetUtcNow(), (failure?.Times ?? 0) + 1);
+        currentWriteFailure = (
+            reason,
+            currentWriteFailure?.Since ?? clock.GetUtcNow(),
+            (currentWriteFailure?.Times ?? 0) + 1
+        );
     }
 
-    private void Trim()
+    private void StartNextTrimStep()
     {
         var now = clock.GetUtcNow();
         if (deletions.HasPending)
         {
-            var job = deletions.Next;
-            StartTrimming(
+            var job = deletions.NextJob;
+            TrackTrimOperation(
                 Task.Run(
                     () =>
                         store.TrimAsync(
-                            new Dictionary<JobId, HistoryPolicy> { [job] = Deletions.KeepNothing },
+                            new Dictionary<JobId, HistoryPolicy> { [job] = Deletions.KeepNothingPolicy },
                             now,
-                            RowsPerStep,
-                            stopping
+                            RowsPerTrimStep,
+                            shutdownToken
                         ),
-                    stopping
+                    shutdownToken
                 ),
                 left =>
                 {
@@ -346,31 +361,38 @@ public sealed class HistoryActor : UntypedActor
         else if (needsMaintenance)
         {
             needsMaintenance = false;
-            StartCleanup(CleanupTask.Tidy, [], RunInBackground(store.RunMaintenanceAsync), _ => LogEviction());
+            StartCleanup(CleanupTask.StoreMaintenance, [], RunInBackground(store.RunMaintenanceAsync), _ =>
+                LogEviction()
+            );
         }
-        else if (trims.HasQueuedJobs)
+        else if (trimPlan.HasQueuedJobs)
         {
-            var jobs = trims.TakeStep(JobsPerStep);
+            var jobs = trimPlan.DequeueNextStep(JobsPerTrimStep);
             StartCleanup(
                 CleanupTask.TrimJobs,
                 jobs.Keys,
-                Task.Run(() => store.TrimAsync(jobs, now, RowsPerJob, stopping), stopping),
-                trims.Requeue
+                Task.Run(() => store.TrimAsync(jobs, now, MaxRowsTrimmedPerJob, shutdownToken), shutdownToken),
+                trimPlan.Requeue
             );
         }
         else
         {
-            var trimming = Task.Run(() => store.TrimOlderAsync(now - maxAge, RowsPerStep, stopping), stopping);
-            StartCleanup(CleanupTask.TrimByAge, [], trimming, deleted => mayHaveExpiredRows = deleted >= RowsPerStep);
+            var trimming = Task.Run(
+                () => store.TrimOlderAsync(now - maxAge, RowsPerTrimStep, shutdownToken),
+                shutdownToken
+            );
+            StartCleanup(CleanupTask.TrimByAge, [], trimming, deleted =>
+                mayHaveExpiredRows = deleted >= RowsPerTrimStep
+            );
         }
     }
 
     private void StartCleanup<T>(CleanupTask kind, IReadOnlyCollection<JobId> jobs, Task<T> task, Action<T> then) =>
-        StartTrimming(
+        TrackTrimOperation(
             task,
             result =>
             {
-                cleanup.RecordSuccess(kind, jobs);
+                cleanupFailures.RecordSuccess(kind, jobs);
                 then(result);
             },
             reason => OnCleanupFailed(kind, jobs, reason)
@@ -379,12 +401,12 @@ public sealed class HistoryActor : UntypedActor
     // Writes continue. If the store is down, the next write reports it.
     private void OnCleanupFailed(CleanupTask kind, IReadOnlyCollection<JobId> jobs, string reason)
     {
-        cleanup.RecordFailure(kind, reason, clock.GetUtcNow(), jobs);
+        cleanupFailures.RecordFailure(kind, reason, clock.GetUtcNow(), jobs);
         log.Warning("History cleanup failed; retrying in a minute. {0}", reason);
-        if (kind == CleanupTask.Tidy)
+        if (kind == CleanupTask.StoreMaintenance)
             return;
         mayHaveExpiredRows = false;
-        trims.Postpone(jobs);
+        trimPlan.Postpone(jobs);
     }
 
     private void LogEviction()
@@ -395,22 +417,22 @@ public sealed class HistoryActor : UntypedActor
 
     private void OnMinutePassed()
     {
-        if (failure is { } f)
+        if (currentWriteFailure is { } f)
             log.Warning(
                 "History writes have been failing for {0:0} s. {1}",
                 (clock.GetUtcNow() - f.Since).TotalSeconds,
                 f.Reason
             );
-        if (rejectedBatches > 0)
+        if (rejectedBatchCount > 0)
             log.Warning(
                 "The history write queue is full and rejected {0} batches in the last minute; their senders will retry",
-                rejectedBatches
+                rejectedBatchCount
             );
-        rejectedBatches = 0;
+        rejectedBatchCount = 0;
         LogEviction();
         mayHaveExpiredRows |= maxAge > TimeSpan.Zero;
         needsMaintenance = true;
-        trims.Plan(clock.GetUtcNow(), store.ShouldPostponeTrimming, store.HasPacks);
+        trimPlan.QueueJobsDueForTrim(clock.GetUtcNow(), store.ShouldPostponeTrimming, store.HasPacks);
         StartNextOperation();
     }
 
@@ -418,13 +440,13 @@ public sealed class HistoryActor : UntypedActor
         Task.Run(
             async () =>
             {
-                await work(stopping);
+                await work(shutdownToken);
                 return true;
             },
-            stopping
+            shutdownToken
         );
 
-    private void StartTrimming<T>(Task<T> task, Action<T> then, Action<string> failed) =>
+    private void TrackTrimOperation<T>(Task<T> task, Action<T> then, Action<string> failed) =>
         TrackOperation(task, then, failed, trimming: true);
 
     private void TrackOperation<T>(Task<T> task, Action<T> then, Action<string> failed, bool trimming = false)
@@ -444,8 +466,8 @@ public sealed class HistoryActor : UntypedActor
     private static string GetInnermostMessage(Exception e) =>
         e is AggregateException { InnerException: { } inner } ? GetInnermostMessage(inner) : e.Message;
 
-    /// <summary>A store operation has finished. <paramref name="Then"/> runs in the actor.</summary>
-    private sealed record OperationDone(HistoryActor Owner, bool WasTrimming, Action Then)
+    /// <summary>A store operation has finished. <paramref name="Continuation"/> runs in the actor.</summary>
+    private sealed record OperationDone(HistoryActor Owner, bool WasTrimming, Action Continuation)
         : INoSerializationVerificationNeeded,
             IDeadLetterSuppression;
 

@@ -17,42 +17,42 @@ public sealed class HistoryOutbox
 {
     public const int MaxBatchRecords = 1_000;
     public const int MaxBatchBytes = 1024 * 1024;
-    public const int MaxInFlight = 4;
+    public const int MaxInFlightBatches = 4;
     public static readonly TimeSpan AcknowledgementTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>The memory that the objects of a queued record take beyond its encoded size.</summary>
-    internal const int RecordOverhead = 140;
+    internal const int RecordOverheadBytes = 140;
 
     private const string HistoryUnavailableNote = "output dropped: the history was away";
     private const string TooLargeNote = "output dropped: it was too large to send";
 
-    private readonly long outputBound;
-    private readonly long recordBound;
-    private readonly Queue<Entry> waiting = new();
-    private readonly Queue<Entry> waitingWithOutput = new();
-    private readonly List<InFlightBatch> inFlight = [];
-    private long lastNumber;
-    private int target;
+    private readonly long dropOutputAboveBytes;
+    private readonly long dropRecordsAboveBytes;
+    private readonly Queue<Entry> unsentEntries = new();
+    private readonly Queue<Entry> unsentEntriesWithOutput = new();
+    private readonly List<InFlightBatch> inFlightBatches = [];
+    private long lastBatchNumber;
+    private int targetNodeIndex;
 
     /// <param name="outputBound">The total size in bytes above which output is dropped.</param>
     /// <param name="recordBound">The total size in bytes above which the oldest records are dropped, once no output is
     /// left.</param>
     public HistoryOutbox(long outputBound = 64L * 1024 * 1024, long recordBound = 256L * 1024 * 1024)
     {
-        this.outputBound = outputBound;
-        this.recordBound = recordBound;
+        this.dropOutputAboveBytes = outputBound;
+        this.dropRecordsAboveBytes = recordBound;
     }
 
     /// <summary>The number of records, including those in flight.</summary>
-    public int Count => waiting.Count + inFlight.Sum(f => f.Entries.Count);
+    public int Count => unsentEntries.Count + inFlightBatches.Sum(f => f.Entries.Count);
 
-    public long Bytes { get; private set; }
+    public long TotalBytes { get; private set; }
 
     /// <summary>All unacknowledged records, oldest first. The sender's snapshot must include them.</summary>
-    public OutboxBatch Unacknowledged =>
-        CreateBatch(0, [.. inFlight.OrderBy(f => f.Batch.Number).SelectMany(f => f.Entries), .. waiting]);
+    public OutboxBatch UnacknowledgedRecords =>
+        CreateBatch(0, [.. inFlightBatches.OrderBy(f => f.Batch.Number).SelectMany(f => f.Entries), .. unsentEntries]);
 
-    public long OutputsDropped { get; private set; }
+    public long DroppedOutputCount { get; private set; }
 
     /// <summary>Queues a record.</summary>
     /// <returns>Attempts that were dropped to stay within the limit and will never be recorded. Empty except after a
@@ -61,9 +61,9 @@ public sealed class HistoryOutbox
     {
         var entry = new Entry(record);
         if (entry.Bytes > MessageSize.MaxBytes)
-            Drop(entry, TooLargeNote);
+            DropEntryOutput(entry, TooLargeNote);
         if (record.Output.Length > 0)
-            waitingWithOutput.Enqueue(entry);
+            unsentEntriesWithOutput.Enqueue(entry);
         return Add(entry);
     }
 
@@ -74,12 +74,12 @@ public sealed class HistoryOutbox
     /// <returns>The batch, or null if it was already acknowledged.</returns>
     public OutboxBatch? Acknowledge(long number)
     {
-        var index = inFlight.FindIndex(f => f.Batch.Number == number);
+        var index = inFlightBatches.FindIndex(f => f.Batch.Number == number);
         if (index < 0)
             return null;
-        var flight = inFlight[index];
-        inFlight.RemoveAt(index);
-        Bytes -= flight.Entries.Sum(e => (long)e.Bytes);
+        var flight = inFlightBatches[index];
+        inFlightBatches.RemoveAt(index);
+        TotalBytes -= flight.Entries.Sum(e => (long)e.Bytes);
         return flight.Batch;
     }
 
@@ -87,44 +87,46 @@ public sealed class HistoryOutbox
     /// Returns the new batches, and those unacknowledged for <see cref="AcknowledgementTimeout"/>. Call it at least
     /// once a second.
     /// </summary>
-    public IReadOnlyList<OutboxSend> TakeDue(DateTimeOffset now)
+    public IReadOnlyList<OutboxSend> TakeBatchesToSend(DateTimeOffset now)
     {
         // A clock that was set back must not stop the resends.
-        var unanswered = inFlight.Where(f => now - f.SentAt >= AcknowledgementTimeout || now < f.SentAt).ToList();
+        var unanswered = inFlightBatches
+            .Where(f => now - f.SentAt >= AcknowledgementTimeout || now < f.SentAt)
+            .ToList();
         if (unanswered.Count > 0)
-            target++;
-        while (inFlight.Count < MaxInFlight && waiting.Count > 0)
+            targetNodeIndex++;
+        while (inFlightBatches.Count < MaxInFlightBatches && unsentEntries.Count > 0)
         {
-            var flight = FormBatch();
-            inFlight.Add(flight);
+            var flight = DequeueNextBatch();
+            inFlightBatches.Add(flight);
             unanswered.Add(flight);
         }
 
         foreach (var flight in unanswered)
             flight.SentAt = now;
-        return unanswered.ConvertAll(f => new OutboxSend(target, f.Batch));
+        return unanswered.ConvertAll(f => new OutboxSend(targetNodeIndex, f.Batch));
     }
 
     private IReadOnlyList<AttemptId> Add(Entry entry)
     {
-        waiting.Enqueue(entry);
-        Bytes += entry.Bytes;
-        while (Bytes > outputBound && waitingWithOutput.TryDequeue(out var oldest))
+        unsentEntries.Enqueue(entry);
+        TotalBytes += entry.Bytes;
+        while (TotalBytes > dropOutputAboveBytes && unsentEntriesWithOutput.TryDequeue(out var oldest))
         {
-            if (oldest.Sent)
+            if (oldest.IsDequeued)
                 continue;
-            Bytes -= oldest.Bytes;
-            Drop(oldest, HistoryUnavailableNote);
-            Bytes += oldest.Bytes;
+            TotalBytes -= oldest.Bytes;
+            DropEntryOutput(oldest, HistoryUnavailableNote);
+            TotalBytes += oldest.Bytes;
         }
 
-        if (Bytes <= recordBound)
+        if (TotalBytes <= dropRecordsAboveBytes)
             return [];
         var givenUp = new List<AttemptId>();
-        while (Bytes > recordBound && waiting.TryDequeue(out var oldest))
+        while (TotalBytes > dropRecordsAboveBytes && unsentEntries.TryDequeue(out var oldest))
         {
-            oldest.Sent = true;
-            Bytes -= oldest.Bytes;
+            oldest.IsDequeued = true;
+            TotalBytes -= oldest.Bytes;
             if (oldest.Attempt is { } attempt)
                 givenUp.Add(attempt.Id);
         }
@@ -132,32 +134,32 @@ public sealed class HistoryOutbox
         return givenUp;
     }
 
-    private void Drop(Entry entry, string why)
+    private void DropEntryOutput(Entry entry, string why)
     {
         if (entry.Attempt is not { Output.Length: > 0 })
             return;
         entry.DropOutput(why);
-        OutputsDropped++;
+        DroppedOutputCount++;
     }
 
-    private InFlightBatch FormBatch()
+    private InFlightBatch DequeueNextBatch()
     {
-        var entries = new List<Entry>(Math.Min(waiting.Count, MaxBatchRecords));
+        var entries = new List<Entry>(Math.Min(unsentEntries.Count, MaxBatchRecords));
         var budget = new MessageBudget(MaxBatchBytes);
         var rows = 0;
-        while (rows < MaxBatchRecords && waiting.TryPeek(out var next) && budget.TryAdd(next.Bytes))
+        while (rows < MaxBatchRecords && unsentEntries.TryPeek(out var next) && budget.TryAdd(next.Bytes))
         {
-            waiting.Dequeue().Sent = true;
+            unsentEntries.Dequeue().IsDequeued = true;
             entries.Add(next);
             if (next.Attempt is null || PackEntry.NeedsRow(next.Attempt))
                 rows++;
         }
 
         // Both queues have the same order, so the sent entries are at the front.
-        while (waitingWithOutput.TryPeek(out var front) && front.Sent)
-            waitingWithOutput.Dequeue();
+        while (unsentEntriesWithOutput.TryPeek(out var front) && front.IsDequeued)
+            unsentEntriesWithOutput.Dequeue();
 
-        return new InFlightBatch(entries, CreateBatch(++lastNumber, entries));
+        return new InFlightBatch(entries, CreateBatch(++lastBatchNumber, entries));
     }
 
     private static OutboxBatch CreateBatch(long number, List<Entry> entries) =>
@@ -172,13 +174,13 @@ public sealed class HistoryOutbox
         public Entry(AttemptRecord attempt)
         {
             Attempt = attempt;
-            Bytes = RecordOverhead + MessageSize.Of(attempt);
+            Bytes = RecordOverheadBytes + MessageSize.Of(attempt);
         }
 
         public Entry(SkipRecord skip)
         {
             Skip = skip;
-            Bytes = RecordOverhead + MessageSize.Of(skip);
+            Bytes = RecordOverheadBytes + MessageSize.Of(skip);
         }
 
         public AttemptRecord? Attempt { get; private set; }
@@ -186,12 +188,12 @@ public sealed class HistoryOutbox
         public int Bytes { get; private set; }
 
         /// <summary>Whether the entry was batched or dropped. It must not be changed afterwards.</summary>
-        public bool Sent { get; set; }
+        public bool IsDequeued { get; set; }
 
         public void DropOutput(string why)
         {
             Attempt = Attempt!.WithoutOutput(why);
-            Bytes = RecordOverhead + MessageSize.Of(Attempt);
+            Bytes = RecordOverheadBytes + MessageSize.Of(Attempt);
         }
     }
 
@@ -207,5 +209,5 @@ public sealed class HistoryOutbox
 public sealed record OutboxBatch(long Number, ImmutableArray<AttemptRecord> Attempts, ImmutableArray<SkipRecord> Skips);
 
 /// <summary>A batch to send now.</summary>
-/// <param name="Target">The index of the history node, to be taken modulo the number of nodes.</param>
-public sealed record OutboxSend(int Target, OutboxBatch Batch);
+/// <param name="TargetNodeIndex">The index of the history node, to be taken modulo the number of nodes.</param>
+public sealed record OutboxSend(int TargetNodeIndex, OutboxBatch Batch);

@@ -13,7 +13,7 @@ internal static class HistoryReplies
     /// <param name="cursorAfter">Creates the cursor that continues after an execution.</param>
     public static ExecutionsListed ForPage(Page<RecordedExecution> page, Func<ExecutionId, string> cursorAfter)
     {
-        var fit = MessageBudget.Take(page.Items.Select(ShrinkToFit), MessageSize.Of, MessageSize.MaxBytes);
+        var fit = MessageBudget.TakeWhileFits(page.Items.Select(ShrinkToFit), MessageSize.Of, MessageSize.MaxBytes);
         return new ExecutionsListed(
             new Page<RecordedExecution>(fit, fit.Length == page.Items.Length ? page.Next : cursorAfter(fit[^1].Id))
         );
@@ -50,7 +50,7 @@ internal static class HistoryReplies
                     ? whole
                     : WithSize(JobSummary.Omitted(summary.Job))
             );
-        var fit = MessageBudget.Take(sized, one => one.Bytes, MessageSize.MaxBytes);
+        var fit = MessageBudget.TakeWhileFits(sized, one => one.Bytes, MessageSize.MaxBytes);
         return new SummaryRead(
             [.. fit.Select(one => one.Summary)],
             fit.Length < jobs.Length ? fit[^1].Summary.Job : null
@@ -61,7 +61,7 @@ internal static class HistoryReplies
 
     private static RecordedExecution ShrinkToFit(RecordedExecution execution)
     {
-        if (Fits(execution))
+        if (FitsInMessage(execution))
             return execution;
 
         // Every attempt repeats the run request, but views read it only from the first, so drop the rest.
@@ -69,11 +69,11 @@ internal static class HistoryReplies
         var attempts = execution
             .Attempts.Select(a => ReferenceEquals(a, first) ? a : a with { Request = null })
             .ToList();
-        if (!Fits(execution with { Attempts = [.. attempts.Select(WithoutOutput)] }))
+        if (!FitsInMessage(execution with { Attempts = [.. attempts.Select(WithoutOutput)] }))
             attempts = attempts.ConvertAll(a =>
                 a with
                 {
-                    Result = a.Result with { Reason = Excerpt.Head(a.Result.Reason, MaxReasonLength) },
+                    Result = a.Result with { Reason = Excerpt.TakeAndAppendEllipsis(a.Result.Reason, MaxReasonLength) },
                 }
             );
 
@@ -95,13 +95,13 @@ internal static class HistoryReplies
         };
     }
 
-    private static bool Fits(RecordedExecution execution) =>
+    private static bool FitsInMessage(RecordedExecution execution) =>
         execution.Attempts.Sum(a => (long)MessageSize.Of(a)) <= MessageSize.MaxBytes;
 
     private static AttemptRecord WithoutOutput(AttemptRecord attempt) =>
         attempt with
         {
             Output = "",
-            OutputCut = attempt.OutputCut + Encoding.UTF8.GetByteCount(attempt.Output),
+            TruncatedOutputBytes = attempt.TruncatedOutputBytes + Encoding.UTF8.GetByteCount(attempt.Output),
         };
 }

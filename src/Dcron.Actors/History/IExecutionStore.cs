@@ -26,7 +26,7 @@ public interface IExecutionStore
 
     /// <summary>
     /// Lists a job's executions, newest due time first, with attempts but without output.
-    /// <see cref="AttemptRecord.Keep"/> is not stored, so results have the default.
+    /// <see cref="AttemptRecord.RetentionPolicy"/> is not stored, so results have the default.
     /// </summary>
     /// <param name="cursor">A <see cref="Page{T}.Next"/> value, or null to start at the newest. Stable under concurrent
     /// writes.</param>
@@ -49,7 +49,7 @@ public interface IExecutionStore
 
     /// <summary>Counts executions by due time. The bounds are as for <see cref="ChartBuilder"/>.</summary>
     /// <exception cref="ArgumentException">The range has no time step, or too many.</exception>
-    Task<HistoryChart> ChartAsync(ReadChart request, CancellationToken cancel);
+    Task<HistoryChart> ReadChartAsync(ReadChart request, CancellationToken cancel);
 
     /// <summary>Returns an execution with its output, or null if it is not recorded.</summary>
     Task<RecordedExecution?> FindAsync(ExecutionId id, CancellationToken cancel);
@@ -116,11 +116,11 @@ public interface IExecutionStore
 }
 
 /// <summary>History was evicted that the jobs' retention policies would have kept.</summary>
-/// <param name="What">Such as "older output or runs of backup".</param>
-public sealed record HistoryEviction(DateTimeOffset At, HistoryLimit Limit, string What)
+/// <param name="Description">Such as "older output or runs of backup".</param>
+public sealed record HistoryEviction(DateTimeOffset EvictedAt, HistoryLimit Limit, string Description)
 {
     public string Warning =>
-        $"The history reached {Limit.Setting}, and {What} were removed at {At:u}. Raise the limit, or lower history.keep or the output of jobs";
+        $"The history reached {Limit.SettingName}, and {Description} were removed at {EvictedAt:u}. Raise the limit, or lower history.keep or the output of jobs";
 
     /// <param name="jobs">The affected jobs, largest loss first.</param>
     public static HistoryEviction ForJobs(DateTimeOffset at, HistoryLimit limit, IReadOnlyList<string> jobs) =>

@@ -10,7 +10,7 @@ internal static class OutputDeletion
     // Small, because writes of new results wait for each step.
     private const int ExecutionsPerStep = 25;
 
-    public static async Task<OutputDeleted> StepAsync(
+    public static async Task<OutputDeleted> DeleteNextPageAsync(
         IExecutionStore store,
         DeleteOutput asked,
         CancellationToken cancel
@@ -24,11 +24,13 @@ internal static class OutputDeletion
         foreach (var id in page?.Items.Select(execution => execution.Id) ?? [asked.Execution!.Value])
         {
             var attempts = ((await store.FindAsync(id, cancel))?.Attempts ?? [])
-                .Where(attempt => attempt.Output is not ("" or OutputNotes.Deleted))
+                .Where(attempt => attempt.Output is not ("" or OutputNotes.DeletedNote))
                 .ToList();
             if (attempts.Count > 0)
                 changed++;
-            records.AddRange(attempts.Select(attempt => attempt with { Output = OutputNotes.Deleted, OutputCut = 0 }));
+            records.AddRange(
+                attempts.Select(attempt => attempt with { Output = OutputNotes.DeletedNote, TruncatedOutputBytes = 0 })
+            );
         }
 
         if (records.Count > 0)

@@ -13,12 +13,12 @@ internal sealed record TrimJobs(IReadOnlyDictionary<JobId, HistoryPolicy> Jobs) 
 /// </summary>
 internal sealed class TrimPlan
 {
-    private static readonly TimeSpan MaxWait = TimeSpan.FromHours(1);
+    private static readonly TimeSpan MaxTrimDelay = TimeSpan.FromHours(1);
     private static readonly TimeSpan IdleExpiry = TimeSpan.FromDays(1);
 
     private readonly Dictionary<JobId, JobWrites> jobWrites = [];
     private readonly Queue<JobId> queue = new();
-    private bool isByBucket;
+    private bool isOrderedByBucket;
 
     public bool HasQueuedJobs => queue.Count > 0;
 
@@ -27,8 +27,8 @@ internal sealed class TrimPlan
         var job = attempt.Id.Execution.Job;
         if (!jobWrites.TryGetValue(job, out var entry))
             jobWrites[job] = entry = new JobWrites();
-        entry.Keep = attempt.Keep;
-        entry.Due = attempt.Id.Execution.Due.UtcTicks;
+        entry.RetentionPolicy = attempt.RetentionPolicy;
+        entry.LatestDueTicks = attempt.Id.Execution.Due.UtcTicks;
         entry.CountWrite(now);
     }
 
@@ -45,19 +45,19 @@ internal sealed class TrimPlan
             jobWrites[skip.Job] = entry = new JobWrites();
         }
 
-        entry.Keep = skip.Keep ?? entry.Keep;
+        entry.RetentionPolicy = skip.Keep ?? entry.RetentionPolicy;
         entry.CountWrite(now);
     }
 
-    /// <summary>Makes the next <see cref="Plan"/> queue these jobs.</summary>
+    /// <summary>Makes the next <see cref="QueueJobsDueForTrim"/> queue these jobs.</summary>
     public void RequestTrim(IReadOnlyDictionary<JobId, HistoryPolicy> jobs)
     {
         foreach (var (job, keep) in jobs)
         {
             if (!jobWrites.TryGetValue(job, out var entry))
                 jobWrites[job] = entry = new JobWrites();
-            entry.Keep = keep;
-            entry.Rows = Math.Max(entry.Rows, Math.Max(1, keep.Keep / 10));
+            entry.RetentionPolicy = keep;
+            entry.RecordsSinceLastTrim = Math.Max(entry.RecordsSinceLastTrim, Math.Max(1, keep.Keep / 10));
         }
     }
 
@@ -65,26 +65,31 @@ internal sealed class TrimPlan
     /// <param name="shouldPostpone">Which jobs have to wait for a later plan.</param>
     /// <param name="hasPacks">Orders jobs by bucket. Without packs, jobs that are due together are trimmed together,
     /// since their rows share pages.</param>
-    public void Plan(DateTimeOffset now, Func<JobId, bool>? shouldPostpone = null, bool hasPacks = false)
+    public void QueueJobsDueForTrim(DateTimeOffset now, Func<JobId, bool>? shouldPostpone = null, bool hasPacks = false)
     {
-        isByBucket = hasPacks;
+        isOrderedByBucket = hasPacks;
         var due = new List<JobId>();
         foreach (var (job, entry) in jobWrites)
         {
             if (entry.IsQueued)
                 continue;
-            if (entry.Rows == 0 && now - entry.Since > IdleExpiry)
+            if (entry.RecordsSinceLastTrim == 0 && now - entry.FirstUntrimmedWriteAt > IdleExpiry)
                 jobWrites.Remove(job);
             else if (
-                entry.Rows > 0
-                && (entry.Rows >= entry.Keep.Keep / 10 || now - entry.Since >= GetMaxWait(entry.Keep))
+                entry.RecordsSinceLastTrim > 0
+                && (
+                    entry.RecordsSinceLastTrim >= entry.RetentionPolicy.Keep / 10
+                    || now - entry.FirstUntrimmedWriteAt >= GetMaxTrimDelay(entry.RetentionPolicy)
+                )
             )
                 due.Add(job);
         }
 
         var ready = due.Where(job => shouldPostpone?.Invoke(job) != true);
         foreach (
-            var job in hasPacks ? ready.OrderBy(Shelves.BucketOf) : ready.OrderBy(job => (jobWrites[job].Due, job))
+            var job in hasPacks
+                ? ready.OrderBy(Shelves.BucketOf)
+                : ready.OrderBy(job => (jobWrites[job].LatestDueTicks, job))
         )
             Enqueue(job, jobWrites[job]);
     }
@@ -93,9 +98,9 @@ internal sealed class TrimPlan
     /// Dequeues this many jobs. With packs, it adds the rest of the last job's bucket, so that the bucket is read only
     /// once.
     /// </summary>
-    public Dictionary<JobId, HistoryPolicy> TakeStep(int jobs)
+    public Dictionary<JobId, HistoryPolicy> DequeueNextStep(int jobs)
     {
-        if (!isByBucket)
+        if (!isOrderedByBucket)
             return Dequeue(jobs);
         var bucket = Shelves.BucketOf(queue.Take(jobs).Last());
         return Dequeue(jobs + queue.Skip(jobs).TakeWhile(job => Shelves.BucketOf(job) == bucket).Count());
@@ -108,8 +113,8 @@ internal sealed class TrimPlan
         {
             var entry = jobWrites[job];
             entry.IsQueued = false;
-            entry.Rows = 0;
-            taken[job] = entry.Keep;
+            entry.RecordsSinceLastTrim = 0;
+            taken[job] = entry.RetentionPolicy;
         }
 
         return taken;
@@ -123,7 +128,7 @@ internal sealed class TrimPlan
                 Enqueue(job, entry);
     }
 
-    /// <summary>Defers these jobs and all queued ones to the next <see cref="Plan"/>.</summary>
+    /// <summary>Defers these jobs and all queued ones to the next <see cref="QueueJobsDueForTrim"/>.</summary>
     public void Postpone(IEnumerable<JobId> jobs)
     {
         foreach (var job in jobs.Concat(queue))
@@ -131,14 +136,17 @@ internal sealed class TrimPlan
             if (!jobWrites.TryGetValue(job, out var entry))
                 continue;
             entry.IsQueued = false;
-            entry.Rows = Math.Max(entry.Rows, Math.Max(1, entry.Keep.Keep / 10));
+            entry.RecordsSinceLastTrim = Math.Max(
+                entry.RecordsSinceLastTrim,
+                Math.Max(1, entry.RetentionPolicy.Keep / 10)
+            );
         }
 
         queue.Clear();
     }
 
-    private static TimeSpan GetMaxWait(HistoryPolicy keep) =>
-        keep.MaxAge / 10 is { } tenth && tenth < MaxWait ? tenth : MaxWait;
+    private static TimeSpan GetMaxTrimDelay(HistoryPolicy keep) =>
+        keep.MaxAge / 10 is { } tenth && tenth < MaxTrimDelay ? tenth : MaxTrimDelay;
 
     private void Enqueue(JobId job, JobWrites entry)
     {
@@ -148,20 +156,20 @@ internal sealed class TrimPlan
 
     private sealed class JobWrites
     {
-        public HistoryPolicy Keep { get; set; } = HistoryPolicy.Default;
+        public HistoryPolicy RetentionPolicy { get; set; } = HistoryPolicy.Default;
 
-        public int Rows { get; set; }
+        public int RecordsSinceLastTrim { get; set; }
 
-        public DateTimeOffset Since { get; private set; }
+        public DateTimeOffset FirstUntrimmedWriteAt { get; private set; }
 
-        public long Due { get; set; }
+        public long LatestDueTicks { get; set; }
 
         public bool IsQueued { get; set; }
 
         public void CountWrite(DateTimeOffset now)
         {
-            if (Rows++ == 0)
-                Since = now;
+            if (RecordsSinceLastTrim++ == 0)
+                FirstUntrimmedWriteAt = now;
         }
     }
 }

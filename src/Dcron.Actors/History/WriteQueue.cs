@@ -10,19 +10,19 @@ namespace Dcron.Actors.History;
 /// </summary>
 internal sealed class WriteQueue(long maxBytes)
 {
-    private const int MaxRows = 4_000;
+    private const int MaxRowsPerWrite = 4_000;
 
     /// <summary>Includes packed results. A longer list would be on the large object heap.</summary>
-    private const int MaxRecords = 10_000;
+    private const int MaxRecordsPerWrite = 10_000;
     private const long MaxWriteBytes = 8L * 1024 * 1024;
 
-    private readonly Queue<Batch> waiting = new();
-    private readonly HashSet<(IActorRef Sender, long Number)> known = [];
-    private long bytes;
+    private readonly Queue<Batch> waitingBatches = new();
+    private readonly HashSet<(IActorRef Sender, long Number)> unreleasedBatchKeys = [];
+    private long usedBytes;
 
-    public int Count => known.Count;
+    public int Count => unreleasedBatchKeys.Count;
 
-    public bool IsEmpty => waiting.Count == 0;
+    public bool IsEmpty => waitingBatches.Count == 0;
 
     /// <summary>Returns false if the queue is full. A duplicate batch is ignored.</summary>
     public bool TryEnqueue(
@@ -33,17 +33,17 @@ internal sealed class WriteQueue(long maxBytes)
         IReadOnlyList<SkipRecord> skips
     )
     {
-        if (known.Contains((sender, number)))
+        if (unreleasedBatchKeys.Contains((sender, number)))
             return true;
         var size =
             attempts.Sum(a => (long)MessageSize.Of(a))
             + skips.Sum(MessageSize.Of)
-            + ((attempts.Count + skips.Count) * HistoryOutbox.RecordOverhead);
-        if (bytes > 0 && bytes + size > maxBytes)
+            + ((attempts.Count + skips.Count) * HistoryOutbox.RecordOverheadBytes);
+        if (usedBytes > 0 && usedBytes + size > maxBytes)
             return false;
-        known.Add((sender, number));
-        waiting.Enqueue(new Batch(sender, number, ack, attempts, skips, size));
-        bytes += size;
+        unreleasedBatchKeys.Add((sender, number));
+        waitingBatches.Enqueue(new Batch(sender, number, ack, attempts, skips, size));
+        usedBytes += size;
         return true;
     }
 
@@ -57,12 +57,12 @@ internal sealed class WriteQueue(long maxBytes)
         var records = 0;
         var size = 0L;
         bool Fits(Batch next) =>
-            rows + next.Rows <= MaxRows
-            && records + next.Attempts.Count <= MaxRecords
+            rows + next.Rows <= MaxRowsPerWrite
+            && records + next.Attempts.Count <= MaxRecordsPerWrite
             && size + next.Bytes <= MaxWriteBytes;
-        while (waiting.TryPeek(out var next) && (taken.Count == 0 || Fits(next)))
+        while (waitingBatches.TryPeek(out var next) && (taken.Count == 0 || Fits(next)))
         {
-            taken.Add(waiting.Dequeue());
+            taken.Add(waitingBatches.Dequeue());
             rows += next.Rows;
             records += next.Attempts.Count;
             size += next.Bytes;
@@ -75,8 +75,8 @@ internal sealed class WriteQueue(long maxBytes)
     {
         foreach (var batch in batches)
         {
-            known.Remove((batch.Sender, batch.Number));
-            bytes -= batch.Bytes;
+            unreleasedBatchKeys.Remove((batch.Sender, batch.Number));
+            usedBytes -= batch.Bytes;
         }
     }
 

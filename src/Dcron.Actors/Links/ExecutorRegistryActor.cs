@@ -17,17 +17,17 @@ namespace Dcron.Actors.Links;
 /// </summary>
 internal sealed class ExecutorRegistryActor : ClusterStateActor
 {
-    private const int SnapshotEvery = 50;
+    private const int EventsPerSnapshot = 50;
 
     private readonly Cluster cluster = Cluster.Get(Context.System);
     private readonly Dictionary<Incarnation, IActorRef> gateways = [];
-    private readonly HashSet<Incarnation> sentFullRegistry = [];
+    private readonly HashSet<Incarnation> gatewaysSentFullRegistry = [];
     private readonly IActorRef scheduler;
     private readonly ExecutorRegistration registration;
-    private readonly long began;
+    private readonly long startTimestamp;
 
     public ExecutorRegistryActor(long term, IActorRef scheduler, TimeSpan lease, TimeProvider clock)
-        : base("links", term, clock, factsFrom: scheduler)
+        : base("links", term, clock, schedulerFactsSource: scheduler)
     {
         this.scheduler = scheduler;
         registration = new ExecutorRegistration(
@@ -36,19 +36,21 @@ internal sealed class ExecutorRegistryActor : ClusterStateActor
             lease,
             LinkDefaults.GetTimeouts(Context.System)
         );
-        began = clock.GetTimestamp();
+        startTimestamp = clock.GetTimestamp();
     }
 
     public static SchedulerFeature Feature { get; } =
         new("roll", term =>
             Props
-                .Create(() => new ExecutorRegistryActor(term.Number, term.Scheduler, term.Settings.Lease, term.Clock))
-                .Supervised()
+                .Create(() =>
+                    new ExecutorRegistryActor(term.Number, term.Scheduler, term.Settings.LeaseDuration, term.Clock)
+                )
+                .WithBackoffSupervisor()
         );
 
     private IEnumerable<Member> SchedulerNodes => cluster.State.Members.Where(m => m.HasRole(NodeRoles.Scheduler));
 
-    protected override bool Recover(object entry)
+    protected override bool TryApplyStoredEntry(object entry)
     {
         if (entry is not RegistryChange change)
             return false;
@@ -59,7 +61,7 @@ internal sealed class ExecutorRegistryActor : ClusterStateActor
     protected override void OnTermEntered()
     {
         scheduler.Tell(new RegistryPersisted(registration.Registry, []));
-        SaveIfDue();
+        SaveSnapshotIfDue();
         PollGateways();
     }
 
@@ -81,7 +83,7 @@ internal sealed class ExecutorRegistryActor : ClusterStateActor
 
     private void PollGateways()
     {
-        sentFullRegistry.Clear();
+        gatewaysSentFullRegistry.Clear();
         SendToGateways(new RegistryChange(registration.Registry.Version, registration.Registry.Version, [], [], []));
         Timer.WakeAt(Clock.Now().AddSeconds(1));
     }
@@ -91,27 +93,30 @@ internal sealed class ExecutorRegistryActor : ClusterStateActor
         foreach (var member in SchedulerNodes.Where(m => NodeRoles.SupportsLinks(m.Roles)))
         {
             var hub = Context.ActorSelection(new RootActorPath(member.Address) / "user" / ClusterPeers.GatewayName);
-            hub.Tell(new RegistryUpdate(ProcessOf(member), Term, change));
+            hub.Tell(new RegistryUpdate(IncarnationOf(member), Term, change));
         }
     }
 
     private void HandleConnectionsReport(ConnectionsReport report)
     {
         gateways[report.From] = Sender;
-        if (report.Version == 0 && registration.Registry.Version > 0 && sentFullRegistry.Add(report.From))
+        if (report.Version == 0 && registration.Registry.Version > 0 && gatewaysSentFullRegistry.Add(report.From))
             Sender.Tell(new RegistryUpdate(report.From, Term, registration.Registry.ToFullChange()));
         // A node dropped from gossip still confirms leases while the membership table lists it.
-        var withoutHub = SchedulerNodes.Where(m => !NodeRoles.SupportsLinks(m.Roles)).Select(ProcessOf);
+        var withoutHub = SchedulerNodes.Where(m => !NodeRoles.SupportsLinks(m.Roles)).Select(IncarnationOf);
         registration.SetGateways(
             SchedulerNodes
-                .Select(ProcessOf)
+                .Select(IncarnationOf)
                 .Concat(Facts.Members?.Members.Select(m => m.Process) ?? [])
                 .Except(withoutHub)
         );
         registration.RecordReport(report);
         foreach (var (node, hub) in registration.TakeChangedRoutes())
             scheduler.Tell(new LinkRouted(node, hub is { } by ? gateways[by] : null));
-        if (registration.DecideNextChange(Clock.GetElapsedTime(began), Facts.Members?.Number ?? 0) is not { } step)
+        if (
+            registration.DecideNextChange(Clock.GetElapsedTime(startTimestamp), Facts.Members?.Number ?? 0)
+            is not { } step
+        )
             return;
         Persist(step.Change, change =>
         {
@@ -120,7 +125,7 @@ internal sealed class ExecutorRegistryActor : ClusterStateActor
             scheduler.Tell(new RegistryPersisted(registration.Registry, step.Removals));
             SendToGateways(change);
             PublishNodeChanges(before, step);
-            SaveIfDue();
+            SaveSnapshotIfDue();
         });
     }
 
@@ -131,7 +136,7 @@ internal sealed class ExecutorRegistryActor : ClusterStateActor
         var bars = step.Change.Barred.ToDictionary(bar => bar.Process, bar => bar.Why);
         foreach (var process in bars.Keys.Union(ends.Keys))
         {
-            if (before.Barred.ContainsKey(process) || !before.Nodes.TryGetValue(process, out var node))
+            if (before.BarReasonsByProcess.ContainsKey(process) || !before.Nodes.TryGetValue(process, out var node))
                 continue;
             if (ends.GetValueOrDefault(process) is { HasLeft: true })
                 Log.Info("Node {0} ({1}) left the cluster.", node.Name, node.Address);
@@ -152,9 +157,9 @@ internal sealed class ExecutorRegistryActor : ClusterStateActor
                 .Mediator.Tell(new Publish(UpdatesTopic.Name, new UpdateBatch([.. updates])));
     }
 
-    private void SaveIfDue()
+    private void SaveSnapshotIfDue()
     {
-        if (LastSequenceNr % SnapshotEvery == 0 && registration.Registry.Version > 0)
-            SaveState(registration.Registry.ToFullChange());
+        if (LastSequenceNr % EventsPerSnapshot == 0 && registration.Registry.Version > 0)
+            SaveStateSnapshot(registration.Registry.ToFullChange());
     }
 }

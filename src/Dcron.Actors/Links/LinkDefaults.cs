@@ -5,7 +5,7 @@ namespace Dcron.Actors.Links;
 public static class LinkDefaults
 {
     /// <summary>An executor learns new addresses only from a scheduler node that it still reaches.</summary>
-    public const string MovedAdvice =
+    public const string AddressChangeAdvice =
         "If every scheduler node has a new address, add one to akka.cluster.seed-nodes and restart this node.";
 
     /// <summary>Derives the link timeouts from those for cluster members.</summary>

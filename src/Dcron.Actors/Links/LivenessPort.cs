@@ -21,7 +21,7 @@ internal sealed class LivenessPort : IDisposable
         _ = AcceptConnectionsAsync(GetSignature(process), clock);
     }
 
-    public int Number => ((IPEndPoint)listener.LocalEndpoint).Port;
+    public int PortNumber => ((IPEndPoint)listener.LocalEndpoint).Port;
 
     /// <summary>Whether the given process answers on that port. Nothing is sent.</summary>
     public static async Task<bool> IsOwnedByAsync(Incarnation process, IPEndPoint port, TimeProvider clock)

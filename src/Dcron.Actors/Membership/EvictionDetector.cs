@@ -20,18 +20,18 @@ internal sealed class EvictionDetector : UntypedActor
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
-    private readonly Func<IEnumerable<string>> seeds;
+    private readonly Func<IEnumerable<string>> findSeeds;
     private readonly TimeProvider clock;
     private readonly Cluster cluster = Cluster.Get(Context.System);
     private readonly ILoggingAdapter log = Context.GetLogger();
     private readonly WakeTimer timer;
     private readonly List<MembershipAnswer> answers = [];
-    private bool isRefused;
-    private int evictedRounds;
+    private bool isQuarantinedBySchedulerNode;
+    private int consecutiveEvictedRounds;
 
     public EvictionDetector(Func<IEnumerable<string>> seeds, TimeProvider clock)
     {
-        this.seeds = seeds;
+        this.findSeeds = seeds;
         this.clock = clock;
         timer = new WakeTimer(clock, Self);
     }
@@ -56,7 +56,7 @@ internal sealed class EvictionDetector : UntypedActor
                 CheckMembership();
                 break;
             case MembershipSaid m:
-                OnAnswer(m);
+                OnMembershipAnswer(m);
                 break;
             case ThisActorSystemQuarantinedEvent m:
                 OnQuarantined(m.RemoteAddress);
@@ -69,17 +69,19 @@ internal sealed class EvictionDetector : UntypedActor
 
     private bool IsMember => cluster.State.Members.Any(m => m.UniqueAddress == cluster.SelfUniqueAddress);
 
-    private void OnAnswer(MembershipSaid answer)
+    private void OnMembershipAnswer(MembershipSaid answer)
     {
         answers.Add(new MembershipAnswer(ClusterMembers.AddressOf(Sender.Path.Address), answer.IsMember));
         if (answer.IsMember)
-            isRefused = false;
+            isQuarantinedBySchedulerNode = false;
     }
 
     private void OnQuarantined(Address by)
     {
         // A node that has quarantined this one no longer answers its requests.
-        isRefused |= cluster.State.Members.Any(m => m.Address == by && m.HasRole(NodeRoles.Scheduler));
+        isQuarantinedBySchedulerNode |= cluster.State.Members.Any(m =>
+            m.Address == by && m.HasRole(NodeRoles.Scheduler)
+        );
         if (IsMember)
             return;
         // The node was downed before its welcome arrived, so this process can never become a member.
@@ -99,14 +101,16 @@ internal sealed class EvictionDetector : UntypedActor
             m.Status == MemberStatus.Down,
             !state.Unreachable.Contains(m)
         ));
-        var verdict = EvictionRule.Decide(known, answers, isRefused);
+        var verdict = EvictionRule.Decide(known, answers, isQuarantinedBySchedulerNode);
         answers.Clear();
         var isMember = IsMember;
-        evictedRounds =
-            isMember && verdict is EvictionVerdict.Removed or EvictionVerdict.Stranded ? evictedRounds + 1 : 0;
+        consecutiveEvictedRounds =
+            isMember && verdict is EvictionVerdict.Removed or EvictionVerdict.Stranded
+                ? consecutiveEvictedRounds + 1
+                : 0;
         // Seed discovery can be expensive, so skip it while membership is confirmed.
-        var others = verdict == EvictionVerdict.Member ? [] : seeds();
-        if (evictedRounds == RequiredEvictedRounds)
+        var others = verdict == EvictionVerdict.Member ? [] : findSeeds();
+        if (consecutiveEvictedRounds == RequiredEvictedRounds)
         {
             log.Error(
                 "This node is shutting down: {0}. Restart it to rejoin.",
@@ -124,7 +128,7 @@ internal sealed class EvictionDetector : UntypedActor
         var asked = new AskMembership(new Incarnation(cluster.SelfUniqueAddress.Uid));
         var addresses = schedulers
             .Select(m => m.Address)
-            .Union(others.Select(s => ClusterPeers.AddressAt(cluster.SelfAddress, s)));
+            .Union(others.Select(s => ClusterPeers.ToAkkaAddress(cluster.SelfAddress, s)));
         foreach (var address in addresses.Where(a => a != cluster.SelfAddress))
             Context.ActorSelection(new RootActorPath(address) / "user" / ClusterPeers.MembershipName).Tell(asked);
     }

@@ -9,17 +9,17 @@ namespace Dcron.Actors.Membership;
 internal sealed class GossipReader
 {
     private readonly Cluster cluster;
-    private readonly TimeSpan stableAfter;
+    private readonly TimeSpan unreachableThreshold;
     private readonly ReachabilityTracker reachability = new();
-    private readonly UnreachableTracker unreachable;
+    private readonly UnreachableTracker unreachableTracker;
     private readonly Dictionary<UniqueAddress, TimeSpan> firstSeenAt = [];
 
     /// <param name="stableAfter">How long a member must be unreachable before that counts.</param>
     public GossipReader(Cluster cluster, TimeSpan stableAfter)
     {
         this.cluster = cluster;
-        this.stableAfter = stableAfter;
-        unreachable = new UnreachableTracker(
+        this.unreachableThreshold = stableAfter;
+        unreachableTracker = new UnreachableTracker(
             cluster.SelfUniqueAddress,
             reachability,
             stableAfter,
@@ -29,7 +29,7 @@ internal sealed class GossipReader
 
     public void HandleEvent(ClusterEvent.IClusterDomainEvent happened, TimeSpan now)
     {
-        if (Reachability.ReadFrom(happened) is { } unheard)
+        if (Reachability.ReadUnreachablePairs(happened) is { } unheard)
             reachability.Update(unheard, now);
     }
 
@@ -47,26 +47,31 @@ internal sealed class GossipReader
             );
         var voters = ReachabilityTracker
             .GetRelevantMembers(cluster)
-            .ConvertAll(m => ReachabilityTracker.ToVoter(m) with { IsWarmedUp = HasObservedLongEnough(m, now) });
+            .ConvertAll(m =>
+                ReachabilityTracker.ToVoter(m) with
+                {
+                    CanDetectUnreachable = HasObservedLongEnough(m, now),
+                }
+            );
         var schedulers = members.Where(m => m.HasRole(NodeRoles.Scheduler)).Order(Member.AgeOrdering).ToList();
         var oldest = schedulers.Find(m =>
             m.Status is not (MemberStatus.Down or MemberStatus.Joining or MemberStatus.WeaklyUp)
         ) ?? schedulers.FirstOrDefault();
         return new GossipView(
             [.. members.Select(ToSeenNode)],
-            unreachable.FindLostMembers(voters, oldest?.UniqueAddress, now)
+            unreachableTracker.FindLostMembers(voters, oldest?.UniqueAddress, now)
         )
         {
-            Unreachable = unreachable.Unreachable,
+            Unreachable = unreachableTracker.UnreachableMembers,
         };
     }
 
     private bool HasObservedLongEnough(Member member, TimeSpan now) =>
-        now - firstSeenAt.GetValueOrDefault(member.UniqueAddress, now) > 2 * stableAfter;
+        now - firstSeenAt.GetValueOrDefault(member.UniqueAddress, now) > 2 * unreachableThreshold;
 
     private static SeenNode ToSeenNode(Member member) =>
         new(
-            new ListedNode(ProcessOf(member), NameOf(member), AddressOf(member.Address)),
+            new ListedNode(IncarnationOf(member), NameOf(member), AddressOf(member.Address)),
             member.HasRole(NodeRoles.Scheduler),
             NodeRoles.SupportsMembershipTable(member.Roles),
             member.Status switch

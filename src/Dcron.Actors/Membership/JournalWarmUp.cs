@@ -17,7 +17,7 @@ internal sealed class JournalWarmUp(TimeProvider clock) : UntypedActor
     public static readonly TimeSpan DelayAfterFounding = TimeSpan.FromSeconds(15);
 
     private readonly WakeTimer timer = new(clock, Context.Self);
-    private bool isPlanned;
+    private bool isWarmUpScheduled;
 
     protected override void PostStop() => timer.Dispose();
 
@@ -42,23 +42,25 @@ internal sealed class JournalWarmUp(TimeProvider clock) : UntypedActor
 
     private void ScheduleWarmUp(MemberList list)
     {
-        if (isPlanned)
+        if (isWarmUpScheduled)
             return;
-        isPlanned = true;
+        isWarmUpScheduled = true;
         var now = clock.Now();
-        timer.WakeAt(list.Founding is { } founding ? Instants.Earlier(founding.At, now) + DelayAfterFounding : now);
+        timer.WakeAt(
+            list.LastFoundingChange is { } founding ? Instants.Earlier(founding.At, now) + DelayAfterFounding : now
+        );
     }
 
     /// <summary>Never writes, so it does not disturb the partition whose entries it reads.</summary>
     private sealed class Reader : UntypedPersistentActor
     {
-        private const int Entries = 50;
+        private const int MaxEntriesToReplay = 50;
 
         public override string PersistenceId => "partition-0";
 
         // Asks for a snapshot too old to exist, because a real one may hold 100,000 jobs.
         public override Recovery Recovery { get; } =
-            new(new SnapshotSelectionCriteria(maxSequenceNr: 1), long.MaxValue, Entries);
+            new(new SnapshotSelectionCriteria(maxSequenceNr: 1), long.MaxValue, MaxEntriesToReplay);
 
         protected override void OnRecover(object message)
         {

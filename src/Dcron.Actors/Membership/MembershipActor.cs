@@ -22,11 +22,11 @@ internal sealed class MembershipActor : UntypedActor
 
     // Longer than the stores' own timeouts, so that a store learns which server to avoid next.
     private static readonly TimeSpan StoreTimeout = MembershipCoordinator.StoreTimeout;
-    private static readonly TimeSpan RepeatInterval = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan RetryAndLogInterval = TimeSpan.FromSeconds(10);
 
     // A refused port is not enough: a live process behind a rejecting firewall still confirms its own executor's lease.
     // Its heartbeats must also stop for this long.
-    private static readonly TimeSpan DeadAfter = TimeSpan.FromSeconds(1.5);
+    private static readonly TimeSpan HeartbeatSilenceThreshold = TimeSpan.FromSeconds(1.5);
 
     private readonly Cluster cluster = Cluster.Get(Context.System);
     private readonly ILoggingAdapter log = Context.GetLogger();
@@ -35,22 +35,22 @@ internal sealed class MembershipActor : UntypedActor
     private readonly IMemberStore store;
     private readonly MembershipEffects effects;
     private readonly TimeProvider clock;
-    private readonly IBootClock boot;
+    private readonly IBootClock bootClock;
     private readonly WakeTimer timer;
     private readonly GossipReader gossip;
     private readonly Dictionary<Incarnation, (TimeSpan Since, DateTimeOffset? StoppedBy)> portRefusals = [];
-    private readonly HashSet<Incarnation> downed = [];
-    private readonly List<(IActorRef Asker, TimeSpan At)> pendingChecks = [];
+    private readonly HashSet<Incarnation> downedProcesses = [];
+    private readonly List<(IActorRef Asker, TimeSpan At)> pendingMembershipChecks = [];
     private IActorRef? deregisterReplyTo;
     private long heartbeatCount;
     private bool isPolling;
-    private bool pollAgain;
+    private bool shouldPollAgain;
     private bool isStoreUnavailable;
     private bool hasFormedCluster;
     private bool isShuttingDown;
-    private bool? publishedMode;
+    private bool? publishedTableIsAuthoritative;
     private long publishedTableNumber;
-    private TimeSpan searchLoggedAt;
+    private TimeSpan clusterSearchLoggedAt;
 
     /// <param name="coordinator">Passed in, so that its state survives a restart of this actor.</param>
     /// <param name="stableAfter">How long a member must be unreachable before it counts as lost.</param>
@@ -69,13 +69,13 @@ internal sealed class MembershipActor : UntypedActor
         this.store = store;
         this.effects = effects;
         this.clock = clock;
-        this.boot = boot;
+        this.bootClock = boot;
         gossip = new GossipReader(cluster, stableAfter);
         timer = new WakeTimer(clock, Self);
-        searchLoggedAt = Now;
+        clusterSearchLoggedAt = Now;
     }
 
-    private TimeSpan Now => TimeSpan.FromMilliseconds(boot.Milliseconds);
+    private TimeSpan Now => TimeSpan.FromMilliseconds(bootClock.Milliseconds);
 
     protected override void PreStart()
     {
@@ -106,7 +106,7 @@ internal sealed class MembershipActor : UntypedActor
                 OnPollCompleted(m);
                 break;
             case WriteCompleted m:
-                OnWritten(m);
+                OnTableWritten(m);
                 break;
             case RevocationsRead m:
                 coordinator.RecordRevocations(m.Revoked, Now);
@@ -119,20 +119,25 @@ internal sealed class MembershipActor : UntypedActor
                 gossip.HandleEvent(m, Now);
                 break;
             case SchedulerPortClosed m:
-                OnRefusal(m);
+                OnSchedulerPortClosed(m);
                 break;
             case CompleteLeaseConfirmation m:
-                Sender.Tell(m.Pulse with { Verdict = coordinator.GetLeaseVerdict(m.Pulse.To, Now) });
+                Sender.Tell(
+                    m.Confirmation with
+                    {
+                        MembershipStatus = coordinator.GetLeaseVerdict(m.Confirmation.Recipient, Now),
+                    }
+                );
                 break;
             case AskMembership m:
                 AnswerMembershipQuery(m);
                 break;
             case VerifyMembership:
-                pendingChecks.Add((Sender, Now));
+                pendingMembershipChecks.Add((Sender, Now));
                 RequestPoll();
                 break;
             case RemovalRequested m:
-                coordinator.RemoveMembers(m.Nodes, m.Why);
+                coordinator.RemoveMembers(m.Nodes, m.Reason);
                 RequestPoll();
                 break;
             case Deregister:
@@ -148,7 +153,7 @@ internal sealed class MembershipActor : UntypedActor
 
     private void RequestPoll()
     {
-        pollAgain = true;
+        shouldPollAgain = true;
         if (!isPolling)
             Poll();
     }
@@ -158,7 +163,7 @@ internal sealed class MembershipActor : UntypedActor
         if (isPolling || isShuttingDown)
             return;
         isPolling = true;
-        pollAgain = false;
+        shouldPollAgain = false;
         var own = new StoreHeartbeat(self, ++heartbeatCount, coordinator.IsMember);
         _ = AskAsync(own).PipeTo(Self);
 
@@ -171,12 +176,12 @@ internal sealed class MembershipActor : UntypedActor
                 var stored = await store.HeartbeatAndReadAsync(beat, timeout.Token).WaitAsync(StoreTimeout, clock);
                 return new PollCompleted(
                     new MembershipObservation(
-                        stored.List,
-                        stored.Beats,
+                        stored.Table,
+                        stored.Heartbeats,
                         asked,
                         Now - asked,
-                        stored.IsNew,
-                        stored.OwnBeats
+                        stored.IsNewStore,
+                        stored.OwnHeartbeatCount
                     ),
                     null
                 );
@@ -193,7 +198,7 @@ internal sealed class MembershipActor : UntypedActor
         isPolling = false;
         if (looked.Observation?.Duration > MembershipCoordinator.StoreTimeout)
         {
-            pollAgain = true;
+            shouldPollAgain = true;
         }
         else if (looked.Observation is { } look)
         {
@@ -202,7 +207,7 @@ internal sealed class MembershipActor : UntypedActor
             isStoreUnavailable = false;
             coordinator.RecordObservation(look);
             DecideAndExecute();
-            CertifyDeaths();
+            ConfirmCrashesByHeartbeat();
             AnswerPendingChecks(look);
         }
         else if (!isStoreUnavailable)
@@ -211,17 +216,19 @@ internal sealed class MembershipActor : UntypedActor
             log.Warning(
                 "Cannot read the membership table in {0}, so no nodes will be downed: {1}",
                 store.Description,
-                looked.Cause!.Message
+                looked.Error!.Message
             );
         }
 
-        if (pollAgain)
+        if (shouldPollAgain)
             Poll();
         else
             timer.WakeAt(
                 clock.Now()
                     + (
-                        coordinator.IsBusy || portRefusals.Count > 0 || cluster.State.Unreachable.Count > 0
+                        coordinator.IsMembershipChanging
+                        || portRefusals.Count > 0
+                        || cluster.State.Unreachable.Count > 0
                             ? BusyPollInterval
                             : PollInterval
                     )
@@ -239,7 +246,7 @@ internal sealed class MembershipActor : UntypedActor
                 using var timeout = new CancellationTokenSource(StoreTimeout, clock);
                 return new WriteCompleted(
                     await store
-                        .TryReplaceAsync(step.Next, step.ExpiredHeartbeats, timeout.Token)
+                        .TryReplaceAsync(step.NextTable, step.ExpiredHeartbeats, timeout.Token)
                         .WaitAsync(StoreTimeout, clock)
                 );
             }
@@ -251,7 +258,7 @@ internal sealed class MembershipActor : UntypedActor
         }
     }
 
-    private void OnWritten(WriteCompleted written)
+    private void OnTableWritten(WriteCompleted written)
     {
         coordinator.RecordWriteResult(written.IsStored);
         RequestPoll();
@@ -264,7 +271,7 @@ internal sealed class MembershipActor : UntypedActor
         if (isShuttingDown)
             return;
         coordinator.RecordGossip(deregisterReplyTo is null ? gossip.Read(Now) : GossipView.None, Now);
-        foreach (var step in coordinator.Decide(Now, clock.Now()))
+        foreach (var step in coordinator.DecideNextSteps(Now, clock.Now()))
         {
             switch (step)
             {
@@ -275,10 +282,10 @@ internal sealed class MembershipActor : UntypedActor
                     RemoveMembers(x);
                     break;
                 case MembershipStep.Join x:
-                    Join(x);
+                    JoinCluster(x);
                     break;
                 case MembershipStep.FoundCluster x:
-                    FormCluster(x.Why);
+                    FormCluster(x.Reason);
                     break;
                 case MembershipStep.ReadRevocations:
                     _ = effects.ReadRevocationsAsync().PipeTo(Self, success: read => new RevocationsRead(read));
@@ -299,20 +306,20 @@ internal sealed class MembershipActor : UntypedActor
     {
         foreach (
             var member in cluster.State.Members.Where(m =>
-                m.Status != MemberStatus.Down && step.Nodes.Any(n => n.Process == ProcessOf(m))
+                m.Status != MemberStatus.Down && step.Nodes.Any(n => n.Process == IncarnationOf(m))
             )
         )
         {
-            if (downed.Add(ProcessOf(member)))
-                log.Warning("Node {0} was downed: {1}.", NameOf(member), step.Why);
-            NodeRemoval.Remove(cluster, member, hasCrashed: portRefusals.ContainsKey(ProcessOf(member)));
+            if (downedProcesses.Add(IncarnationOf(member)))
+                log.Warning("Node {0} was downed: {1}.", NameOf(member), step.Reason);
+            NodeRemoval.Remove(cluster, member, hasCrashed: portRefusals.ContainsKey(IncarnationOf(member)));
         }
     }
 
-    private void Join(MembershipStep.Join step)
+    private void JoinCluster(MembershipStep.Join step)
     {
         log.Info("Joining the existing cluster at {0}.", string.Join(", ", step.Addresses));
-        cluster.JoinSeedNodes([.. step.Addresses.Select(AddressAt)]);
+        cluster.JoinSeedNodes([.. step.Addresses.Select(ToAkkaAddress)]);
     }
 
     // The coordinator repeats this step until gossip shows the new cluster.
@@ -328,10 +335,10 @@ internal sealed class MembershipActor : UntypedActor
     private void ShutDownNode(MembershipStep.StopProcess step)
     {
         isShuttingDown = true;
-        log.Error("This node is shutting down: {0}.", step.Why);
+        log.Error("This node is shutting down: {0}.", step.Reason);
         if (step.StoreRolledBack)
             effects.RecordRollback();
-        ShutdownCause.For(Context.System).Reason = step.Why;
+        ShutdownCause.For(Context.System).Reason = step.Reason;
         // A member downs itself through gossip, which informs any reachable members.
         if (coordinator.IsMember)
             NodeRemoval.RemoveSelf(cluster);
@@ -343,11 +350,11 @@ internal sealed class MembershipActor : UntypedActor
 
     private void PublishChanges()
     {
-        if (publishedMode != coordinator.IsTableAuthoritative)
+        if (publishedTableIsAuthoritative != coordinator.IsTableAuthoritative)
             Context.System.EventStream.Publish(
-                new MembershipMode((publishedMode = coordinator.IsTableAuthoritative).Value)
+                new MembershipMode((publishedTableIsAuthoritative = coordinator.IsTableAuthoritative).Value)
             );
-        if (coordinator.List is not { } list || list.Number == publishedTableNumber)
+        if (coordinator.Table is not { } list || list.Number == publishedTableNumber)
             return;
         publishedTableNumber = list.Number;
         Context.System.EventStream.Publish(list);
@@ -355,27 +362,27 @@ internal sealed class MembershipActor : UntypedActor
 
     private void AnswerPendingChecks(MembershipObservation look)
     {
-        if (isShuttingDown || (coordinator.List is { } list && !list.Contains(self.Process)))
+        if (isShuttingDown || (coordinator.Table is { } list && !list.Contains(self.Process)))
             return;
-        foreach (var (asker, _) in pendingChecks.Where(a => a.At <= look.StartedAt))
-            asker.Tell(new MembershipVerified(coordinator.List));
-        pendingChecks.RemoveAll(a => a.At <= look.StartedAt);
+        foreach (var (asker, _) in pendingMembershipChecks.Where(a => a.At <= look.StartedAt))
+            asker.Tell(new MembershipVerified(coordinator.Table));
+        pendingMembershipChecks.RemoveAll(a => a.At <= look.StartedAt);
     }
 
-    private void OnRefusal(SchedulerPortClosed refusal)
+    private void OnSchedulerPortClosed(SchedulerPortClosed refusal)
     {
-        portRefusals.TryAdd(refusal.Node, (Now, refusal.StoppedBy));
-        coordinator.RecordRefusal(refusal.Node, refusal.IsCertain, Now);
+        portRefusals.TryAdd(refusal.Node, (Now, refusal.StoppedNoLaterThan));
+        coordinator.RecordConnectionRefusal(refusal.Node, refusal.IsConfirmedByMajority, Now);
         RequestPoll();
     }
 
-    private void CertifyDeaths()
+    private void ConfirmCrashesByHeartbeat()
     {
         foreach (var (process, refusal) in portRefusals)
         {
-            if (coordinator.IsHeartbeatStalled(process, refusal.Since, DeadAfter))
+            if (coordinator.IsHeartbeatStalled(process, refusal.Since, HeartbeatSilenceThreshold))
                 CrashDetector.Tell(new NodeDied(process, refusal.StoppedBy));
-            else if (Now - refusal.Since < RepeatInterval)
+            else if (Now - refusal.Since < RetryAndLogInterval)
                 continue;
             portRefusals.Remove(process);
         }
@@ -383,9 +390,14 @@ internal sealed class MembershipActor : UntypedActor
 
     private void AnswerMembershipQuery(AskMembership asked)
     {
-        if (!coordinator.IsMember || isShuttingDown || coordinator.List is not { } list || !list.Contains(self.Process))
+        if (
+            !coordinator.IsMember
+            || isShuttingDown
+            || coordinator.Table is not { } list
+            || !list.Contains(self.Process)
+        )
             return;
-        Sender.Tell(new MembershipSaid(cluster.State.Members.Any(m => ProcessOf(m) == asked.From)));
+        Sender.Tell(new MembershipSaid(cluster.State.Members.Any(m => IncarnationOf(m) == asked.From)));
     }
 
     private void OnDeregister()
@@ -397,12 +409,12 @@ internal sealed class MembershipActor : UntypedActor
 
     private void ReportIfNotMember()
     {
-        if (deregisterReplyTo is not null && coordinator.List?.Contains(self.Process) != true)
+        if (deregisterReplyTo is not null && coordinator.Table?.Contains(self.Process) != true)
             deregisterReplyTo.Tell(new Deregistered());
-        if (coordinator.IsMember || deregisterReplyTo is not null || Now - searchLoggedAt < RepeatInterval)
+        if (coordinator.IsMember || deregisterReplyTo is not null || Now - clusterSearchLoggedAt < RetryAndLogInterval)
             return;
-        searchLoggedAt = Now;
-        var listed = string.Join(", ", (coordinator.List?.Members ?? []).Select(m => m.Name));
+        clusterSearchLoggedAt = Now;
+        var listed = string.Join(", ", (coordinator.Table?.Members ?? []).Select(m => m.Name));
         log.Info(
             "Looking for the cluster in the membership table in {0}, which lists {1}.",
             store.Description,
@@ -412,9 +424,9 @@ internal sealed class MembershipActor : UntypedActor
 
     private static ActorSelection CrashDetector => Context.ActorSelection($"/user/{ClusterPeers.CrashDetectorName}");
 
-    private Address AddressAt(string hostAndPort) => ClusterPeers.AddressAt(cluster.SelfAddress, hostAndPort);
+    private Address ToAkkaAddress(string hostAndPort) => ClusterPeers.ToAkkaAddress(cluster.SelfAddress, hostAndPort);
 
-    private sealed record PollCompleted(MembershipObservation? Observation, Exception? Cause);
+    private sealed record PollCompleted(MembershipObservation? Observation, Exception? Error);
 
     private sealed record WriteCompleted(bool? IsStored);
 

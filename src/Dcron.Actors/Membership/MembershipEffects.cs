@@ -15,7 +15,7 @@ internal sealed class MembershipEffects(
     TimeProvider clock
 )
 {
-    private bool hasWarned;
+    private bool hasWarnedOfReadFailure;
 
     /// <summary>Returns null if the read fails. The caller runs one read at a time.</summary>
     public async Task<RevokedNodes?> ReadRevocationsAsync()
@@ -28,18 +28,23 @@ internal sealed class MembershipEffects(
             var revoked = RevokedNodes.FromTrust(trust.Current, stored);
             // The process then exits as a revoked node, which its service manager does not restart.
             if (revoked.IncludesSelf)
-                trust.Replace(trust.Current with { Cluster = RevokedNodes.Latest(trust.Current.Cluster, stored) });
-            hasWarned = false;
+                trust.ReplaceCredentials(
+                    trust.Current with
+                    {
+                        Cluster = RevokedNodes.SelectNewerTrust(trust.Current.Cluster, stored),
+                    }
+                );
+            hasWarnedOfReadFailure = false;
             return revoked;
         }
         catch (Exception e)
         {
-            if (!hasWarned)
+            if (!hasWarnedOfReadFailure)
                 system.Log.Warning(
                     "Cannot read the revocations from the store. This node retries before it joins a cluster: {0}",
                     e.Message
                 );
-            hasWarned = true;
+            hasWarnedOfReadFailure = true;
             return null;
         }
     }

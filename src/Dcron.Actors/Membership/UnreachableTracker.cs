@@ -11,19 +11,19 @@ namespace Dcron.Actors.Membership;
 /// counts as soon as most other members confirm it.
 /// </summary>
 /// <param name="stableAfter">How long a member must be unreachable before it counts as lost.</param>
-/// <param name="watchers">Number of members that monitor each member.</param>
+/// <param name="monitorsPerMember">Number of members that monitor each member.</param>
 internal sealed class UnreachableTracker(
     UniqueAddress self,
     ReachabilityTracker reachability,
     TimeSpan stableAfter,
-    int watchers
+    int monitorsPerMember
 )
 {
     private TimeSpan? schedulerMissingSince;
 
     /// <summary>Members that this node cannot reach.</summary>
-    public ImmutableHashSet<Incarnation> Unreachable =>
-        [.. reachability.All.Where(c => c.Observer == self).Select(c => new Incarnation(c.Subject.Uid))];
+    public ImmutableHashSet<Incarnation> UnreachableMembers =>
+        [.. reachability.UnreachablePairs.Where(c => c.Observer == self).Select(c => new Incarnation(c.Subject.Uid))];
 
     /// <param name="voters">All members that are not down or exiting, lowest address first.</param>
     /// <param name="oldest">The oldest scheduler node, which runs or last ran the scheduler. A downed one only if it
@@ -37,33 +37,35 @@ internal sealed class UnreachableTracker(
     {
         var ids = voters.Select(v => v.Id).ToHashSet();
         var complaints = reachability
-            .All.Where(c => ids.Contains(c.Observer) && ids.Contains(c.Subject))
+            .UnreachablePairs.Where(c => ids.Contains(c.Observer) && ids.Contains(c.Subject))
             .ToLookup(c => c.Subject);
         var isSchedulerMissing = oldest is not null && (!ids.Contains(oldest) || complaints.Contains(oldest));
         schedulerMissingSince = isSchedulerMissing ? schedulerMissingSince ?? now : null;
-        if (reachability.AllReachable)
+        if (reachability.AreAllReachable)
             return [];
 
-        var counted = reachability.GetPersistent(stableAfter, now);
+        var counted = reachability.GetPairsUnreachableFor(stableAfter, now);
         // The report from the other end of a broken link arrives later. Count it too, or the node that was never cut
         // off would be considered lost.
         counted =
         [
             .. counted.Union(
-                counted.Select(c => new UnreachablePair(c.Subject, c.Observer)).Where(reachability.All.Contains)
+                counted
+                    .Select(c => new UnreachablePair(c.Subject, c.Observer))
+                    .Where(reachability.UnreachablePairs.Contains)
             ),
         ];
         if (now - schedulerMissingSince >= stableAfter)
         {
             var reachable = ids.Where(id => !complaints.Contains(id)).ToHashSet();
             var confirmed = complaints.Where(of =>
-                2 * of.Count(c => reachable.Contains(c.Observer)) > Math.Min(reachable.Count, watchers)
+                2 * of.Count(c => reachable.Contains(c.Observer)) > Math.Min(reachable.Count, monitorsPerMember)
             );
             counted = [.. counted.Union(confirmed.SelectMany(of => of).Where(c => reachable.Contains(c.Observer)))];
         }
 
         return Survivors
-            .FindUnreachableFrom(self, voters, counted, reachability.All, watchers)
+            .FindUnreachableFrom(self, voters, counted, reachability.UnreachablePairs, monitorsPerMember)
             ?.Select(s => new Incarnation(s.Uid))
             .ToImmutableHashSet();
     }

@@ -6,13 +6,13 @@ internal sealed class ClockOffsets
 {
     private const int MaxSamples = 5;
 
-    private readonly Dictionary<Incarnation, Queue<TimeSpan>> measured = [];
-    private readonly HashSet<Incarnation> warned = [];
+    private readonly Dictionary<Incarnation, Queue<TimeSpan>> samplesByNode = [];
+    private readonly HashSet<Incarnation> warnedNodes = [];
 
-    public TimeSpan Add(Incarnation node, TimeSpan offset)
+    public TimeSpan AddSampleAndEstimate(Incarnation node, TimeSpan offset)
     {
-        if (!measured.TryGetValue(node, out var last))
-            measured[node] = last = new Queue<TimeSpan>(MaxSamples);
+        if (!samplesByNode.TryGetValue(node, out var last))
+            samplesByNode[node] = last = new Queue<TimeSpan>(MaxSamples);
         if (last.Count == MaxSamples)
             last.Dequeue();
         last.Enqueue(offset);
@@ -24,19 +24,19 @@ internal sealed class ClockOffsets
     {
         if (offset.Duration() <= NodeView.MaxClockOffset)
         {
-            warned.Remove(node);
+            warnedNodes.Remove(node);
             return false;
         }
 
         // After this node was frozen, queued lease requests arrive together, with delays that differ by a second each.
         // Ignore such scattered samples.
-        var last = measured[node];
-        return last.Count == MaxSamples && last.Max() - last.Min() <= NodeView.MaxClockOffset && warned.Add(node);
+        var last = samplesByNode[node];
+        return last.Count == MaxSamples && last.Max() - last.Min() <= NodeView.MaxClockOffset && warnedNodes.Add(node);
     }
 
-    public void Forget(Incarnation node)
+    public void RemoveNode(Incarnation node)
     {
-        measured.Remove(node);
-        warned.Remove(node);
+        samplesByNode.Remove(node);
+        warnedNodes.Remove(node);
     }
 }

@@ -21,17 +21,17 @@ internal sealed class CrashDetector : UntypedActor
     // round-trip time, and no measurement at all.
     private static readonly TimeSpan DriftMargin = TimeSpan.FromMilliseconds(5);
     private static readonly TimeSpan UnknownLatencyMargin = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan UnmeasuredMargin = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan UnmeasuredClockMargin = TimeSpan.FromSeconds(1);
 
     private readonly IPortProbe? probe;
     private readonly TimeProvider clock;
     private readonly Cluster cluster = Cluster.Get(Context.System);
-    private readonly Incarnation self;
+    private readonly Incarnation ownIncarnation;
     private readonly CrashVotes votes = new();
-    private readonly Dictionary<Incarnation, NodeClock> clocks = [];
-    private readonly HashSet<UniqueAddress> probing = [];
+    private readonly Dictionary<Incarnation, NodeClock> clockOffsetsByNode = [];
+    private readonly HashSet<UniqueAddress> membersBeingProbed = [];
     private readonly ILoggingAdapter log = Context.GetLogger();
-    private bool tableDecides;
+    private bool isMembershipTableAuthoritative;
 
     /// <param name="probe">Null if a closed port proves nothing in this network. Only reported stops count
     /// then.</param>
@@ -39,7 +39,7 @@ internal sealed class CrashDetector : UntypedActor
     {
         this.probe = probe;
         this.clock = clock;
-        self = new Incarnation(cluster.SelfUniqueAddress.Uid);
+        ownIncarnation = new Incarnation(cluster.SelfUniqueAddress.Uid);
     }
 
     protected override void PreStart()
@@ -60,7 +60,7 @@ internal sealed class CrashDetector : UntypedActor
                 ProbeMember(m.RemoteAddress);
                 break;
             case Probed m:
-                OnProbed(m);
+                OnPortProbed(m);
                 break;
             case PortRefused when probe is null:
                 break;
@@ -71,14 +71,14 @@ internal sealed class CrashDetector : UntypedActor
                 OnStopReported(m.From, stoppedBy);
                 break;
             case AskDead:
-                foreach (var dead in votes.Dead)
+                foreach (var dead in votes.ConfirmedDeaths)
                     Sender.Tell(dead);
                 break;
             case NodeClock m:
-                RecordClock(m);
+                RecordClockOffset(m);
                 break;
             case MembershipMode m:
-                tableDecides = m.TableDecides;
+                isMembershipTableAuthoritative = m.IsTableAuthoritative;
                 break;
             case NodeDied m:
                 DeclareDead(m);
@@ -90,11 +90,11 @@ internal sealed class CrashDetector : UntypedActor
     }
 
     // Former members leave entries behind, so clear the map when it far outgrows the cluster.
-    private void RecordClock(NodeClock measured)
+    private void RecordClockOffset(NodeClock measured)
     {
-        if (clocks.Count > 2 * cluster.State.Members.Count + 20)
-            clocks.Clear();
-        clocks[measured.Node] = measured;
+        if (clockOffsetsByNode.Count > 2 * cluster.State.Members.Count + 20)
+            clockOffsetsByNode.Clear();
+        clockOffsetsByNode[measured.Node] = measured;
     }
 
     private void ProbeMember(Address address)
@@ -110,10 +110,10 @@ internal sealed class CrashDetector : UntypedActor
             || address.Port is not { } port
         )
             return;
-        if (probe is null || !probing.Add(member.UniqueAddress))
+        if (probe is null || !membersBeingProbed.Add(member.UniqueAddress))
             return;
         _ = probe
-            .RefusedSinceAsync(host, port)
+            .ProbeForRefusalTimeAsync(host, port)
             .PipeTo(
                 Self,
                 success: since => new Probed(member.UniqueAddress, since),
@@ -121,43 +121,50 @@ internal sealed class CrashDetector : UntypedActor
             );
     }
 
-    private void OnProbed(Probed probed)
+    private void OnPortProbed(Probed probed)
     {
-        probing.Remove(probed.Member);
+        membersBeingProbed.Remove(probed.Member);
         if (probed.RefusedSince is not { } since)
             return;
         var of = new Incarnation(probed.Member.Uid);
-        var stoppedBy = EstimateStopTime(since, clocks.GetValueOrDefault(of));
-        if (tableDecides && IsScheduler(of))
-            Context.System.EventStream.Publish(new SchedulerPortClosed(of, IsCertain: false, stoppedBy));
-        foreach (var scheduler in Schedulers().Where(m => m.UniqueAddress != probed.Member))
+        var stoppedBy = EstimateStopTime(since, clockOffsetsByNode.GetValueOrDefault(of));
+        if (isMembershipTableAuthoritative && IsScheduler(of))
+            Context.System.EventStream.Publish(new SchedulerPortClosed(of, IsConfirmedByMajority: false, stoppedBy));
+        foreach (var scheduler in GetSchedulerMembers().Where(m => m.UniqueAddress != probed.Member))
             Context
                 .ActorSelection(new RootActorPath(scheduler.Address) / "user" / ClusterPeers.CrashDetectorName)
-                .Tell(new PortRefused(of, self, stoppedBy));
+                .Tell(new PortRefused(of, ownIncarnation, stoppedBy));
     }
 
     /// <summary>Upper bound of the node's own clock at the moment its port was first found closed.</summary>
     internal static DateTimeOffset EstimateStopTime(DateTimeOffset since, NodeClock? measured) =>
-        since + (measured is null ? UnmeasuredMargin : MaxClockLead(measured) + DriftMargin);
+        since + (measured is null ? UnmeasuredClockMargin : EstimateMaxClockLead(measured) + DriftMargin);
 
     // Without a round-trip time, the network delay is unknown. Mistaking the delay for a slow clock would date the
     // crash before the node's last attempts started.
-    private static TimeSpan MaxClockLead(NodeClock measured) =>
+    private static TimeSpan EstimateMaxClockLead(NodeClock measured) =>
         measured.Offset + measured.RoundTrip
         ?? (measured.Offset > TimeSpan.Zero ? measured.Offset : TimeSpan.Zero) + UnknownLatencyMargin;
 
     private void CountVote(PortRefused vote)
     {
-        var members = ActiveMembers().ToList();
+        var members = GetActiveMembers().ToList();
         var schedulers = members.Where(m => m.HasRole(NodeRoles.Scheduler));
         if (
-            votes.Add(vote, [.. schedulers.Select(ProcessOf)], [.. members.Select(ProcessOf)], clock.Now())
+            votes.CountVote(
+                vote,
+                [.. schedulers.Select(IncarnationOf)],
+                [.. members.Select(IncarnationOf)],
+                clock.Now()
+            )
             is not { } died
         )
             return;
-        if (tableDecides && IsScheduler(died.Node))
+        if (isMembershipTableAuthoritative && IsScheduler(died.Node))
         {
-            Context.System.EventStream.Publish(new SchedulerPortClosed(died.Node, IsCertain: true, died.StoppedBy));
+            Context.System.EventStream.Publish(
+                new SchedulerPortClosed(died.Node, IsConfirmedByMajority: true, died.StoppedBy)
+            );
             return;
         }
 
@@ -186,11 +193,11 @@ internal sealed class CrashDetector : UntypedActor
         Context.System.EventStream.Publish(died);
     }
 
-    private bool IsScheduler(Incarnation node) => Schedulers().Any(m => ProcessOf(m) == node);
+    private bool IsScheduler(Incarnation node) => GetSchedulerMembers().Any(m => IncarnationOf(m) == node);
 
-    private IEnumerable<Member> Schedulers() => ActiveMembers().Where(m => m.HasRole(NodeRoles.Scheduler));
+    private IEnumerable<Member> GetSchedulerMembers() => GetActiveMembers().Where(m => m.HasRole(NodeRoles.Scheduler));
 
-    private IEnumerable<Member> ActiveMembers() =>
+    private IEnumerable<Member> GetActiveMembers() =>
         cluster.State.Members.Where(m => m.Status is MemberStatus.Up or MemberStatus.Leaving);
 
     private sealed record Probed(UniqueAddress Member, DateTimeOffset? RefusedSince);

@@ -18,27 +18,27 @@ internal sealed class CrashVotes
         (Incarnation Of, Incarnation By),
         (DateTimeOffset At, DateTimeOffset? StoppedBy)
     > votes = [];
-    private readonly Queue<NodeDied> dead = new();
+    private readonly Queue<NodeDied> confirmedDeaths = new();
 
     /// <summary>
     /// The most recent certain deaths. For older ones, a new scheduler waits one lease period, as for any node that
     /// left.
     /// </summary>
-    public IReadOnlyCollection<NodeDied> Dead => dead;
+    public IReadOnlyCollection<NodeDied> ConfirmedDeaths => confirmedDeaths;
 
     /// <summary>
     /// Counts a vote. Returns the death if this vote makes it certain, and null if it is uncertain or already known.
     /// </summary>
     /// <param name="schedulers">The current scheduler nodes. A suspect cannot vote on itself.</param>
     /// <param name="members">All current members, including the scheduler nodes.</param>
-    public NodeDied? Add(
+    public NodeDied? CountVote(
         PortRefused vote,
         IReadOnlyCollection<Incarnation> schedulers,
         IReadOnlyCollection<Incarnation> members,
         DateTimeOffset now
     )
     {
-        if (vote.Of == vote.By || dead.Any(d => d.Node == vote.Of))
+        if (vote.Of == vote.By || confirmedDeaths.Any(d => d.Node == vote.Of))
             return null;
         foreach (var (id, old) in votes)
             if (now - old.At >= VoteLifetime)
@@ -52,18 +52,18 @@ internal sealed class CrashVotes
         var measured = voters.Where(schedulers.Contains).ToList();
         return new NodeDied(
             vote.Of,
-            LatestOf([.. (measured.Count > 0 ? measured : voters).Select(s => votes[(vote.Of, s)].StoppedBy)])
+            GetLatestStopTime([.. (measured.Count > 0 ? measured : voters).Select(s => votes[(vote.Of, s)].StoppedBy)])
         );
     }
 
     public void RecordDeath(NodeDied died)
     {
-        dead.Enqueue(died);
-        if (dead.Count > MaxRememberedDeaths)
-            dead.Dequeue();
+        confirmedDeaths.Enqueue(died);
+        if (confirmedDeaths.Count > MaxRememberedDeaths)
+            confirmedDeaths.Dequeue();
     }
 
     // Each estimate is only as accurate as the voter's clock, so the latest is the safe one.
-    private static DateTimeOffset? LatestOf(IReadOnlyCollection<DateTimeOffset?> instants) =>
+    private static DateTimeOffset? GetLatestStopTime(IReadOnlyCollection<DateTimeOffset?> instants) =>
         instants.Contains(null) ? null : instants.Max();
 }

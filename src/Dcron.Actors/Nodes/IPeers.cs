@@ -10,37 +10,37 @@ namespace Dcron.Actors.Nodes;
 public interface IPeers
 {
     /// <summary>True if the peers are reached through a link instead of Akka remoting.</summary>
-    bool AreLinked => false;
+    bool UsesLink => false;
 
     /// <summary>The only peer is the planner of this node's own crontab lines.</summary>
-    bool AreLocal => false;
+    bool IsLocalPlannerOnly => false;
 
     /// <summary>Node directories of the reachable scheduler-role members, the oldest first.</summary>
-    IReadOnlyList<ICanTell> Directories();
+    IReadOnlyList<ICanTell> GetNodeDirectories();
 
     /// <summary>
     /// Node directories that confirm execution leases: those of all scheduler nodes, reachable or not, lowest address
     /// first.
     /// </summary>
-    IReadOnlyList<ICanTell> LeaseConfirmers();
+    IReadOnlyList<ICanTell> GetLeaseConfirmers();
 
     /// <summary>Node directories of scheduler nodes that are still joining.</summary>
-    IReadOnlyList<ICanTell> JoiningConfirmers() => [];
+    IReadOnlyList<ICanTell> GetJoiningLeaseConfirmers() => [];
 
     /// <summary>The Akka roles of every member.</summary>
-    IEnumerable<IReadOnlySet<string>> MemberRoles() => [];
+    IEnumerable<IReadOnlySet<string>> GetMemberRoles() => [];
 
     /// <summary>History actors of the scheduler-role members, this node's own first.</summary>
-    IReadOnlyList<ICanTell> Histories();
+    IReadOnlyList<ICanTell> GetHistoryActors();
 
     /// <summary>The node directory of the named member, whatever its roles. Null if there is none.</summary>
-    ICanTell? Directory(string node);
+    ICanTell? FindNodeDirectory(string node);
 
     /// <summary>The executor of the named node. Null if there is none.</summary>
-    ICanTell? Executor(string node);
+    ICanTell? FindExecutor(string node);
 
     /// <summary>The actor that serves the live output of the named node's executor.</summary>
-    ICanTell? OutputReader(string node);
+    ICanTell? FindLiveOutputActor(string node);
 }
 
 /// <summary>Implements <see cref="IPeers"/> from Akka.Cluster's current state.</summary>
@@ -50,7 +50,7 @@ public sealed class ClusterPeers(ActorSystem system) : IPeers
     public const string HistoryName = "history";
     public const string NotifierName = "notifier";
     public const string ExecutorName = "executor";
-    public const string OutputName = "output";
+    public const string LiveOutputName = "output";
     public const string CrashDetectorName = "crashes";
     public const string WatchdogName = "watchdog";
     public const string MembershipName = "membership";
@@ -58,12 +58,12 @@ public sealed class ClusterPeers(ActorSystem system) : IPeers
 
     private readonly Cluster cluster = Cluster.Get(system);
 
-    public IReadOnlyList<ICanTell> Directories() =>
-        [.. Schedulers().OrderBy(m => m, Member.AgeOrdering).Select(m => SelectActor(m, DirectoryName))];
+    public IReadOnlyList<ICanTell> GetNodeDirectories() =>
+        [.. GetReachableSchedulers().OrderBy(m => m, Member.AgeOrdering).Select(m => SelectActor(m, DirectoryName))];
 
-    public IEnumerable<IReadOnlySet<string>> MemberRoles() => cluster.State.Members.Select(member => member.Roles);
+    public IEnumerable<IReadOnlySet<string>> GetMemberRoles() => cluster.State.Members.Select(member => member.Roles);
 
-    public IReadOnlyList<ICanTell> LeaseConfirmers() =>
+    public IReadOnlyList<ICanTell> GetLeaseConfirmers() =>
         [
             .. cluster
                 .State.Members.Where(IsScheduler)
@@ -71,7 +71,7 @@ public sealed class ClusterPeers(ActorSystem system) : IPeers
                 .Select(m => SelectActor(m, DirectoryName)),
         ];
 
-    public IReadOnlyList<ICanTell> JoiningConfirmers() =>
+    public IReadOnlyList<ICanTell> GetJoiningLeaseConfirmers() =>
         [
             .. cluster
                 .State.Members.Where(m =>
@@ -80,72 +80,75 @@ public sealed class ClusterPeers(ActorSystem system) : IPeers
                 .Select(m => SelectActor(m, DirectoryName)),
         ];
 
-    public IReadOnlyList<ICanTell> Histories() =>
+    public IReadOnlyList<ICanTell> GetHistoryActors() =>
         [
-            .. Schedulers()
+            .. GetReachableSchedulers()
                 .OrderByDescending(m => m.Address == cluster.SelfAddress)
                 .ThenBy(m => m, Member.AgeOrdering)
                 .Select(m => SelectActor(m, HistoryName)),
         ];
 
-    public ICanTell? Directory(string node) =>
+    public ICanTell? FindNodeDirectory(string node) =>
         cluster
-            .State.Members.Where(m => NodeRoles.NameOf(m.Roles) == node)
+            .State.Members.Where(m => NodeRoles.DecodeName(m.Roles) == node)
             .Select(m => SelectActor(m, DirectoryName))
             .FirstOrDefault()
         ?? RouteViaGateway(node);
 
-    public ICanTell? Executor(string node) => FindExecutorActor(node, ExecutorName);
+    public ICanTell? FindExecutor(string node) => FindExecutorActor(node, ExecutorName);
 
-    public ICanTell? OutputReader(string node) => FindExecutorActor(node, $"{ExecutorName}/{OutputName}");
+    public ICanTell? FindLiveOutputActor(string node) => FindExecutorActor(node, $"{ExecutorName}/{LiveOutputName}");
 
     private ICanTell? FindExecutorActor(string node, string name) =>
         cluster
-            .State.Members.Where(m => m.HasRole(NodeRoles.Executor) && NodeRoles.NameOf(m.Roles) == node)
+            .State.Members.Where(m => m.HasRole(NodeRoles.Executor) && NodeRoles.DecodeName(m.Roles) == node)
             .Select(m => SelectActor(m, name))
             .FirstOrDefault()
         ?? RouteViaGateway(node);
 
     // Only a gateway knows whether a linked executor with this name exists.
     private ICanTell? RouteViaGateway(string node) =>
-        cluster.State.Members.All(m => NodeRoles.NameOf(m.Roles) != node) && Gateways() is [var hub, ..]
+        cluster.State.Members.All(m => NodeRoles.DecodeName(m.Roles) != node) && GetGateways() is [var hub, ..]
             ? new ForwardingRef(system, new RootActorPath(cluster.SelfAddress) / "linked", (question, asker) =>
                 hub.Tell(new AskLinked(node, question), asker)
             )
             : null;
 
     /// <summary>Gateways of the reachable scheduler-role members, this node's own first.</summary>
-    public IReadOnlyList<ICanTell> Gateways() =>
+    public IReadOnlyList<ICanTell> GetGateways() =>
         [
-            .. Schedulers()
+            .. GetReachableSchedulers()
                 .Where(m => NodeRoles.SupportsLinks(m.Roles))
                 .OrderByDescending(m => m.Address == cluster.SelfAddress)
                 .Select(m => SelectActor(m, GatewayName)),
         ];
 
     /// <summary>Audit actors of the reachable scheduler-role members, this node's own first.</summary>
-    public IReadOnlyList<ICanTell> Audits() =>
+    public IReadOnlyList<ICanTell> GetAuditActors() =>
         [
-            .. Schedulers()
+            .. GetReachableSchedulers()
                 .OrderByDescending(m => m.Address == cluster.SelfAddress)
                 .Select(m => SelectActor(m, Audit.AuditActor.Name)),
         ];
 
     /// <summary>Watchdogs of the reachable scheduler-role members.</summary>
-    public IReadOnlyList<ICanTell> Watchdogs() => [.. Schedulers().Select(m => SelectActor(m, WatchdogName))];
+    public IReadOnlyList<ICanTell> GetWatchdogs() =>
+        [.. GetReachableSchedulers().Select(m => SelectActor(m, WatchdogName))];
 
-    public IReadOnlyList<ICanTell> CrashDetectors() => [.. Schedulers().Select(m => SelectActor(m, CrashDetectorName))];
+    public IReadOnlyList<ICanTell> GetCrashDetectors() =>
+        [.. GetReachableSchedulers().Select(m => SelectActor(m, CrashDetectorName))];
 
     /// <summary>Whether this node is the oldest scheduler node other than the named one, or the only one.</summary>
-    public bool IsOldestExcept(string node)
+    public bool IsOldestSchedulerExcluding(string node)
     {
-        var schedulers = Schedulers().OrderBy(m => m, Member.AgeOrdering).ToList();
-        var oldest = schedulers.FirstOrDefault(m => NodeRoles.NameOf(m.Roles) != node) ?? schedulers.FirstOrDefault();
+        var schedulers = GetReachableSchedulers().OrderBy(m => m, Member.AgeOrdering).ToList();
+        var oldest = schedulers.FirstOrDefault(m => NodeRoles.DecodeName(m.Roles) != node)
+            ?? schedulers.FirstOrDefault();
         return oldest?.UniqueAddress == cluster.SelfUniqueAddress;
     }
 
     /// <summary>Builds the Akka address of the node at host:port in this cluster.</summary>
-    public static Address AddressAt(Address self, string hostAndPort)
+    public static Address ToAkkaAddress(Address self, string hostAndPort)
     {
         var colon = hostAndPort.LastIndexOf(':');
         return new Address(
@@ -156,7 +159,7 @@ public sealed class ClusterPeers(ActorSystem system) : IPeers
         );
     }
 
-    private IEnumerable<Member> Schedulers()
+    private IEnumerable<Member> GetReachableSchedulers()
     {
         var state = cluster.State;
         return state.Members.Where(m => IsScheduler(m) && !state.Unreachable.Contains(m));

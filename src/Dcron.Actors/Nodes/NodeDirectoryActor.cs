@@ -17,28 +17,28 @@ namespace Dcron.Actors.Nodes;
 /// <param name="membership">The membership actor. Null if this node has none.</param>
 public sealed class NodeDirectoryActor(TimeProvider clock, IActorRef? membership = null) : UntypedActor
 {
-    private static readonly Comparer<NodeView> ByName = Comparer<NodeView>.Create(
+    private static readonly Comparer<NodeView> NodeNameComparer = Comparer<NodeView>.Create(
         (a, b) => string.CompareOrdinal(a.Name, b.Name)
     );
 
     /// <summary>A joining node sees a member's startup settings before its reloaded profile arrives, and must not warn
     /// about them.</summary>
-    private static readonly TimeSpan MismatchGrace = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan SettingsMismatchGracePeriod = TimeSpan.FromSeconds(3);
 
     private readonly WakeTimer mismatchTimer = new(clock, Context.Self);
     private readonly Cluster cluster = Cluster.Get(Context.System);
     private readonly ILoggingAdapter log = Context.GetLogger();
     private readonly Dictionary<Address, Member> members = [];
-    private readonly HashSet<Address> unreachable = [];
+    private readonly HashSet<Address> unreachableAddresses = [];
     private readonly Dictionary<Incarnation, Load> loads = [];
     private readonly Dictionary<Incarnation, NodeProfile> profiles = [];
-    private readonly ClockOffsets clocks = new();
-    private readonly HashSet<string> loggedDisagreements = new(StringComparer.Ordinal);
-    private ImmutableArray<Disagreement> disagreements = [];
-    private LinkedNodes linked = new(0, []);
+    private readonly ClockOffsets clockOffsets = new();
+    private readonly HashSet<string> loggedSettingsMismatches = new(StringComparer.Ordinal);
+    private ImmutableArray<Disagreement> settingsMismatches = [];
+    private LinkedNodes linkedNodes = new(0, []);
     private ImmutableArray<NodeView>? cachedLinkedViews;
     private long term;
-    private bool tableDecides;
+    private bool isMembershipTableAuthoritative;
     private Drains drains = Drains.None;
 
     protected override void PreStart()
@@ -81,7 +81,7 @@ public sealed class NodeDirectoryActor(TimeProvider clock, IActorRef? membership
                 term = Math.Max(term, m.Term);
                 break;
             case MembershipMode m:
-                tableDecides = m.TableDecides;
+                isMembershipTableAuthoritative = m.IsTableAuthoritative;
                 break;
             case AskTerm:
                 Sender.Tell(new TermKnown(term));
@@ -99,10 +99,10 @@ public sealed class NodeDirectoryActor(TimeProvider clock, IActorRef? membership
                 UpdateTerm(m);
                 break;
             case LeaveCluster m:
-                Leave(m);
+                HandleLeaveCluster(m);
                 break;
             case DownNodes m:
-                Down(m);
+                HandleDownNodes(m);
                 break;
             case LinkedNodes m:
                 OnLinkedNodes(m);
@@ -130,9 +130,9 @@ public sealed class NodeDirectoryActor(TimeProvider clock, IActorRef? membership
             )
         )
             return;
-        var offset = clocks.Add(m.From, m.Clock - clock.Now());
-        if (clocks.ShouldWarn(m.From, offset))
-            log.Warning("Node {0}: {1}.", m.Node, NodeView.ClockWarning(offset));
+        var offset = clockOffsets.AddSampleAndEstimate(m.From, m.Clock - clock.Now());
+        if (clockOffsets.ShouldWarn(m.From, offset))
+            log.Warning("Node {0}: {1}.", m.Node, NodeView.FormatClockWarning(offset));
         loads[m.From] = new Load(
             m.Armed,
             m.Running,
@@ -163,15 +163,15 @@ public sealed class NodeDirectoryActor(TimeProvider clock, IActorRef? membership
             if (members.TryGetValue(e.Member.Address, out var known) && known.UniqueAddress == e.Member.UniqueAddress)
             {
                 members.Remove(e.Member.Address);
-                unreachable.Remove(e.Member.Address);
+                unreachableAddresses.Remove(e.Member.Address);
             }
 
-            loads.Remove(ProcessOf(e.Member));
-            profiles.Remove(ProcessOf(e.Member));
-            clocks.Forget(ProcessOf(e.Member));
+            loads.Remove(IncarnationOf(e.Member));
+            profiles.Remove(IncarnationOf(e.Member));
+            clockOffsets.RemoveNode(IncarnationOf(e.Member));
             if (!IsSelf(e.Member))
                 log.Info("Node {0} ({1}) left the cluster.", NameOf(e.Member), AddressOf(e.Member.Address));
-            Publish(new Update.NodeGone(clock.Now(), NameOf(e.Member), AddressOf(e.Member.Address)));
+            PublishIfOldestScheduler(new Update.NodeGone(clock.Now(), NameOf(e.Member), AddressOf(e.Member.Address)));
             CompareSettings();
             return;
         }
@@ -182,15 +182,15 @@ public sealed class NodeDirectoryActor(TimeProvider clock, IActorRef? membership
             return;
         if (!IsSelf(e.Member))
             log.Info("Node {0} ({1}) is up.", NameOf(e.Member), AddressOf(e.Member.Address));
-        Publish(new Update.NodeUp(clock.Now(), NameOf(e.Member), AddressOf(e.Member.Address)));
+        PublishIfOldestScheduler(new Update.NodeUp(clock.Now(), NameOf(e.Member), AddressOf(e.Member.Address)));
     }
 
     private void OnLinkedNodes(LinkedNodes update)
     {
         // The gateway reports terms, so the subscription to all job updates is unnecessary.
-        if (linked.Term == 0 && update.Term > 0)
+        if (linkedNodes.Term == 0 && update.Term > 0)
             DistributedPubSub.Get(Context.System).Mediator.Tell(new Unsubscribe(UpdatesTopic.Name, Self));
-        linked = update;
+        linkedNodes = update;
         cachedLinkedViews = null;
         term = Math.Max(term, update.Term);
     }
@@ -199,42 +199,42 @@ public sealed class NodeDirectoryActor(TimeProvider clock, IActorRef? membership
     {
         if (
             news.Profile.Revision <= profiles.GetValueOrDefault(news.From)?.Revision
-            || members.Values.All(m => ProcessOf(m) != news.From)
+            || members.Values.All(m => IncarnationOf(m) != news.From)
         )
             return;
         profiles[news.From] = news.Profile;
         CompareSettings();
     }
 
-    private NodeProfile? ProfileOf(Member member) => profiles.GetValueOrDefault(ProcessOf(member));
+    private NodeProfile? ProfileOf(Member member) => profiles.GetValueOrDefault(IncarnationOf(member));
 
     private void CompareSettings()
     {
-        disagreements = AgreedSettings.Find(
-            members.Values.Select(m => (NameOf(m), ProfileOf(m)?.Settings ?? NodeRoles.SettingsOf(m.Roles)))
+        settingsMismatches = AgreedSettings.FindDisagreements(
+            members.Values.Select(m => (NameOf(m), ProfileOf(m)?.Settings ?? NodeRoles.DecodeSettings(m.Roles)))
         );
-        mismatchTimer.WakeAt(clock.Now() + MismatchGrace);
+        mismatchTimer.WakeAt(clock.Now() + SettingsMismatchGracePeriod);
     }
 
     // Each mismatch is logged once while it lasts.
     private void WarnOfMismatches()
     {
-        var now = disagreements.Select(d => d.Text).ToHashSet(StringComparer.Ordinal);
-        loggedDisagreements.IntersectWith(now);
+        var now = settingsMismatches.Select(d => d.Description).ToHashSet(StringComparer.Ordinal);
+        loggedSettingsMismatches.IntersectWith(now);
         foreach (var text in now)
-            if (loggedDisagreements.Add(text))
+            if (loggedSettingsMismatches.Add(text))
                 log.Warning("Configuration mismatch between nodes: {0}.", text);
     }
 
     private void OnUnreachable(Member member)
     {
-        if (unreachable.Add(member.Address))
+        if (unreachableAddresses.Add(member.Address))
             log.Warning("Node {0} ({1}) is unreachable.", NameOf(member), AddressOf(member.Address));
     }
 
     private void OnReachable(Member member)
     {
-        if (unreachable.Remove(member.Address))
+        if (unreachableAddresses.Remove(member.Address))
             log.Info("Node {0} ({1}) is reachable again.", NameOf(member), AddressOf(member.Address));
     }
 
@@ -246,7 +246,7 @@ public sealed class NodeDirectoryActor(TimeProvider clock, IActorRef? membership
             term = Math.Max(term, began.Term);
     }
 
-    private void Leave(LeaveCluster asked)
+    private void HandleLeaveCluster(LeaveCluster asked)
     {
         log.Info(asked.Rejoin ? "Leaving and rejoining the cluster: {0}." : "Leaving the cluster: {0}.", asked.Why);
         Sender.Tell(new Departing());
@@ -256,11 +256,11 @@ public sealed class NodeDirectoryActor(TimeProvider clock, IActorRef? membership
             .Run(asked.Rejoin ? Rejoining.Instance : CoordinatedShutdown.ClusterLeavingReason.Instance);
     }
 
-    private void Down(DownNodes asked)
+    private void HandleDownNodes(DownNodes asked)
     {
         // Downing through gossip alone would leave the nodes in the membership table, which lets them keep starting
         // work.
-        if (membership is null && FindTableWriter(asked.Nodes) is { } keeper)
+        if (membership is null && FindMembershipTableWriter(asked.Nodes) is { } keeper)
         {
             Context
                 .ActorSelection(new RootActorPath(keeper.Address) / "user" / ClusterPeers.DirectoryName)
@@ -268,7 +268,7 @@ public sealed class NodeDirectoryActor(TimeProvider clock, IActorRef? membership
             return;
         }
 
-        foreach (var hub in new ClusterPeers(Context.System).Gateways())
+        foreach (var hub in new ClusterPeers(Context.System).GetGateways())
             hub.Tell(asked, Self);
         var dead = members.Values.Where(m => asked.Nodes.Contains(NameOf(m))).ToList();
         foreach (var member in dead)
@@ -279,28 +279,28 @@ public sealed class NodeDirectoryActor(TimeProvider clock, IActorRef? membership
                 AddressOf(member.Address),
                 asked.Why
             );
-            if (!tableDecides)
+            if (!isMembershipTableAuthoritative)
                 NodeRemoval.Remove(cluster, member);
         }
 
-        if (tableDecides)
-            membership.Tell(new RemovalRequested([.. dead.Select(ProcessOf)], asked.Why));
+        if (isMembershipTableAuthoritative)
+            membership.Tell(new RemovalRequested([.. dead.Select(IncarnationOf)], asked.Why));
         Sender.Tell(new Departing());
     }
 
-    private Member? FindTableWriter(IReadOnlyCollection<string> excluded) =>
+    private Member? FindMembershipTableWriter(IReadOnlyCollection<string> excluded) =>
         members
             .Values.Where(m =>
                 m.Status == MemberStatus.Up
                 && NodeRoles.SupportsMembershipTable(m.Roles)
-                && !unreachable.Contains(m.Address)
+                && !unreachableAddresses.Contains(m.Address)
                 && !excluded.Contains(NameOf(m))
             )
             .OrderBy(m => m, Member.AgeOrdering)
             .FirstOrDefault();
 
     // Only the oldest scheduler node publishes, so that subscribers get each update once.
-    private void Publish(Update update)
+    private void PublishIfOldestScheduler(Update update)
     {
         var publisher = members
             .Values.Where(m => m.HasRole(NodeRoles.Scheduler) && m.Status == MemberStatus.Up)
@@ -317,21 +317,21 @@ public sealed class NodeDirectoryActor(TimeProvider clock, IActorRef? membership
         var shown = (cachedLinkedViews ??= BuildLinkedViews()).ToList();
         foreach (var member in members.Values.Select(BuildMemberView))
         {
-            var place = shown.BinarySearch(member, ByName);
+            var place = shown.BinarySearch(member, NodeNameComparer);
             if (place >= 0 && shown[place].IsLinked)
                 shown[place] = member;
             else
                 shown.Insert(place < 0 ? ~place : place, member);
         }
 
-        return linked.Clashes.IsEmpty ? [.. shown] : [.. shown.Select(WithClash)];
+        return linkedNodes.NameClashes.IsEmpty ? [.. shown] : [.. shown.Select(WithNameClashProblem)];
     }
 
-    private NodeView WithClash(NodeView node) =>
-        linked.Clashes.TryGetValue(node.Name, out var clash)
+    private NodeView WithNameClashProblem(NodeView node) =>
+        linkedNodes.NameClashes.TryGetValue(node.Name, out var clash)
             ? node with
             {
-                Problems = node.Problems.SetItem(NodeProblems.NameClash, clash),
+                Problems = node.Problems.SetItem(NodeProblems.NameClashKey, clash),
             }
             : node;
 
@@ -340,31 +340,31 @@ public sealed class NodeDirectoryActor(TimeProvider clock, IActorRef? membership
         var drained = drains.Nodes.ToDictionary(drain => drain.Node);
         return
         [
-            .. linked
+            .. linkedNodes
                 .Nodes.Select(node =>
                     drained.TryGetValue(node.Name, out var drain) ? node with { Drain = drain } : node
                 )
-                .Order(ByName),
+                .Order(NodeNameComparer),
         ];
     }
 
     private NodeView BuildMemberView(Member member)
     {
-        var load = loads.GetValueOrDefault(ProcessOf(member));
-        var status = unreachable.Contains(member.Address)
+        var load = loads.GetValueOrDefault(IncarnationOf(member));
+        var status = unreachableAddresses.Contains(member.Address)
             ? NodeStatus.Unreachable
             : NodeStatusNames.Parse(member.Status.ToString());
         var name = NameOf(member);
-        var differs = disagreements.Where(d => d.Concerns(name)).Select(d => d.DescribeForNode(name)).ToList();
+        var differs = settingsMismatches.Where(d => d.InvolvesNode(name)).Select(d => d.DescribeForNode(name)).ToList();
         return new NodeView(
             name,
             AddressOf(member.Address),
-            NodeRoles.RolesOf(member.Roles),
-            ProfileOf(member)?.Tags ?? NodeRoles.TagsOf(member.Roles),
+            NodeRoles.DecodeRoles(member.Roles),
+            ProfileOf(member)?.Tags ?? NodeRoles.DecodeTags(member.Roles),
             status,
-            load?.Armed,
-            load?.Running,
-            load?.Queued,
+            load?.ArmedCount,
+            load?.RunningCount,
+            load?.QueuedCount,
             load?.ClockOffset
         )
         {
@@ -372,8 +372,8 @@ public sealed class NodeDirectoryActor(TimeProvider clock, IActorRef? membership
             MaxRequests = load?.MaxRequests ?? 0,
             RunningRequests = load?.RunningRequests ?? 0,
             InheritsAllVariables = load is { InheritsAllVariables: true },
-            CouldAdopt = load is { CouldAdopt: true },
-            Adoptable = load?.Adoptable ?? 0,
+            CouldAdopt = load is { CouldEnableAdoption: true },
+            Adoptable = load?.AdoptableCount ?? 0,
             Problems = NodeProblems.Create(load?.ShimProblem, ProfileOf(member), load?.CrontabProblem),
             Drain = drains.Find(name),
             Version = member.AppVersion is { } version && !version.Equals(AppVersion.Zero) ? version.ToString() : null,
@@ -382,14 +382,14 @@ public sealed class NodeDirectoryActor(TimeProvider clock, IActorRef? membership
     }
 
     private sealed record Load(
-        int Armed,
-        int Running,
-        int Queued,
+        int ArmedCount,
+        int RunningCount,
+        int QueuedCount,
         TimeSpan ClockOffset,
         int Capacity,
         bool InheritsAllVariables,
-        bool CouldAdopt,
-        int Adoptable,
+        bool CouldEnableAdoption,
+        int AdoptableCount,
         string? ShimProblem,
         string? CrontabProblem,
         int MaxRequests,

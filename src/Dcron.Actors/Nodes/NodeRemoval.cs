@@ -27,7 +27,7 @@ public static class NodeRemoval
         CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClusterDowningReason.Instance);
 
     /// <summary>Whether this node is shutting down because it was downed, rather than gracefully.</summary>
-    internal static bool IsRemoved(ActorSystem system) =>
+    internal static bool IsSelfDowned(ActorSystem system) =>
         CoordinatedShutdown.Get(system).ShutdownReason is CoordinatedShutdown.ClusterDowningReason;
 
     private static void Down(Cluster cluster, Address address) => cluster.Down(address);

@@ -9,7 +9,7 @@ public interface IPortProbe
     /// The local time since which the host has refused connections. Null after a timeout or a successful connection,
     /// which prove nothing.
     /// </summary>
-    Task<DateTimeOffset?> RefusedSinceAsync(string host, int port);
+    Task<DateTimeOffset?> ProbeForRefusalTimeAsync(string host, int port);
 }
 
 /// <summary>
@@ -24,7 +24,7 @@ public sealed class PortProbe(TimeProvider clock) : IPortProbe
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromMilliseconds(500);
 
-    public async Task<DateTimeOffset?> RefusedSinceAsync(string host, int port)
+    public async Task<DateTimeOffset?> ProbeForRefusalTimeAsync(string host, int port)
     {
         DateTimeOffset? since = null;
         // A dying process may hold its port briefly after its connections broke, so keep probing after an accepted

@@ -12,15 +12,15 @@ internal sealed class ReachabilityTracker
     private Dictionary<UnreachablePair, TimeSpan> unreachableSince = [];
 
     /// <summary>All current unreachability reports, regardless of their age.</summary>
-    public IReadOnlyCollection<UnreachablePair> All => unreachableSince.Keys;
+    public IReadOnlyCollection<UnreachablePair> UnreachablePairs => unreachableSince.Keys;
 
-    public bool AllReachable => unreachableSince.Count == 0;
+    public bool AreAllReachable => unreachableSince.Count == 0;
 
     public void Update(IReadOnlyList<UnreachablePair> all, TimeSpan now) =>
         unreachableSince = all.ToDictionary(u => u, u => unreachableSince.GetValueOrDefault(u, now));
 
     /// <summary>Reports that have lasted for the given time, with a tolerance for a timer that fires early.</summary>
-    public List<UnreachablePair> GetPersistent(TimeSpan length, TimeSpan now) =>
+    public List<UnreachablePair> GetPairsUnreachableFor(TimeSpan length, TimeSpan now) =>
         [.. unreachableSince.Where(u => now - u.Value >= 0.9 * length).Select(u => u.Key)];
 
     /// <summary>Members whose reachability matters: all that are not down, exiting or removed.</summary>

@@ -23,12 +23,12 @@ internal sealed class SplitWatch(Cluster cluster, TimeSpan stableAfter) : Untype
 
     // If reachability keeps changing, decide after this many stable-after periods, from the reports that have
     // persisted.
-    private const int MaxWaits = 3;
+    private const int MaxStabilityPeriods = 3;
 
     private readonly ILoggingAdapter log = Context.GetLogger();
     private readonly IScheduler clock = Context.System.Scheduler;
     private readonly ReachabilityTracker reachability = new();
-    private bool tableDecides;
+    private bool isMembershipTableAuthoritative;
 
     public ITimerScheduler Timers { get; set; } = null!;
 
@@ -55,16 +55,16 @@ internal sealed class SplitWatch(Cluster cluster, TimeSpan stableAfter) : Untype
             case ClusterEvent.IMemberEvent:
                 ScheduleDecision();
                 break;
-            case ClusterEvent.IClusterDomainEvent m when Reachability.ReadFrom(m) is { } now:
+            case ClusterEvent.IClusterDomainEvent m when Reachability.ReadUnreachablePairs(m) is { } now:
                 OnReachabilityChanged(now);
                 break;
             case ClusterEvent.IClusterDomainEvent:
                 break;
             case DecisionDue:
-                Decide();
+                ResolveSplitBrain();
                 break;
             case MembershipMode m:
-                tableDecides = m.TableDecides;
+                isMembershipTableAuthoritative = m.IsTableAuthoritative;
                 break;
             default:
                 Unhandled(message);
@@ -80,7 +80,7 @@ internal sealed class SplitWatch(Cluster cluster, TimeSpan stableAfter) : Untype
 
     private void ScheduleDecision()
     {
-        if (reachability.AllReachable)
+        if (reachability.AreAllReachable)
         {
             Timers.CancelAll();
             return;
@@ -88,10 +88,10 @@ internal sealed class SplitWatch(Cluster cluster, TimeSpan stableAfter) : Untype
 
         Timers.StartSingleTimer(StableTimerKey, DecisionDue.Instance, stableAfter);
         if (!Timers.IsTimerActive(OverdueTimerKey))
-            Timers.StartSingleTimer(OverdueTimerKey, DecisionDue.Instance, MaxWaits * stableAfter);
+            Timers.StartSingleTimer(OverdueTimerKey, DecisionDue.Instance, MaxStabilityPeriods * stableAfter);
     }
 
-    private void Decide()
+    private void ResolveSplitBrain()
     {
         Timers.CancelAll();
         ScheduleDecision();
@@ -101,8 +101,8 @@ internal sealed class SplitWatch(Cluster cluster, TimeSpan stableAfter) : Untype
             || DefersToMembershipTable(self, members)
         )
             return;
-        var lasting = reachability.GetPersistent(stableAfter, clock.MonotonicClock);
-        var survivors = Survivors.Find(
+        var lasting = reachability.GetPairsUnreachableFor(stableAfter, clock.MonotonicClock);
+        var survivors = Survivors.FindSurvivingMembers(
             members.ConvertAll(ReachabilityTracker.ToVoter),
             lasting,
             cluster.Settings.MonitoredByNrOfMembers
@@ -136,11 +136,11 @@ internal sealed class SplitWatch(Cluster cluster, TimeSpan stableAfter) : Untype
     private bool DefersToMembershipTable(Member self, List<Member> members)
     {
         if (self.HasRole(NodeRoles.Scheduler))
-            return tableDecides;
+            return isMembershipTableAuthoritative;
         var schedulers = members.Where(m => m.HasRole(NodeRoles.Scheduler)).ToList();
         if (schedulers.Count > 0)
-            tableDecides = schedulers.TrueForAll(m => NodeRoles.SupportsMembershipTable(m.Roles));
-        return tableDecides;
+            isMembershipTableAuthoritative = schedulers.TrueForAll(m => NodeRoles.SupportsMembershipTable(m.Roles));
+        return isMembershipTableAuthoritative;
     }
 
     private static string DescribeConnectivity(List<Member> members, List<UnreachablePair> unheard)

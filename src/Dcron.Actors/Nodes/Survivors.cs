@@ -15,7 +15,7 @@ internal static class Survivors
     /// <param name="watchers">Number of members that monitor each member.</param>
     /// <returns>Empty if no side has a majority of the scheduler nodes, because none can then be sure that it is the
     /// only one.</returns>
-    public static ImmutableHashSet<UniqueAddress> Find(
+    public static ImmutableHashSet<UniqueAddress> FindSurvivingMembers(
         IReadOnlyList<Voter> members,
         IEnumerable<UnreachablePair> complaints,
         int watchers
@@ -26,7 +26,7 @@ internal static class Survivors
         ImmutableHashSet<UniqueAddress>? FindMajoritySide(bool sparesSchedulers)
         {
             var all = complaints.ToList();
-            var (here, there) = Split(members, all, all, watchers, sparesSchedulers);
+            var (here, there) = SplitByReachability(members, all, all, watchers, sparesSchedulers);
             return here.Count == members.Count || HasMajority(members, here) ? here
                 : HasMajority(members, there) ? there
                 : null;
@@ -47,13 +47,13 @@ internal static class Survivors
         int watchers
     )
     {
-        var (here, _) = Split(members, lasting, complaints, watchers, sparesSchedulers: false);
+        var (here, _) = SplitByReachability(members, lasting, complaints, watchers, sparesSchedulers: false);
         return here.Contains(self) ? [.. members.Select(m => m.Id).Where(m => !here.Contains(m))] : null;
     }
 
     // Returns the members that reach each other, and those that they cannot reach. A member with broken links to both
     // sides is in neither.
-    private static (ImmutableHashSet<UniqueAddress> Here, ImmutableHashSet<UniqueAddress> There) Split(
+    private static (ImmutableHashSet<UniqueAddress> Here, ImmutableHashSet<UniqueAddress> There) SplitByReachability(
         IReadOnlyList<Voter> members,
         IEnumerable<UnreachablePair> lasting,
         IReadOnlyCollection<UnreachablePair> complaints,
@@ -72,12 +72,12 @@ internal static class Survivors
             // No observer is itself unreachable. If all members monitor each other, a majority of a side must agree
             // that a member is unreachable.
             if (suspects.Count == 0 && members.Count <= watchers + 1)
-                suspects = FindMinorityReporters(
+                suspects = FindObserversInMinority(
                     remaining,
                     complaints,
                     [
                         .. members
-                            .Where(m => m.IsWarmedUp && here.Contains(m.Id) && !there.Contains(m.Id))
+                            .Where(m => m.CanDetectUnreachable && here.Contains(m.Id) && !there.Contains(m.Id))
                             .Select(m => m.Id),
                     ]
                 );
@@ -91,7 +91,7 @@ internal static class Survivors
     }
 
     // Observers that cannot reach a member that most of their own side can reach.
-    private static HashSet<UniqueAddress> FindMinorityReporters(
+    private static HashSet<UniqueAddress> FindObserversInMinority(
         List<UnreachablePair> lasting,
         IReadOnlyCollection<UnreachablePair> complaints,
         HashSet<UniqueAddress> part
@@ -142,5 +142,5 @@ internal static class Survivors
 internal sealed record Voter(UniqueAddress Id, bool IsScheduler, bool IsUp)
 {
     /// <summary>Whether the node has been a member long enough to detect unreachable members.</summary>
-    public bool IsWarmedUp { get; init; } = true;
+    public bool CanDetectUnreachable { get; init; } = true;
 }

@@ -10,19 +10,19 @@ namespace Dcron.Actors.Notices;
 internal sealed class PendingNotifications
 {
     /// <summary>Beyond this limit the oldest are dropped, because the recipient has long been unavailable.</summary>
-    public const int Max = 10_000;
+    public const int MaxPendingResults = 10_000;
 
     // Results are resent because a restarted notifier has lost its queue.
-    private static readonly TimeSpan RepeatAfter = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan ResendInterval = TimeSpan.FromMinutes(1);
 
-    private readonly OrderedDictionary<ExecutionId, OwedEnd> pending = [];
-    private readonly List<OwedEnd> unsent = [];
+    private readonly OrderedDictionary<ExecutionId, OwedEnd> pendingResults = [];
+    private readonly List<OwedEnd> unsentResults = [];
 
     /// <summary>Oldest first.</summary>
-    public ImmutableArray<OwedEnd> All => [.. pending.Values];
+    public ImmutableArray<OwedEnd> AllPendingResults => [.. pendingResults.Values];
 
     /// <summary>Null if all results are acknowledged.</summary>
-    public DateTimeOffset? RepeatAt { get; private set; }
+    public DateTimeOffset? NextResendAt { get; private set; }
 
     public void Recover(ImmutableArray<OwedEnd> ends)
     {
@@ -36,33 +36,33 @@ internal sealed class PendingNotifications
         if (entry.NeedsNotification)
             foreach (var e in entry.Events.OfType<JobEvent.ExecutionEnded>())
                 Add(new OwedEnd(e.Execution, e.Outcome, e.At));
-        foreach (var id in entry.SettledNotifications)
-            pending.Remove(id);
-        if (pending.Count == 0)
-            RepeatAt = null;
+        foreach (var id in entry.CompletedNotifications)
+            pendingResults.Remove(id);
+        if (pendingResults.Count == 0)
+            NextResendAt = null;
     }
 
     /// <summary>Returns the unsent results, or all pending ones if a resend is due.</summary>
-    public ImmutableArray<OwedEnd> TakeDue(DateTimeOffset now)
+    public ImmutableArray<OwedEnd> TakeResultsToSend(DateTimeOffset now)
     {
-        if (pending.Count == 0)
+        if (pendingResults.Count == 0)
             return [];
         ImmutableArray<OwedEnd> due =
-            RepeatAt is { } at && now.HasReached(at, RepeatAfter)
-                ? All
-                : [.. unsent.Where(end => pending.ContainsKey(end.Id))];
+            NextResendAt is { } at && now.HasReached(at, ResendInterval)
+                ? AllPendingResults
+                : [.. unsentResults.Where(end => pendingResults.ContainsKey(end.Id))];
         if (!due.IsEmpty)
-            RepeatAt = now + RepeatAfter;
-        unsent.Clear();
+            NextResendAt = now + ResendInterval;
+        unsentResults.Clear();
         return due;
     }
 
     private void Add(OwedEnd end)
     {
-        if (!pending.TryAdd(end.Id, end))
+        if (!pendingResults.TryAdd(end.Id, end))
             return;
-        unsent.Add(end);
-        if (pending.Count > Max)
-            pending.RemoveAt(0);
+        unsentResults.Add(end);
+        if (pendingResults.Count > MaxPendingResults)
+            pendingResults.RemoveAt(0);
     }
 }

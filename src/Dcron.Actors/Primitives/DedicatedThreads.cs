@@ -27,7 +27,7 @@ internal sealed class DedicatedThreads(Config config, IDispatcherPrerequisites p
 
     private sealed class Pool : ExecutorService
     {
-        private readonly Queue<IRunnable> waiting = new();
+        private readonly Queue<IRunnable> taskQueue = new();
         private readonly EventStream log;
         private bool isShutDown;
 
@@ -36,32 +36,32 @@ internal sealed class DedicatedThreads(Config config, IDispatcherPrerequisites p
         {
             this.log = log;
             for (var i = 0; i < threads; i++)
-                new Thread(Work) { IsBackground = isBackground, Name = id }.UnsafeStart();
+                new Thread(RunWorkerLoop) { IsBackground = isBackground, Name = id }.UnsafeStart();
         }
 
         public override void Execute(IRunnable run)
         {
-            lock (waiting)
+            lock (taskQueue)
             {
                 if (isShutDown)
                     throw new RejectedExecutionException($"The dispatcher {Id} has shut down.");
-                waiting.Enqueue(run);
-                Monitor.Pulse(waiting);
+                taskQueue.Enqueue(run);
+                Monitor.Pulse(taskQueue);
             }
         }
 
         public override void Shutdown()
         {
-            lock (waiting)
+            lock (taskQueue)
             {
                 isShutDown = true;
-                Monitor.PulseAll(waiting);
+                Monitor.PulseAll(taskQueue);
             }
         }
 
-        private void Work()
+        private void RunWorkerLoop()
         {
-            while (WaitForNext() is { } run)
+            while (WaitForNextTask() is { } run)
             {
                 try
                 {
@@ -75,13 +75,13 @@ internal sealed class DedicatedThreads(Config config, IDispatcherPrerequisites p
             }
         }
 
-        private IRunnable? WaitForNext()
+        private IRunnable? WaitForNextTask()
         {
-            lock (waiting)
+            lock (taskQueue)
             {
-                while (waiting.Count == 0 && !isShutDown)
-                    Monitor.Wait(waiting);
-                return waiting.TryDequeue(out var run) ? run : null;
+                while (taskQueue.Count == 0 && !isShutDown)
+                    Monitor.Wait(taskQueue);
+                return taskQueue.TryDequeue(out var run) ? run : null;
             }
         }
     }

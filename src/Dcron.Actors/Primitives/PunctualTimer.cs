@@ -9,14 +9,14 @@ internal sealed class PunctualTimer : ITimer
     private readonly object gate = new();
     private readonly TimeProvider clock;
     private readonly Action callback;
-    private long due = long.MaxValue;
+    private long dueTimestamp = long.MaxValue;
     private bool disposed;
 
     public PunctualTimer(TimeProvider clock, Action callback)
     {
         this.clock = clock;
         this.callback = callback;
-        new Thread(Run) { IsBackground = true, Name = "dcron-starts" }.UnsafeStart();
+        new Thread(RunTimerLoop) { IsBackground = true, Name = "dcron-starts" }.UnsafeStart();
     }
 
     /// <param name="period">Must be infinite: the timer fires once per call.</param>
@@ -25,13 +25,13 @@ internal sealed class PunctualTimer : ITimer
         ArgumentOutOfRangeException.ThrowIfNotEqual(period, Timeout.InfiniteTimeSpan);
         lock (gate)
         {
-            var before = due;
-            due =
+            var before = dueTimestamp;
+            dueTimestamp =
                 dueTime == Timeout.InfiniteTimeSpan
                     ? long.MaxValue
                     : clock.GetTimestamp() + (long)(dueTime.TotalSeconds * clock.TimestampFrequency);
             // A later due time needs no signal: the thread checks again when it wakes.
-            if (due < before)
+            if (dueTimestamp < before)
                 Monitor.Pulse(gate);
             return !disposed;
         }
@@ -52,7 +52,7 @@ internal sealed class PunctualTimer : ITimer
         return ValueTask.CompletedTask;
     }
 
-    private void Run()
+    private void RunTimerLoop()
     {
         while (WaitUntilDue())
             callback();
@@ -62,14 +62,14 @@ internal sealed class PunctualTimer : ITimer
     {
         lock (gate)
         {
-            while (!disposed && clock.GetTimestamp() is var now && now < due)
+            while (!disposed && clock.GetTimestamp() is var now && now < dueTimestamp)
                 Monitor.Wait(
                     gate,
-                    due == long.MaxValue
+                    dueTimestamp == long.MaxValue
                         ? Timeout.Infinite
-                        : (int)Math.Ceiling(clock.GetElapsedTime(now, due).TotalMilliseconds)
+                        : (int)Math.Ceiling(clock.GetElapsedTime(now, dueTimestamp).TotalMilliseconds)
                 );
-            due = long.MaxValue;
+            dueTimestamp = long.MaxValue;
             return !disposed;
         }
     }

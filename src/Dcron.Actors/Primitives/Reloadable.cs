@@ -1,12 +1,12 @@
 namespace Dcron.Actors.Primitives;
 
 /// <summary>A value that a configuration reload replaces while the node runs. Thread-safe.</summary>
-public sealed class Reloadable<T>(T initial)
+public sealed class Reloadable<T>(T initialValue)
     where T : class?
 {
     private readonly Lock gate = new();
     private readonly List<Subscription> subscriptions = [];
-    private volatile T current = initial;
+    private volatile T current = initialValue;
 
     public T Value => current;
 

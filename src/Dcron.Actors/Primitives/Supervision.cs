@@ -10,7 +10,7 @@ internal static class Supervision
     private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(10);
 
     /// <summary>Restarts the actor with exponential backoff whenever it stops.</summary>
-    public static Props Supervised(this Props props) =>
+    public static Props WithBackoffSupervisor(this Props props) =>
         BackoffSupervisor.Props(
             Backoff.OnStop(props, "actor", MinBackoff, MaxBackoff, randomFactor: 0.2, maxNrOfRetries: -1)
         );

@@ -8,7 +8,7 @@ namespace Dcron.Actors.Primitives;
 /// </summary>
 internal sealed class WakeTimer : IDisposable
 {
-    public static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(30);
+    public static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(30);
 
     private readonly TimeProvider clock;
     private readonly ITimer timer;
@@ -34,7 +34,7 @@ internal sealed class WakeTimer : IDisposable
     /// Creates a timer that uses a dedicated thread and is less than 1 ms late. Clocks other than the system clock need
     /// no thread.
     /// </summary>
-    public static WakeTimer Punctual(TimeProvider clock, IActorRef actor) =>
+    public static WakeTimer CreateHighPrecision(TimeProvider clock, IActorRef actor) =>
         clock == TimeProvider.System
             ? new(clock, new PunctualTimer(clock, () => actor.Tell(Wake.Instance, ActorRefs.NoSender)))
             : new(clock, actor);
@@ -51,8 +51,8 @@ internal sealed class WakeTimer : IDisposable
         var wait = instant - clock.GetUtcNow();
         if (wait < TimeSpan.Zero)
             wait = TimeSpan.Zero;
-        if (wait > LongestWait)
-            wait = LongestWait;
+        if (wait > MaxWait)
+            wait = MaxWait;
         // Timers truncate to whole milliseconds. Rounding up avoids a wake-up just before the time.
         timer.Change(
             timer is PunctualTimer ? wait : TimeSpan.FromMilliseconds(Math.Ceiling(wait.TotalMilliseconds)),

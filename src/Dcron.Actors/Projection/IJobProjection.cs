@@ -10,19 +10,19 @@ public interface IJobProjection
     /// Like <see cref="Current"/>, but puts no load on the scheduler, so the runs of very frequent jobs may be
     /// outdated.
     /// </summary>
-    JobReadModel Cached => Current;
+    JobReadModel CurrentWithoutRefresh => Current;
 
     /// <summary>Waits for a read model newer than <paramref name="seen"/>. At most four are built per second.</summary>
-    Task<JobReadModel> NextAsync(JobReadModel seen, CancellationToken cancel);
+    Task<JobReadModel> WaitForNewerAsync(JobReadModel seen, CancellationToken cancel);
 
     /// <summary>
     /// The latest read model, after waiting briefly for it to include all earlier changes made through this node.
     /// </summary>
     /// <exception cref="SchedulerUnavailableException">No scheduler has sent this node its jobs since it
     /// started.</exception>
-    Task<JobReadModel> FreshAsync(CancellationToken cancel);
+    Task<JobReadModel> GetWithLocalChangesAsync(CancellationToken cancel);
 
     /// <summary>The latest read model, including everything that the scheduler knew at the time of the call.</summary>
-    /// <inheritdoc cref="FreshAsync"/>
-    Task<JobReadModel> LatestAsync(CancellationToken cancel);
+    /// <inheritdoc cref="GetWithLocalChangesAsync"/>
+    Task<JobReadModel> GetSyncedWithSchedulerAsync(CancellationToken cancel);
 }

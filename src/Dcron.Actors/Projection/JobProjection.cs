@@ -6,69 +6,69 @@ namespace Dcron.Actors.Projection;
 /// <param name="firstLoadTimeout">How long a reader waits for the first complete read model.</param>
 public sealed class JobProjection(TimeSpan firstLoadTimeout, TimeProvider clock) : IJobProjection
 {
-    private static readonly TimeSpan OwnChangesTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan LocalChangesTimeout = TimeSpan.FromSeconds(2);
 
     // Rate limit for jobs whose updates the scheduler defers until a reader asks for them.
-    private const double ViewsPerSecond = 4000;
+    private const double MaxJobRefreshesPerSecond = 4000;
 
-    private volatile PublishedModel latest = new(JobReadModel.Empty, 0);
-    private long lastChange;
-    private long catchUpAt;
-    private volatile int withheld;
-    private int watchers;
+    private volatile PublishedModel latestPublished = new(JobReadModel.Empty, 0);
+    private long lastChangeNumber;
+    private long nextRefreshTimestamp;
+    private volatile int deferredJobCount;
+    private int waitingReaderCount;
 
     public JobReadModel Current
     {
         get
         {
-            CatchUp();
-            return latest.ReadModel;
+            RefreshDeferredJobs();
+            return latestPublished.ReadModel;
         }
     }
 
-    public JobReadModel Cached => latest.ReadModel;
+    public JobReadModel CurrentWithoutRefresh => latestPublished.ReadModel;
 
     /// <summary>Called with the number of a change that a reader is waiting for.</summary>
     internal Action<long> OnChangeAwaited { get; set; } = _ => { };
 
     /// <summary>The number of the last change that was made through this node.</summary>
-    internal long LastChange => Interlocked.Read(ref lastChange);
+    internal long LastChangeNumber => Interlocked.Read(ref lastChangeNumber);
 
-    public async Task<JobReadModel> NextAsync(JobReadModel seen, CancellationToken cancel)
+    public async Task<JobReadModel> WaitForNewerAsync(JobReadModel seen, CancellationToken cancel)
     {
-        Interlocked.Increment(ref watchers);
+        Interlocked.Increment(ref waitingReaderCount);
         try
         {
-            for (var shown = latest; shown.ReadModel.Version <= seen.Version; shown = latest)
-                await shown.Replaced.Task.WaitAsync(cancel);
-            return latest.ReadModel;
+            for (var shown = latestPublished; shown.ReadModel.Version <= seen.Version; shown = latestPublished)
+                await shown.ReplacedSignal.Task.WaitAsync(cancel);
+            return latestPublished.ReadModel;
         }
         finally
         {
-            Interlocked.Decrement(ref watchers);
+            Interlocked.Decrement(ref waitingReaderCount);
         }
     }
 
-    public async Task<JobReadModel> FreshAsync(CancellationToken cancel)
+    public async Task<JobReadModel> GetWithLocalChangesAsync(CancellationToken cancel)
     {
-        CatchUp();
-        var change = LastChange;
-        if (latest.Includes(change))
+        RefreshDeferredJobs();
+        var change = LastChangeNumber;
+        if (latestPublished.IncludesChange(change))
             return Current;
         OnChangeAwaited(change);
         try
         {
             using var late = new CancellationTokenSource(
-                Current.Complete ? OwnChangesTimeout : firstLoadTimeout,
+                Current.IsComplete ? LocalChangesTimeout : firstLoadTimeout,
                 clock
             );
             using var either = CancellationTokenSource.CreateLinkedTokenSource(cancel, late.Token);
-            for (var shown = latest; !shown.Includes(change); shown = latest)
-                await shown.Replaced.Task.WaitAsync(either.Token);
+            for (var shown = latestPublished; !shown.IncludesChange(change); shown = latestPublished)
+                await shown.ReplacedSignal.Task.WaitAsync(either.Token);
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
-            if (!Current.Complete)
+            if (!Current.IsComplete)
                 throw new SchedulerUnavailableException(
                     $"No scheduler sent this node the job list within {firstLoadTimeout.TotalSeconds:0} s. "
                         + "A failover may be in progress, the journal may be unavailable, or no scheduler node is up."
@@ -78,49 +78,49 @@ public sealed class JobProjection(TimeSpan firstLoadTimeout, TimeProvider clock)
         return Current;
     }
 
-    public Task<JobReadModel> LatestAsync(CancellationToken cancel)
+    public Task<JobReadModel> GetSyncedWithSchedulerAsync(CancellationToken cancel)
     {
-        RecordChange();
-        return FreshAsync(cancel);
+        RecordLocalChange();
+        return GetWithLocalChangesAsync(cancel);
     }
 
     /// <summary>Records a possible change made through this node, which later reads must reflect.</summary>
-    public void RecordChange() => Interlocked.Increment(ref lastChange);
+    public void RecordLocalChange() => Interlocked.Increment(ref lastChangeNumber);
 
     /// <summary>Not thread-safe: call it from one thread at a time.</summary>
     /// <param name="change">The last change made through this node that the read model includes.</param>
     internal void Publish(JobReadModel readModel, long change)
     {
-        var before = latest;
-        latest = new PublishedModel(readModel, change);
-        before.Replaced.TrySetResult();
+        var before = latestPublished;
+        latestPublished = new PublishedModel(readModel, change);
+        before.ReplacedSignal.TrySetResult();
     }
 
     /// <summary>Sets the number of jobs whose runs are updated only when a reader asks.</summary>
-    internal void SetWithheldCount(int jobs)
+    internal void SetDeferredJobCount(int jobs)
     {
-        withheld = jobs;
-        if (Volatile.Read(ref watchers) > 0)
-            CatchUp();
+        deferredJobCount = jobs;
+        if (Volatile.Read(ref waitingReaderCount) > 0)
+            RefreshDeferredJobs();
     }
 
-    private void CatchUp()
+    private void RefreshDeferredJobs()
     {
-        if (withheld == 0)
+        if (deferredJobCount == 0)
             return;
         var now = clock.GetTimestamp();
-        var at = Interlocked.Read(ref catchUpAt);
-        var next = now + (long)(Math.Max(1, withheld / ViewsPerSecond) * clock.TimestampFrequency);
-        if (now >= at && Interlocked.CompareExchange(ref catchUpAt, next, at) == at)
-            OnChangeAwaited(Interlocked.Increment(ref lastChange));
+        var at = Interlocked.Read(ref nextRefreshTimestamp);
+        var next = now + (long)(Math.Max(1, deferredJobCount / MaxJobRefreshesPerSecond) * clock.TimestampFrequency);
+        if (now >= at && Interlocked.CompareExchange(ref nextRefreshTimestamp, next, at) == at)
+            OnChangeAwaited(Interlocked.Increment(ref lastChangeNumber));
     }
 
-    private sealed record PublishedModel(JobReadModel ReadModel, long Change)
+    private sealed record PublishedModel(JobReadModel ReadModel, long LastChangeNumber)
     {
-        public TaskCompletionSource Replaced { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        public TaskCompletionSource ReplacedSignal { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         // Also true if the model is stale: without a scheduler, the change cannot arrive.
-        public bool Includes(long change) =>
-            ReadModel.Complete && (Change >= change || ReadModel.StaleSince is not null);
+        public bool IncludesChange(long change) =>
+            ReadModel.IsComplete && (LastChangeNumber >= change || ReadModel.StaleSince is not null);
     }
 }

@@ -1,17 +1,17 @@
 namespace Dcron.Actors.Projection;
 
 /// <summary>Filter and sort order for a job list. Null filters are ignored.</summary>
-/// <param name="Text">Words that must all occur in the name, the description, the labels or the command, whatever their
+/// <param name="SearchText">Words that must all occur in the name, the description, the labels or the command, whatever their
 /// case.</param>
-/// <param name="State">One of <see cref="JobView.States"/>.</param>
-/// <param name="Outcome">How the latest execution ended: the name of an
+/// <param name="State">One of <see cref="JobView.StateNames"/>.</param>
+/// <param name="LastOutcome">How the latest execution ended: the name of an
 /// <see cref="Dcron.Core.Primitives.Outcome"/>.</param>
 /// <param name="Node">Matches jobs with an attempt that is armed or running on this node.</param>
 public sealed record JobQuery(
-    string? Text,
+    string? SearchText,
     JobLabel? Label,
     string? State,
-    string? Outcome,
+    string? LastOutcome,
     string? Node,
     JobSort Sort,
     bool Descending
@@ -21,10 +21,10 @@ public sealed record JobQuery(
     public static readonly JobQuery All = new(null, null, null, null, null, JobSort.Name, Descending: false);
 
     /// <summary>For conditions that depend on the nodes or the time.</summary>
-    public Func<JobView, bool>? Where { get; init; }
+    public Func<JobView, bool>? ExtraFilter { get; init; }
 
     /// <summary>Jobs listed before all others in any sort order. Only for paging by offset.</summary>
-    public IReadOnlySet<JobId>? First { get; init; }
+    public IReadOnlySet<JobId>? PinnedJobs { get; init; }
 }
 
 /// <summary>
@@ -40,7 +40,7 @@ public enum JobSort
     /// <summary>When the latest execution ended.</summary>
     Last = 2,
 
-    /// <summary>In the order of <see cref="JobView.States"/>.</summary>
+    /// <summary>In the order of <see cref="JobView.StateNames"/>.</summary>
     State = 3,
 }
 
@@ -49,47 +49,47 @@ public enum JobSort
 public sealed record JobSelection(IReadOnlyList<JobView> Items, int Total)
 {
     /// <summary>Null on the last page.</summary>
-    public JobPlace? Next { get; init; }
+    public JobListCursor? NextCursor { get; init; }
 }
 
 /// <summary>A job's position in a sort order. It stays valid when other jobs are added or removed.</summary>
-/// <param name="Key">0 when sorting by name.</param>
-public readonly record struct JobPlace(long Key, JobId Job);
+/// <param name="SortKey">0 when sorting by name.</param>
+public readonly record struct JobListCursor(long SortKey, JobId Job);
 
 /// <summary>A query prepared for matching many jobs.</summary>
 internal sealed class JobFilter(JobQuery query)
 {
-    private readonly int state = query.State is null ? -1 : JobView.States.IndexOf(query.State);
-    private readonly string[] words = query
-        .Text?.ToLowerInvariant()
+    private readonly int stateIndex = query.State is null ? -1 : JobView.StateNames.IndexOf(query.State);
+    private readonly string[] searchWords = query
+        .SearchText?.ToLowerInvariant()
         .Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries)
         ?? [];
-    private readonly string label = query.Label is { } wanted ? JobRow.FormatLabelLine(wanted) : "";
-    private readonly Outcome? outcome = Enum.TryParse<Outcome>(query.Outcome, ignoreCase: true, out var word)
+    private readonly string labelLine = query.Label is { } wanted ? JobRow.FormatLabelLine(wanted) : "";
+    private readonly Outcome? outcome = Enum.TryParse<Outcome>(query.LastOutcome, ignoreCase: true, out var word)
         ? word
         : null;
 
     public bool Matches(JobRow row)
     {
-        if (query.State is not null && row.State != state)
+        if (query.State is not null && row.StateIndex != stateIndex)
             return false;
-        if (query.Outcome is not null && (outcome is null || row.Outcome != outcome))
+        if (query.LastOutcome is not null && (outcome is null || row.LastOutcome != outcome))
             return false;
         if (query.Node is { } node && !HasActiveAttemptOn(row.Job, node))
             return false;
-        if (query.Where?.Invoke(row.Job) == false)
+        if (query.ExtraFilter?.Invoke(row.Job) == false)
             return false;
-        foreach (var word in words)
-            if (!row.Text.Contains(word, StringComparison.Ordinal))
+        foreach (var word in searchWords)
+            if (!row.SearchText.Contains(word, StringComparison.Ordinal))
                 return false;
         // The lowercase text is a fast prefilter for the exact label check.
         return query.Label is not { } exact
-            || (row.Text.Contains(label, StringComparison.Ordinal) && exact.IsSetOn(row.Job.Definition));
+            || (row.SearchText.Contains(labelLine, StringComparison.Ordinal) && exact.IsSetOn(row.Job.Definition));
     }
 
     private static bool HasActiveAttemptOn(JobView job, string node)
     {
-        foreach (var execution in job.Open)
+        foreach (var execution in job.OpenExecutions)
         foreach (var attempt in execution.Attempts)
             if (attempt.State != AttemptState.Ended && attempt.Id.Node == node)
                 return true;

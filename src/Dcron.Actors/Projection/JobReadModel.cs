@@ -13,12 +13,12 @@ public sealed class JobReadModel
     private readonly JobRows rows;
 
     // Page cache: concurrent readers tend to request the same pages.
-    private readonly ConcurrentDictionary<(JobQuery, JobPlace?, int, int), JobSelection> selections = new();
-    private IReadOnlyList<JobView>? running;
+    private readonly ConcurrentDictionary<(JobQuery, JobListCursor?, int, int), JobSelection> selectionCache = new();
+    private IReadOnlyList<JobView>? runningJobs;
 
     private JobReadModel(
         JobRows rows,
-        ImmutableDictionary<JobId, JobRemains> remains,
+        ImmutableDictionary<JobId, LeftoverExecutions> remains,
         long version,
         bool complete,
         DateTimeOffset? staleSince
@@ -26,9 +26,9 @@ public sealed class JobReadModel
     {
         this.rows = rows;
         Jobs = new JobViewList(rows);
-        Remains = remains;
+        LeftoversByJob = remains;
         Version = version;
-        Complete = complete;
+        IsComplete = complete;
         StaleSince = staleSince;
     }
 
@@ -36,7 +36,7 @@ public sealed class JobReadModel
     public long Version { get; }
 
     /// <summary>False until every partition has sent all of its jobs once.</summary>
-    public bool Complete { get; }
+    public bool IsComplete { get; }
 
     /// <summary>When updates from the scheduler stopped. Null while the read model is live.</summary>
     public DateTimeOffset? StaleSince { get; }
@@ -47,13 +47,13 @@ public sealed class JobReadModel
     public IReadOnlyList<JobView> Jobs { get; }
 
     /// <summary>Jobs with a running attempt, sorted by name.</summary>
-    public IReadOnlyList<JobView> Running => running ??= FindRunning();
+    public IReadOnlyList<JobView> RunningJobs => runningJobs ??= FindRunningJobs();
 
     /// <summary>Disconnected nodes whose attempts may still be running, sorted by name.</summary>
-    public IReadOnlyList<AwaitedNode> AwaitedNodes => field ??= AwaitedNode.FromExecutions(Open);
+    public IReadOnlyList<AwaitedNode> AwaitedNodes => field ??= AwaitedNode.FromExecutions(OpenExecutions);
 
     /// <summary>Entries exist only for the few jobs with leftover or unrecorded executions.</summary>
-    public ImmutableDictionary<JobId, JobRemains> Remains { get; }
+    public ImmutableDictionary<JobId, LeftoverExecutions> LeftoversByJob { get; }
 
     /// <param name="left">Executions of deleted jobs that are still running, if any.</param>
     public static JobReadModel Create(
@@ -64,10 +64,10 @@ public sealed class JobReadModel
         IEnumerable<ExecutionView>? left = null
     ) =>
         new(
-            JobRows.Empty.With(jobs.Select(j => KeyValuePair.Create<JobId, JobView?>(j.Definition.Name, j))),
+            JobRows.Empty.WithChanges(jobs.Select(j => KeyValuePair.Create<JobId, JobView?>(j.Definition.Name, j))),
             (left ?? [])
                 .GroupBy(open => open.Id.Job)
-                .ToImmutableDictionary(job => job.Key, job => new JobRemains([.. job], [])),
+                .ToImmutableDictionary(job => job.Key, job => new LeftoverExecutions([.. job], [])),
             version,
             complete,
             staleSince
@@ -75,47 +75,56 @@ public sealed class JobReadModel
 
     /// <summary>Builds the next version.</summary>
     /// <param name="changes">The new state of each changed job. Null for a deleted job.</param>
-    internal JobReadModel With(
+    internal JobReadModel WithChanges(
         IReadOnlyDictionary<JobId, JobView?> changes,
-        ImmutableDictionary<JobId, JobRemains> remains,
+        ImmutableDictionary<JobId, LeftoverExecutions> remains,
         bool complete,
         DateTimeOffset? staleSince
-    ) => new(rows.With(changes), remains, Version + 1, complete, staleSince);
+    ) => new(rows.WithChanges(changes), remains, Version + 1, complete, staleSince);
 
     /// <summary>Builds a filtered copy of this version by mapping each block of rows.</summary>
-    internal JobReadModel MapBlocks(Func<JobRow[], JobRow[]> map, ImmutableDictionary<JobId, JobRemains> remains) =>
-        new(rows.MapBlocks(map), remains, Version, Complete, StaleSince);
+    internal JobReadModel MapRowBlocks(
+        Func<JobRow[], JobRow[]> map,
+        ImmutableDictionary<JobId, LeftoverExecutions> remains
+    ) => new(rows.MapBlocks(map), remains, Version, IsComplete, StaleSince);
 
     public JobView? Find(JobId job) => rows.IndexOf(job) is >= 0 and var index ? rows[index].Job : null;
 
     /// <summary>The open executions of the named job, even if it is deleted.</summary>
     public ImmutableArray<ExecutionView> GetOpenExecutions(JobId job) =>
-        Find(job)?.Open ?? Remains.GetValueOrDefault(job, JobRemains.None).Left;
+        Find(job)?.OpenExecutions
+        ?? LeftoversByJob.GetValueOrDefault(job, LeftoverExecutions.None).RunningAfterDeletion;
 
-    public bool IsOpen(ExecutionId execution) => GetOpenExecutions(execution.Job).Any(open => open.Id == execution);
+    public bool IsExecutionOpen(ExecutionId execution) =>
+        GetOpenExecutions(execution.Job).Any(open => open.Id == execution);
 
     /// <summary>
     /// Whether the history's record of the execution may be incomplete, and so does not show its outcome.
     /// </summary>
-    public bool IsUnsettled(ExecutionId execution) =>
-        IsOpen(execution)
-        || (Remains.TryGetValue(execution.Job, out var remains) && remains.Unrecorded.Contains(execution));
+    public bool IsOpenOrUnrecorded(ExecutionId execution) =>
+        IsExecutionOpen(execution)
+        || (LeftoversByJob.TryGetValue(execution.Job, out var remains) && remains.NotYetInHistory.Contains(execution));
 
     /// <summary>Executions due in [from, to), latest first, of one job or (if null) of all jobs.
-    /// <inheritdoc cref="IsUnsettled"/></summary>
-    public ImmutableArray<ExecutionId> FindUnsettled(JobId? job, DateTimeOffset from, DateTimeOffset to, int limit)
+    /// <inheritdoc cref="IsOpenOrUnrecorded"/></summary>
+    public ImmutableArray<ExecutionId> FindOpenOrUnrecorded(
+        JobId? job,
+        DateTimeOffset from,
+        DateTimeOffset to,
+        int limit
+    )
     {
         // The history has no record of an execution that no node has received yet.
-        var open = (job is { } one ? GetOpenExecutions(one) : Open)
+        var open = (job is { } one ? GetOpenExecutions(one) : OpenExecutions)
             .Where(o => o.Attempts.Any(a => a.State != AttemptState.Unplaced))
             .Select(o => o.Id);
         var remains =
-            job is null ? Remains.Values
-            : Remains.TryGetValue(job.Value, out var its) ? [its]
+            job is null ? LeftoversByJob.Values
+            : LeftoversByJob.TryGetValue(job.Value, out var its) ? [its]
             : [];
         return
         [
-            .. open.Concat(remains.SelectMany(r => r.Unrecorded))
+            .. open.Concat(remains.SelectMany(r => r.NotYetInHistory))
                 .Where(id => id.Due >= from && id.Due < to)
                 .OrderByDescending(id => id.Due)
                 .Take(limit),
@@ -123,35 +132,38 @@ public sealed class JobReadModel
     }
 
     /// <summary>Includes those of deleted jobs.</summary>
-    public IEnumerable<ExecutionView> Open => Jobs.SelectMany(job => job.Open).Concat(OpenOfDeletedJobs);
+    public IEnumerable<ExecutionView> OpenExecutions =>
+        Jobs.SelectMany(job => job.OpenExecutions).Concat(OpenExecutionsOfDeletedJobs);
 
-    public IEnumerable<ExecutionView> OpenOfDeletedJobs => Remains.Values.SelectMany(remains => remains.Left);
+    public IEnumerable<ExecutionView> OpenExecutionsOfDeletedJobs =>
+        LeftoversByJob.Values.SelectMany(remains => remains.RunningAfterDeletion);
 
     /// <summary>Returns a page of matching jobs by offset.</summary>
-    public JobSelection Select(JobQuery query, int offset, int limit) => Select(query, null, offset, limit);
+    public JobSelection SelectPage(JobQuery query, int offset, int limit) => SelectPage(query, null, offset, limit);
 
     /// <summary>Returns the page of matching jobs after a cursor, even if the cursor's job no longer exists.</summary>
-    public JobSelection Select(JobQuery query, JobPlace? after, int limit) => Select(query, after, 0, limit);
+    public JobSelection SelectPage(JobQuery query, JobListCursor? after, int limit) =>
+        SelectPage(query, after, 0, limit);
 
-    private JobSelection Select(JobQuery query, JobPlace? after, int offset, int limit)
+    private JobSelection SelectPage(JobQuery query, JobListCursor? after, int offset, int limit)
     {
         var key = (query, after, offset, limit);
-        if (selections.TryGetValue(key, out var known))
+        if (selectionCache.TryGetValue(key, out var known))
             return known;
         var selection = ComputeSelection(query, after, offset, limit);
-        if (query.Where is null && selections.Count < MaxCachedSelections)
-            selections.TryAdd(key, selection);
+        if (query.ExtraFilter is null && selectionCache.Count < MaxCachedSelections)
+            selectionCache.TryAdd(key, selection);
         return selection;
     }
 
-    private JobSelection ComputeSelection(JobQuery query, JobPlace? after, int offset, int limit)
+    private JobSelection ComputeSelection(JobQuery query, JobListCursor? after, int offset, int limit)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(offset);
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(limit);
         var filter = new JobFilter(query);
         var backwards = query is { Sort: JobSort.Name, Descending: true };
         Position? cursor = after is { } place
-            ? new Position(place.Key, InSortDirection(GetDoubledIndex(place.Job)))
+            ? new Position(place.SortKey, InSortDirection(GetCursorPosition(place.Job)))
             : null;
         // A bounded heap of the first matches, with the last on top. Most jobs need one comparison.
         var first = new PriorityQueue<JobView, Position>();
@@ -168,7 +180,7 @@ public sealed class JobReadModel
                     continue;
                 total++;
                 var key =
-                    query.First?.Contains(row.Name) == true
+                    query.PinnedJobs?.Contains(row.Name) == true
                         ? long.MinValue
                         : row.GetSortKey(query.Sort, query.Descending);
                 var position = new Position(key, InSortDirection(2 * index));
@@ -186,19 +198,19 @@ public sealed class JobReadModel
         for (var i = items.Length - 1; i >= 0; i--)
             items[i] = first.Dequeue();
         var more = items.Length > 0 && remaining > offset + items.Length;
-        return new JobSelection(items, total) { Next = more ? GetCursor(items[^1], query) : null };
+        return new JobSelection(items, total) { NextCursor = more ? GetCursor(items[^1], query) : null };
 
         int InSortDirection(int index) => backwards ? -index : index;
     }
 
-    private static JobPlace GetCursor(JobView job, JobQuery query) =>
+    private static JobListCursor GetCursor(JobView job, JobQuery query) =>
         new(JobRow.Create(job).GetSortKey(query.Sort, query.Descending), job.Definition.Name);
 
     // Twice the job's index, so that a missing job gets an odd position between its neighbours.
-    private int GetDoubledIndex(JobId job) =>
+    private int GetCursorPosition(JobId job) =>
         rows.IndexOf(job) is >= 0 and var index ? 2 * index : 2 * ~rows.IndexOf(job) - 1;
 
-    private List<JobView> FindRunning()
+    private List<JobView> FindRunningJobs()
     {
         var found = new List<JobView>();
         foreach (var block in rows.Blocks)

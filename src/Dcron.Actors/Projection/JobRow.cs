@@ -4,18 +4,18 @@ namespace Dcron.Actors.Projection;
 
 /// <summary>A job with the values that lists filter and sort by, computed once per change.</summary>
 /// <remarks>A class, because on a busy node each version of the read model copies every block of rows.</remarks>
-/// <param name="Text">Lower case, one field per line.</param>
-/// <param name="State">Index in <see cref="JobView.States"/>.</param>
-/// <param name="Next">0 if the job has no next due time.</param>
-/// <param name="Last">0 if no execution has ended.</param>
+/// <param name="SearchText">Lower case, one field per line.</param>
+/// <param name="StateIndex">Index in <see cref="JobView.StateNames"/>.</param>
+/// <param name="NextDueTicks">0 if the job has no next due time.</param>
+/// <param name="LastEndTicks">0 if no execution has ended.</param>
 internal sealed record JobRow(
     JobId Name,
     JobView Job,
-    string Text,
-    long Next,
-    long Last,
-    Outcome? Outcome,
-    byte State,
+    string SearchText,
+    long NextDueTicks,
+    long LastEndTicks,
+    Outcome? LastOutcome,
+    byte StateIndex,
     bool IsRunning
 )
 {
@@ -24,11 +24,11 @@ internal sealed record JobRow(
     {
         var text =
             before?.Job is { } known && JobVersion.FromView(known) == JobVersion.FromView(job)
-                ? before.Text
+                ? before.SearchText
                 : BuildSearchText(job.Definition);
-        var nextTicks = job.Next.IsEmpty ? 0 : job.Next[0].UtcTicks;
-        var lastTicks = job.Last.IsEmpty ? 0 : job.Last[0].At.UtcTicks;
-        Outcome? lastOutcome = job.Last.IsEmpty ? null : job.Last[0].Outcome;
+        var nextTicks = job.NextDueTimes.IsEmpty ? 0 : job.NextDueTimes[0].UtcTicks;
+        var lastTicks = job.LastOutcomes.IsEmpty ? 0 : job.LastOutcomes[0].At.UtcTicks;
+        Outcome? lastOutcome = job.LastOutcomes.IsEmpty ? null : job.LastOutcomes[0].Outcome;
         return new(
             job.Definition.Name,
             job,
@@ -36,7 +36,7 @@ internal sealed record JobRow(
             nextTicks,
             lastTicks,
             lastOutcome,
-            (byte)JobView.States.IndexOf(job.State),
+            (byte)JobView.StateNames.IndexOf(job.State),
             job.IsRunning
         );
     }
@@ -46,13 +46,13 @@ internal sealed record JobRow(
         sort switch
         {
             JobSort.Name => 0,
-            JobSort.Next => GetTimeSortKey(Next, descending),
-            JobSort.Last => GetTimeSortKey(Last, descending),
-            JobSort.State => descending ? -State : State,
+            JobSort.Next => GetTimeSortKey(NextDueTicks, descending),
+            JobSort.Last => GetTimeSortKey(LastEndTicks, descending),
+            JobSort.State => descending ? -StateIndex : StateIndex,
             _ => throw new ArgumentOutOfRangeException(nameof(sort), sort, "Jobs cannot be sorted by this."),
         };
 
-    /// <summary>The line that represents a label in <see cref="Text"/>.</summary>
+    /// <summary>The line that represents a label in <see cref="SearchText"/>.</summary>
     public static string FormatLabelLine(JobLabel label) => $"\n{label}\n".ToLowerInvariant();
 
     private static string BuildSearchText(JobDefinition job) =>
@@ -62,17 +62,17 @@ internal sealed record JobRow(
                     job.Name.Value,
                     job.Description,
                     .. job.Labels.Select(l => $"{l.Key}={l.Value}"),
-                    .. CommandOf(job.Work),
-                    .. SourceOf(job),
+                    .. GetCommandSearchTerms(job.Work),
+                    .. GetCrontabSearchTerms(job),
                     "",
                 ]
             )
             .ToLowerInvariant();
 
-    private static IEnumerable<string> SourceOf(JobDefinition job) =>
+    private static IEnumerable<string> GetCrontabSearchTerms(JobDefinition job) =>
         job.Crontab is { } source ? [source.File, .. source.Nodes] : [];
 
-    private static IEnumerable<string> CommandOf(WorkSpec work) =>
+    private static IEnumerable<string> GetCommandSearchTerms(WorkSpec work) =>
         work switch
         {
             ShellWork { Command: { } command } => [command],

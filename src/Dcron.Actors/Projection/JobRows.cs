@@ -5,22 +5,22 @@ namespace Dcron.Actors.Projection;
 /// <summary>Jobs sorted by name and stored in blocks, so that a change copies only its own block.</summary>
 internal sealed class JobRows
 {
-    public const int MaxInBlock = 512;
+    public const int MaxRowsPerBlock = 512;
 
     public static readonly JobRows Empty = new([]);
 
     // No block is empty.
     private readonly JobRow[][] blocks;
 
-    private readonly int[] starts;
+    private readonly int[] blockStartIndexes;
 
     private JobRows(JobRow[][] blocks)
     {
         this.blocks = blocks;
-        starts = new int[blocks.Length];
+        blockStartIndexes = new int[blocks.Length];
         for (var i = 0; i < blocks.Length; i++)
         {
-            starts[i] = Count;
+            blockStartIndexes[i] = Count;
             Count += blocks[i].Length;
         }
     }
@@ -34,10 +34,10 @@ internal sealed class JobRows
     {
         get
         {
-            var block = Array.BinarySearch(starts, index);
+            var block = Array.BinarySearch(blockStartIndexes, index);
             if (block < 0)
                 block = ~block - 1;
-            return blocks[block][index - starts[block]];
+            return blocks[block][index - blockStartIndexes[block]];
         }
     }
 
@@ -46,16 +46,16 @@ internal sealed class JobRows
     {
         var block = blocks.AsSpan().BinarySearch(new NameComparable(job));
         if (block >= 0)
-            return starts[block];
+            return blockStartIndexes[block];
         if (~block == 0)
             return ~0;
         block = ~block - 1;
         var at = blocks[block].AsSpan().BinarySearch(new NameComparable(job));
-        return at >= 0 ? starts[block] + at : ~(starts[block] + ~at);
+        return at >= 0 ? blockStartIndexes[block] + at : ~(blockStartIndexes[block] + ~at);
     }
 
     /// <param name="changes">The new state of each changed job. Null for a deleted job.</param>
-    public JobRows With(IEnumerable<KeyValuePair<JobId, JobView?>> changes)
+    public JobRows WithChanges(IEnumerable<KeyValuePair<JobId, JobView?>> changes)
     {
         var sorted = changes.ToList();
         sorted.Sort((a, b) => a.Key.CompareTo(b.Key));
@@ -74,10 +74,10 @@ internal sealed class JobRows
             var block = i < blocks.Length ? blocks[i] : [];
             if (done == from)
                 changed.Add(block);
-            else if (Replace(block, CollectionsMarshal.AsSpan(sorted)[from..done]) is { } replaced)
+            else if (TryReplaceRows(block, CollectionsMarshal.AsSpan(sorted)[from..done]) is { } replaced)
                 changed.Add(replaced);
             else
-                AddAsBlocks(changed, Merge(block, CollectionsMarshal.AsSpan(sorted)[from..done]));
+                AddAsBlocks(changed, MergeChanges(block, CollectionsMarshal.AsSpan(sorted)[from..done]));
         }
 
         return new JobRows([.. changed]);
@@ -88,7 +88,7 @@ internal sealed class JobRows
 
     // Fast path for changes to existing jobs (nearly all), which copies the block once. Returns null if a job was added
     // or removed.
-    private static JobRow[]? Replace(JobRow[] rows, ReadOnlySpan<KeyValuePair<JobId, JobView?>> changes)
+    private static JobRow[]? TryReplaceRows(JobRow[] rows, ReadOnlySpan<KeyValuePair<JobId, JobView?>> changes)
     {
         JobRow[]? copy = null;
         foreach (var (name, job) in changes)
@@ -101,7 +101,7 @@ internal sealed class JobRows
         return copy;
     }
 
-    private static List<JobRow> Merge(JobRow[] rows, ReadOnlySpan<KeyValuePair<JobId, JobView?>> changes)
+    private static List<JobRow> MergeChanges(JobRow[] rows, ReadOnlySpan<KeyValuePair<JobId, JobView?>> changes)
     {
         var merged = new List<JobRow>(rows.Length + changes.Length);
         var at = 0;
@@ -121,8 +121,8 @@ internal sealed class JobRows
     // Splits an oversized block into half-size blocks, so that each has room to grow.
     private static void AddAsBlocks(List<JobRow[]> blocks, List<JobRow> rows)
     {
-        if (rows.Count > MaxInBlock)
-            blocks.AddRange(rows.Chunk(MaxInBlock / 2));
+        if (rows.Count > MaxRowsPerBlock)
+            blocks.AddRange(rows.Chunk(MaxRowsPerBlock / 2));
         else if (rows.Count > 0)
             blocks.Add([.. rows]);
     }

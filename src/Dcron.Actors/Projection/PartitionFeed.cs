@@ -4,12 +4,12 @@ using Dcron.Actors.Protocol;
 namespace Dcron.Actors.Projection;
 
 /// <summary>Tracks the stream of updates from one partition and detects gaps in it.</summary>
-internal sealed class PartitionFeed(DateTimeOffset since)
+internal sealed class PartitionFeed(DateTimeOffset createdAt)
 {
-    private IActorRef? source;
+    private IActorRef? partitionActor;
     private long term;
-    private long number;
-    private HashSet<JobId> notYetReceived = [];
+    private long lastUpdateNumber;
+    private HashSet<JobId> jobsNotYetReceived = [];
 
     /// <summary>True after a missed update. Updates are ignored until the stream restarts.</summary>
     public bool HasGap { get; private set; }
@@ -21,16 +21,16 @@ internal sealed class PartitionFeed(DateTimeOffset since)
     public bool WasEverComplete { get; private set; }
 
     /// <summary>When the last update of a complete stream arrived.</summary>
-    public DateTimeOffset LiveAt { get; private set; } = since;
+    public DateTimeOffset LastCompleteUpdateAt { get; private set; } = createdAt;
 
-    public long Mark { get; private set; }
+    public long ConfirmedChangeNumber { get; private set; }
 
     /// <inheritdoc cref="JobsUpdate.Withheld"/>
-    public int Withheld { get; private set; }
+    public int DeferredJobCount { get; private set; }
 
     /// <param name="known">Lists the partition's jobs in the read model. Called only when the stream restarts.</param>
     /// <returns>The jobs that the update removes. Null if the update must be ignored.</returns>
-    public IReadOnlyCollection<JobId>? Accept(
+    public IReadOnlyCollection<JobId>? AcceptUpdate(
         JobsUpdate update,
         IActorRef sender,
         Func<IEnumerable<JobId>> known,
@@ -41,39 +41,39 @@ internal sealed class PartitionFeed(DateTimeOffset since)
         if (update.Term < term)
             return null;
         if (update.Number == 1)
-            Restart(update, sender, known());
-        else if (HasGap || !sender.Equals(source) || update.Number != number + 1)
+            RestartStream(update, sender, known());
+        else if (HasGap || !sender.Equals(partitionActor) || update.Number != lastUpdateNumber + 1)
         {
             HasGap = true;
             return null;
         }
 
-        number = update.Number;
-        Withheld = update.Withheld;
-        Mark = Math.Max(Mark, update.Mark);
+        lastUpdateNumber = update.Number;
+        DeferredJobCount = update.Withheld;
+        ConfirmedChangeNumber = Math.Max(ConfirmedChangeNumber, update.Mark);
         if (!IsComplete)
             foreach (var job in update.Jobs)
-                notYetReceived.Remove(job.Definition.Name);
+                jobsNotYetReceived.Remove(job.Definition.Name);
         if (!update.Whole)
             return update.Gone;
 
-        LiveAt = now;
+        LastCompleteUpdateAt = now;
         if (IsComplete)
             return update.Gone;
         IsComplete = true;
         WasEverComplete = true;
-        var gone = notYetReceived;
-        notYetReceived = [];
+        var gone = jobsNotYetReceived;
+        jobsNotYetReceived = [];
         gone.UnionWith(update.Gone);
         return gone;
     }
 
-    private void Restart(JobsUpdate update, IActorRef sender, IEnumerable<JobId> known)
+    private void RestartStream(JobsUpdate update, IActorRef sender, IEnumerable<JobId> known)
     {
-        source = sender;
+        partitionActor = sender;
         term = update.Term;
         HasGap = false;
         IsComplete = false;
-        notYetReceived = [.. known];
+        jobsNotYetReceived = [.. known];
     }
 }

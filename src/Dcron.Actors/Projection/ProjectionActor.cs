@@ -23,13 +23,13 @@ internal sealed class ProjectionActor : UntypedActor
     private readonly ICanTell scheduler;
     private readonly TimeProvider clock;
     private readonly WakeTimer timer;
-    private readonly Dictionary<JobId, JobView?> changed = [];
-    private readonly PassedTimes passed = new();
-    private PartitionFeed[] feeds = [];
-    private ImmutableDictionary<JobId, JobRemains> remains;
+    private readonly Dictionary<JobId, JobView?> unpublishedChanges = [];
+    private readonly NextDueTimeTracker dueTimeTracker = new();
+    private PartitionFeed[] partitionFeeds = [];
+    private ImmutableDictionary<JobId, LeftoverExecutions> leftoversByJob;
     private JobReadModel readModel;
-    private long awaitedChange;
-    private long publishedMark;
+    private long awaitedChangeNumber;
+    private long publishedChangeNumber;
     private DateTimeOffset renewAt;
     private DateTimeOffset publishAt;
 
@@ -39,7 +39,7 @@ internal sealed class ProjectionActor : UntypedActor
         this.scheduler = scheduler;
         this.clock = clock;
         readModel = projection.Current;
-        remains = readModel.Remains;
+        leftoversByJob = readModel.LeftoversByJob;
         timer = new WakeTimer(clock, Self);
     }
 
@@ -48,8 +48,8 @@ internal sealed class ProjectionActor : UntypedActor
         var self = Self;
         projection.OnChangeAwaited = change => self.Tell(new ChangeWanted(change), ActorRefs.NoSender);
         // A reader may have started waiting before the callback was set.
-        awaitedChange = projection.LastChange;
-        RenewAndPublish();
+        awaitedChangeNumber = projection.LastChangeNumber;
+        RenewSubscriptionAndPublish();
     }
 
     protected override void PostStop() => timer.Dispose();
@@ -61,8 +61,8 @@ internal sealed class ProjectionActor : UntypedActor
             case JobsUpdate m:
                 HandleUpdate(m);
                 break;
-            case ChangeWanted m when m.Change > awaitedChange:
-                awaitedChange = m.Change;
+            case ChangeWanted m when m.ChangeNumber > awaitedChangeNumber:
+                awaitedChangeNumber = m.ChangeNumber;
                 renewAt = default;
                 break;
             case ChangeWanted or Wake:
@@ -72,17 +72,17 @@ internal sealed class ProjectionActor : UntypedActor
                 return;
         }
 
-        RenewAndPublish();
+        RenewSubscriptionAndPublish();
     }
 
     private void HandleUpdate(JobsUpdate update)
     {
         var now = clock.Now();
-        if (feeds.Length != update.Partitions)
-            feeds = [.. Enumerable.Range(0, update.Partitions).Select(_ => new PartitionFeed(now))];
-        var feed = feeds[update.Partition];
+        if (partitionFeeds.Length != update.Partitions)
+            partitionFeeds = [.. Enumerable.Range(0, update.Partitions).Select(_ => new PartitionFeed(now))];
+        var feed = partitionFeeds[update.Partition];
         var wasBroken = feed.HasGap;
-        var gone = feed.Accept(update, Sender, () => GetKnownJobs(update), now);
+        var gone = feed.AcceptUpdate(update, Sender, () => GetKnownJobs(update), now);
         if (gone is null)
         {
             if (!wasBroken && feed.HasGap)
@@ -90,27 +90,33 @@ internal sealed class ProjectionActor : UntypedActor
             return;
         }
 
-        foreach (var job in gone.Where(update.Owns))
-            changed[job] = null;
-        UpdateRemains(update, gone.Where(update.Owns).Concat(update.Jobs.Select(job => job.Definition.Name)));
+        foreach (var job in gone.Where(update.IsJobInPartition))
+            unpublishedChanges[job] = null;
+        UpdateLeftovers(
+            update,
+            gone.Where(update.IsJobInPartition).Concat(update.Jobs.Select(job => job.Definition.Name))
+        );
         foreach (var job in update.Jobs)
         {
-            var before = Find(job.Definition.Name);
-            passed.Track(job, before);
-            changed[job.Definition.Name] = ReuseDefinition(job, before);
+            var before = FindJob(job.Definition.Name);
+            dueTimeTracker.Track(job, before);
+            unpublishedChanges[job.Definition.Name] = ReuseDefinition(job, before);
         }
     }
 
-    private void UpdateRemains(JobsUpdate update, IEnumerable<JobId> jobs)
+    private void UpdateLeftovers(JobsUpdate update, IEnumerable<JobId> jobs)
     {
         var left = update.Left.ToLookup(open => open.Id.Job);
         var unrecorded = update.Unrecorded.ToLookup(id => id.Job);
         foreach (var job in jobs)
         {
             if (left.Contains(job) || unrecorded.Contains(job))
-                remains = remains.SetItem(job, new JobRemains([.. left[job]], [.. unrecorded[job]]));
+                leftoversByJob = leftoversByJob.SetItem(
+                    job,
+                    new LeftoverExecutions([.. left[job]], [.. unrecorded[job]])
+                );
             else
-                remains = remains.Remove(job);
+                leftoversByJob = leftoversByJob.Remove(job);
         }
     }
 
@@ -126,61 +132,75 @@ internal sealed class ProjectionActor : UntypedActor
             };
 
     private IEnumerable<JobId> GetKnownJobs(JobsUpdate update) =>
-        readModel.Jobs.Select(j => j.Definition.Name).Concat(changed.Keys).Concat(remains.Keys).Where(update.Owns);
+        readModel
+            .Jobs.Select(j => j.Definition.Name)
+            .Concat(unpublishedChanges.Keys)
+            .Concat(leftoversByJob.Keys)
+            .Where(update.IsJobInPartition);
 
-    private void RenewAndPublish()
+    private void RenewSubscriptionAndPublish()
     {
         var now = clock.Now();
-        var stale = StaleSince(now);
-        projection.SetWithheldCount(feeds.Sum(f => f.Withheld));
+        var stale = GetStaleSince(now);
+        projection.SetDeferredJobCount(partitionFeeds.Sum(f => f.DeferredJobCount));
         if (now.HasReached(renewAt, RenewInterval))
             RenewSubscription(now, soon: stale is not null || !IsComplete);
         if (stale is null)
-            foreach (var job in passed.AdvancePassed(now, Find))
-                changed[job.Definition.Name] = job;
-        var mark = feeds.Length == 0 ? 0 : feeds.Min(f => f.Mark);
+            foreach (var job in dueTimeTracker.AdvanceElapsedDueTimes(now, FindJob))
+                unpublishedChanges[job.Definition.Name] = job;
+        var mark = partitionFeeds.Length == 0 ? 0 : partitionFeeds.Min(f => f.ConfirmedChangeNumber);
         var hasChanges =
-            changed.Count > 0 || IsComplete != readModel.Complete || stale is null != readModel.StaleSince is null;
+            unpublishedChanges.Count > 0
+            || IsComplete != readModel.IsComplete
+            || stale is null != readModel.StaleSince is null;
         // Publish at once if a reader is waiting for its own change.
-        if (mark > publishedMark || (hasChanges && now.HasReached(publishAt, MaxPublishInterval)))
-            Publish(now, stale, mark);
+        if (mark > publishedChangeNumber || (hasChanges && now.HasReached(publishAt, MaxPublishInterval)))
+            PublishReadModel(now, stale, mark);
         timer.WakeAt(hasChanges && publishAt < renewAt ? publishAt : renewAt);
     }
 
-    private bool IsComplete => feeds.Length > 0 && feeds.All(f => f.WasEverComplete);
+    private bool IsComplete => partitionFeeds.Length > 0 && partitionFeeds.All(f => f.WasEverComplete);
 
-    private JobView? Find(JobId job) => changed.TryGetValue(job, out var told) ? told : readModel.Find(job);
+    private JobView? FindJob(JobId job) =>
+        unpublishedChanges.TryGetValue(job, out var told) ? told : readModel.Find(job);
 
-    private DateTimeOffset? StaleSince(DateTimeOffset now)
+    private DateTimeOffset? GetStaleSince(DateTimeOffset now)
     {
         if (!IsComplete)
             return null;
-        var live = feeds.Min(f => f.LiveAt);
+        var live = partitionFeeds.Min(f => f.LastCompleteUpdateAt);
         return now - live > StaleAfter ? live : null;
     }
 
     private void RenewSubscription(DateTimeOffset now, bool soon)
     {
         scheduler.Tell(
-            new FollowJobs([.. feeds.Index().Where(f => f.Item.HasGap).Select(f => f.Index)], awaitedChange),
+            new FollowJobs(
+                [.. partitionFeeds.Index().Where(f => f.Item.HasGap).Select(f => f.Index)],
+                awaitedChangeNumber
+            ),
             Self
         );
         renewAt = now + (soon ? FastRenewInterval : RenewInterval);
     }
 
-    private void Publish(DateTimeOffset now, DateTimeOffset? stale, long mark)
+    private void PublishReadModel(DateTimeOffset now, DateTimeOffset? stale, long mark)
     {
-        readModel = readModel.With(changed, remains, IsComplete, stale);
+        readModel = readModel.WithChanges(unpublishedChanges, leftoversByJob, IsComplete, stale);
 
         // Publish less often under load: many changes touch every block, which costs as much as a full rebuild.
         var pause = TimeSpan.FromMilliseconds(
-            Math.Clamp(changed.Count, MinPublishInterval.TotalMilliseconds, MaxPublishInterval.TotalMilliseconds)
+            Math.Clamp(
+                unpublishedChanges.Count,
+                MinPublishInterval.TotalMilliseconds,
+                MaxPublishInterval.TotalMilliseconds
+            )
         );
-        changed.Clear();
-        publishedMark = mark;
+        unpublishedChanges.Clear();
+        publishedChangeNumber = mark;
         publishAt = now + pause;
         projection.Publish(readModel, mark);
     }
 
-    private sealed record ChangeWanted(long Change);
+    private sealed record ChangeWanted(long ChangeNumber);
 }

@@ -14,14 +14,14 @@ public sealed record CalendarEntry(
 {
     public static CalendarEntry FromCatalogue(CalendarCatalogue all) => new(all.Version, [.. all.All.Values], []);
 
-    public static CalendarEntry Between(CalendarCatalogue from, CalendarCatalogue to) =>
+    public static CalendarEntry FromDifference(CalendarCatalogue from, CalendarCatalogue to) =>
         new(
             to.Version,
             [.. to.All.Values.Where(c => from.Find(c.Name)?.Equals(c) != true)],
             [.. from.All.Keys.Where(name => to.Find(name) is null)]
         );
 
-    public CalendarCatalogue ApplyTo(CalendarCatalogue catalogue) => catalogue.With(Version, Put, Deleted);
+    public CalendarCatalogue ApplyTo(CalendarCatalogue catalogue) => catalogue.WithChanges(Version, Put, Deleted);
 }
 
 /// <summary>Client to scheduler; answered by <see cref="CalendarFound"/>.</summary>
@@ -47,7 +47,7 @@ internal sealed record CalendarsUpdate(CalendarCatalogue Catalogue, IActorRef Re
 /// Partition to calendar actor: the version is durable, and the affected attempts are revoked, except on the nodes that
 /// did not respond.
 /// </summary>
-internal sealed record CalendarsRecorded(int Partition, long Version, IReadOnlyList<string> Unreached);
+internal sealed record CalendarsRecorded(int Partition, long Version, IReadOnlyList<string> UnresponsiveNodes);
 
 /// <summary>
 /// Calendar actor to partition: list the jobs that use this calendar, and reject new uses until the next catalogue
@@ -55,4 +55,4 @@ internal sealed record CalendarsRecorded(int Partition, long Version, IReadOnlyL
 /// </summary>
 internal sealed record AskCalendarUsers(CalendarId Calendar, IActorRef ReplyTo);
 
-internal sealed record CalendarUsers(int Partition, CalendarId Calendar, int Count, IReadOnlyList<JobId> First);
+internal sealed record CalendarUsers(int Partition, CalendarId Calendar, int JobCount, IReadOnlyList<JobId> SampleJobs);

@@ -24,7 +24,7 @@ public sealed record SearchExecutions(ExecutionQuery Query, string? Cursor, int 
 public sealed record ReadChart(DateTimeOffset From, DateTimeOffset To, TimeSpan Step, JobId? Job)
 {
     /// <summary>Limited by the size of a message, and of a statement in every store.</summary>
-    public const int MaxExcept = 5_000;
+    public const int MaxExcludedExecutions = 5_000;
 
     /// <summary>Executions to exclude, because their history records may be incomplete.</summary>
     public ImmutableArray<ExecutionId> Except { get; init; } = [];
@@ -53,11 +53,11 @@ public sealed record RangeRead(RecordedRange Range);
 /// Client to a history actor: summarize the due times of all jobs in (After, Through]. Requires
 /// <see cref="HistoryHealth.Summarizes"/>. Answered by <see cref="SummaryRead"/> or <see cref="HistoryFailed"/>.
 /// </summary>
-/// <param name="Behind">The previous <see cref="SummaryRead.Next"/>. Null for the first page.</param>
+/// <param name="Behind">The previous <see cref="SummaryRead.NextCursor"/>. Null for the first page.</param>
 public sealed record ReadSummary(DateTimeOffset After, DateTimeOffset Through, JobId? Behind);
 
-/// <param name="Next">Null on the last page.</param>
-public sealed record SummaryRead(ImmutableArray<JobSummary> Jobs, JobId? Next);
+/// <param name="NextCursor">Null on the last page.</param>
+public sealed record SummaryRead(ImmutableArray<JobSummary> Jobs, JobId? NextCursor);
 
 /// <summary>Client to a history actor: delete a job's entire history. Answered by <see cref="HistoryDeleted"/> on
 /// completion, or by <see cref="HistoryFailed"/>.</summary>

@@ -3,10 +3,10 @@ using Akka.Actor;
 namespace Dcron.Actors.Protocol;
 
 /// <summary>Client to a gateway: a request for the named linked executor, which answers as a member would.</summary>
-/// <param name="IsPassedOn">True if forwarded by a gateway that has no connection to the executor.</param>
-internal sealed record AskLinked(string Node, object Question, bool IsPassedOn = false)
+/// <param name="IsForwarded">True if forwarded by a gateway that has no connection to the executor.</param>
+internal sealed record AskLinked(string Node, object Request, bool IsForwarded = false)
 {
-    public static readonly ImmutableArray<Type> Questions =
+    public static readonly ImmutableArray<Type> SupportedRequestTypes =
     [
         typeof(AskOutput),
         typeof(AskAttempts),
@@ -19,12 +19,12 @@ internal sealed record AskLinked(string Node, object Question, bool IsPassedOn =
 internal sealed record LinkedNodes(long Term, ImmutableArray<NodeView> Nodes)
 {
     /// <summary>See <see cref="Core.Links.NameClashes.Problems"/>. A clashing name may be a member's.</summary>
-    public ImmutableDictionary<string, string> Clashes { get; init; } = ImmutableDictionary<string, string>.Empty;
+    public ImmutableDictionary<string, string> NameClashes { get; init; } = ImmutableDictionary<string, string>.Empty;
 }
 
 /// <summary>Registry actor to its scheduler: the executor registry is durable.</summary>
-/// <param name="Absences">The executors that have left since the previous message.</param>
-internal sealed record RegistryPersisted(ExecutorRegistry Registry, ImmutableArray<Absence> Absences);
+/// <param name="DepartedExecutors">The executors that have left since the previous message.</param>
+internal sealed record RegistryPersisted(ExecutorRegistry Registry, ImmutableArray<Absence> DepartedExecutors);
 
 /// <summary>
 /// Registry actor to its scheduler, and on to the executor's link: route orders through this gateway. Null if no

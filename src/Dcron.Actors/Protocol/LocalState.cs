@@ -14,7 +14,7 @@ internal sealed record LocalState(
 )
 {
     /// <summary>Replaces <see cref="Boot"/> when lines may have run since this state was saved.</summary>
-    public const string Outdated = "outdated";
+    public const string OutdatedBootId = "outdated";
 
     /// <summary>The <c>once</c> lines and their pauses. A line stays paused when it maps to a new job.</summary>
     public ImmutableArray<DeclaredLine> OnceLines { get; init; } = [];

@@ -15,26 +15,30 @@ public sealed record MembershipSaid(bool IsMember);
 /// </summary>
 internal sealed record VerifyMembership;
 
-/// <param name="List">Null if the cluster has no membership table.</param>
-internal sealed record MembershipVerified(MemberList? List);
+/// <param name="MembershipTable">Null if the cluster has no membership table.</param>
+internal sealed record MembershipVerified(MemberList? MembershipTable);
 
 /// <summary>
 /// Node directory to membership actor: a lease confirmation for a member executor, to be completed from the membership
 /// table.
 /// </summary>
-internal sealed record CompleteLeaseConfirmation(Pulse Pulse);
+internal sealed record CompleteLeaseConfirmation(Pulse Confirmation);
 
 /// <summary>Node directory to membership actor: an operator asked to down these nodes.</summary>
-internal sealed record RemovalRequested(IReadOnlyCollection<Incarnation> Nodes, string Why);
+internal sealed record RemovalRequested(IReadOnlyCollection<Incarnation> Nodes, string Reason);
 
 /// <summary>
 /// Published on a scheduler node's event stream at each change: whether the membership table decides membership.
 /// </summary>
-internal sealed record MembershipMode(bool TableDecides);
+internal sealed record MembershipMode(bool IsTableAuthoritative);
 
 /// <summary>Published on a scheduler node's event stream: another scheduler node's port refuses connections.</summary>
-/// <param name="StoppedBy">If the node is dead, it did nothing after this time, by its own clock.</param>
-internal sealed record SchedulerPortClosed(Incarnation Node, bool IsCertain, DateTimeOffset? StoppedBy);
+/// <param name="StoppedNoLaterThan">If the node is dead, it did nothing after this time, by its own clock.</param>
+internal sealed record SchedulerPortClosed(
+    Incarnation Node,
+    bool IsConfirmedByMajority,
+    DateTimeOffset? StoppedNoLaterThan
+);
 
 /// <summary>
 /// Sent at shutdown, after the node has left the cluster gracefully. Answered by <see cref="Deregistered"/> once it is

@@ -13,5 +13,5 @@ public sealed record AskOutput(AttemptId Attempt, long Offset, bool Wait);
 /// <param name="Part">Null if there is no output at the offset, or none yet.</param>
 public sealed record OutputRead(bool Here, bool Ended, long Written, OutputPart? Part)
 {
-    public static readonly OutputRead Nothing = new(Here: false, Ended: false, 0, null);
+    public static readonly OutputRead AttemptNotOnNode = new(Here: false, Ended: false, 0, null);
 }

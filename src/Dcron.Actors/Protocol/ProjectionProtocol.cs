@@ -41,5 +41,5 @@ public sealed record JobsUpdate(
 
     /// <summary>Schedulers of version 0.1.0 also list other partitions' jobs as <see cref="Gone"/>, which matters
     /// during a rolling upgrade.</summary>
-    internal bool Owns(JobId job) => job.PartitionOf(Partitions) == Partition;
+    internal bool IsJobInPartition(JobId job) => job.GetPartition(Partitions) == Partition;
 }

@@ -4,16 +4,16 @@ namespace Dcron.Actors.Protocol;
 public sealed record PartitionEvents(ImmutableArray<JobEvent> Events)
 {
     /// <summary>Changes in executor availability since the previous entry.</summary>
-    public ImmutableArray<RosterChange> Roster { get; init; } = [];
+    public ImmutableArray<RosterChange> RosterChanges { get; init; } = [];
 
     /// <summary>Changes in how long each executor process's attempts wait for its node to return.</summary>
-    public ImmutableArray<AdoptingProcess> Adopting { get; init; } = [];
+    public ImmutableArray<AdoptingProcess> ReturnGraceChanges { get; init; } = [];
 
     /// <summary>Whether the executions that end in this entry need an external notification.</summary>
     public bool NeedsNotification { get; init; }
 
     /// <summary>Executions that need no further notification.</summary>
-    public ImmutableArray<ExecutionId> SettledNotifications { get; init; } = [];
+    public ImmutableArray<ExecutionId> CompletedNotifications { get; init; } = [];
 
     /// <summary>Disables compression regardless of size. The flag is not stored.</summary>
     internal bool SkipCompression { get; init; }
@@ -35,12 +35,12 @@ public sealed record PartitionSnapshot(
     public Roster Roster { get; init; } = Roster.None;
 
     /// <summary>For each process that is connected or has open attempts, how long its return is awaited.</summary>
-    public ImmutableArray<AdoptingProcess> Adopting { get; init; } = [];
+    public ImmutableArray<AdoptingProcess> ReturnGraces { get; init; } = [];
 
-    public ImmutableArray<EndedExecution> Ended { get; init; } = [];
+    public ImmutableArray<EndedExecution> RecentlyEndedExecutions { get; init; } = [];
 
     /// <summary>Deleted jobs that can be restored, oldest deletion first.</summary>
-    public ImmutableArray<DeletedJob> Deleted { get; init; } = [];
+    public ImmutableArray<DeletedJob> DeletedJobs { get; init; } = [];
 
     /// <summary>The term in which the snapshot was taken.</summary>
     public long Term { get; init; }
@@ -215,7 +215,7 @@ public sealed record QueueShown(ImmutableArray<LimitView> Limits, ImmutableArray
 /// <see cref="SchedulerRecorded"/>.
 /// </summary>
 public sealed record RecordFromScheduler(
-    long Number,
+    long BatchNumber,
     ImmutableArray<AttemptRecord> Attempts,
     ImmutableArray<SkipRecord> Skips
 );

@@ -7,17 +7,17 @@ public sealed class SchedulerUnavailableException(string message, Exception? inn
     public bool IsSafeToRetry { get; private init; } = true;
 
     /// <summary>True if the command was certainly not sent.</summary>
-    public bool ChangedNothing { get; init; }
+    public bool WasNeverSent { get; init; }
 
     /// <summary>For requests such as a manual run without an idempotency key.</summary>
     /// <param name="risk">Says what may have happened, and what to check.</param>
-    public static async Task<T> SendOnceAsync<T>(Func<Task<T>> request, string risk)
+    public static async Task<T> SendNonIdempotentAsync<T>(Func<Task<T>> request, string risk)
     {
         try
         {
             return await request();
         }
-        catch (SchedulerUnavailableException e) when (!e.ChangedNothing)
+        catch (SchedulerUnavailableException e) when (!e.WasNeverSent)
         {
             throw new SchedulerUnavailableException($"The scheduler did not respond in time. {risk}", e)
             {

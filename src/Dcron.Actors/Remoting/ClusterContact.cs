@@ -5,13 +5,13 @@ namespace Dcron.Actors.Remoting;
 /// <summary>How a node reaches its cluster.</summary>
 /// <param name="Seeds">The configured seed nodes, each as host:port.</param>
 /// <param name="Trust">The node's certificate and trusted CAs. Null if the cluster has no certificates.</param>
-/// <param name="Discover">Returns the last discovered seeds at once, and triggers a new discovery.</param>
+/// <param name="DiscoverSeeds">Returns the last discovered seeds at once, and triggers a new discovery.</param>
 public sealed record ClusterContact(
     ImmutableArray<string> Seeds,
     NodeTrust? Trust = null,
-    Func<ImmutableArray<string>>? Discover = null
+    Func<ImmutableArray<string>>? DiscoverSeeds = null
 )
 {
     /// <summary>Triggers discovery, so call it whenever the other nodes are unreachable, and only then.</summary>
-    public ImmutableArray<string> FindSeeds() => Discover is null ? Seeds : [.. Seeds.Union(Discover())];
+    public ImmutableArray<string> FindSeeds() => DiscoverSeeds is null ? Seeds : [.. Seeds.Union(DiscoverSeeds())];
 }

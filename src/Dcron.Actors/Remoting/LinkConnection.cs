@@ -11,29 +11,29 @@ namespace Dcron.Actors.Remoting;
 /// </summary>
 internal sealed class LinkConnection : IDisposable
 {
-    private const int HeadBytes = 12;
+    private const int HeaderBytes = 12;
     private const int MaxBodyBytes = 4 << 20;
-    private const int MaxWaitingBytes = 32 << 20;
+    private const int MaxQueuedBytes = 32 << 20;
 
     /// <summary>Large enough to read most frames in one call, and small enough for thousands of connections.</summary>
     private const int ReadBufferBytes = 512;
 
-    private static readonly byte[] HeartbeatFrame = new byte[HeadBytes];
+    private static readonly byte[] HeartbeatFrame = new byte[HeaderBytes];
     private static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(2);
 
     private readonly Channel<byte[]> sendQueue = Channel.CreateUnbounded<byte[]>(new() { SingleReader = true });
-    private readonly TaskCompletionSource closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly byte[] head = new byte[HeadBytes];
-    private readonly BufferedStream input;
-    private int waitingBytes;
+    private readonly TaskCompletionSource closedSignal = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly byte[] headerBuffer = new byte[HeaderBytes];
+    private readonly BufferedStream inputStream;
+    private int queuedBytes;
     private int secondsSinceReceive;
     private int secondsSinceSend;
 
     public LinkConnection(PeerSocket peer)
     {
         Peer = peer;
-        input = new BufferedStream(peer.Stream, ReadBufferBytes);
-        _ = Task.Run(WriteAsync);
+        inputStream = new BufferedStream(peer.Stream, ReadBufferBytes);
+        _ = Task.Run(RunSendLoopAsync);
     }
 
     /// <summary>
@@ -53,12 +53,12 @@ internal sealed class LinkConnection : IDisposable
     public void Send(object message, Lane lane = Lane.Hub)
     {
         var row = WireTable.ByType[message.GetType()];
-        var body = row.Write(message);
-        var frame = new byte[HeadBytes + body.Length];
+        var body = row.Serialize(message);
+        var frame = new byte[HeaderBytes + body.Length];
         BinaryPrimitives.WriteInt32LittleEndian(frame, body.Length);
         BinaryPrimitives.WriteInt32LittleEndian(frame.AsSpan(4), (int)lane);
         Encoding.ASCII.GetBytes(row.Manifest, frame.AsSpan(8, 4));
-        body.CopyTo(frame, HeadBytes);
+        body.CopyTo(frame, HeaderBytes);
         Enqueue(frame);
     }
 
@@ -72,24 +72,24 @@ internal sealed class LinkConnection : IDisposable
     {
         while (true)
         {
-            await FillAsync(head, cancel);
-            var length = BinaryPrimitives.ReadUInt32LittleEndian(head);
+            await ReadExactlyAsync(headerBuffer, cancel);
+            var length = BinaryPrimitives.ReadUInt32LittleEndian(headerBuffer);
             if (length > MaxBodyBytes)
                 throw new InvalidDataException($"it sent a frame of {length} bytes");
             var body = new byte[length];
-            await FillAsync(body, cancel);
+            await ReadExactlyAsync(body, cancel);
             if (
                 !WireTable.ByManifest.TryGetValue(
-                    Encoding.ASCII.GetString(head.AsSpan(8).TrimEnd((byte)0)),
+                    Encoding.ASCII.GetString(headerBuffer.AsSpan(8).TrimEnd((byte)0)),
                     out var row
                 )
             )
                 continue;
-            if (role is not null && !WireSenders.Roles[row.Type].Contains(role))
+            if (role is not null && !WireSenders.AllowedRolesByType[row.Type].Contains(role))
                 throw new InvalidDataException($"the {role} role is not allowed to send {row.Type.Name}");
             try
             {
-                return (row.Read(body), (Lane)BinaryPrimitives.ReadInt32LittleEndian(head.AsSpan(4)));
+                return (row.Deserialize(body), (Lane)BinaryPrimitives.ReadInt32LittleEndian(headerBuffer.AsSpan(4)));
             }
             catch (Exception e)
             {
@@ -100,7 +100,7 @@ internal sealed class LinkConnection : IDisposable
 
     /// <summary>Call once per second.</summary>
     /// <param name="brokenAfter">Seconds of silence after which the connection is closed.</param>
-    public void Tick(int brokenAfter)
+    public void CheckLivenessAndSendHeartbeat(int brokenAfter)
     {
         Interlocked.Increment(ref secondsSinceReceive);
         if (SilentSeconds > brokenAfter)
@@ -113,14 +113,14 @@ internal sealed class LinkConnection : IDisposable
     public async Task CloseAsync(TimeProvider clock)
     {
         sendQueue.Writer.TryComplete();
-        await closed.Task.WaitAsync(FlushTimeout, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await closedSignal.Task.WaitAsync(FlushTimeout, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         Dispose();
     }
 
     public void Dispose()
     {
         sendQueue.Writer.TryComplete();
-        if (closed.TrySetResult())
+        if (closedSignal.TrySetResult())
             Peer.Dispose();
     }
 
@@ -128,17 +128,17 @@ internal sealed class LinkConnection : IDisposable
     private void Enqueue(byte[] frame)
     {
         secondsSinceSend = 0;
-        if (Interlocked.Add(ref waitingBytes, frame.Length) > MaxWaitingBytes)
+        if (Interlocked.Add(ref queuedBytes, frame.Length) > MaxQueuedBytes)
             Dispose();
         else
             sendQueue.Writer.TryWrite(frame);
     }
 
-    private async ValueTask FillAsync(Memory<byte> rest, CancellationToken cancel)
+    private async ValueTask ReadExactlyAsync(Memory<byte> rest, CancellationToken cancel)
     {
         while (!rest.IsEmpty)
         {
-            var read = await input.ReadAsync(rest, cancel);
+            var read = await inputStream.ReadAsync(rest, cancel);
             if (read == 0)
                 throw new EndOfStreamException("The peer closed the connection.");
             rest = rest[read..];
@@ -146,17 +146,17 @@ internal sealed class LinkConnection : IDisposable
         }
     }
 
-    private async Task WriteAsync()
+    private async Task RunSendLoopAsync()
     {
         try
         {
             await foreach (var frame in sendQueue.Reader.ReadAllAsync())
             {
                 await Peer.Stream.WriteAsync(frame);
-                Interlocked.Add(ref waitingBytes, -frame.Length);
+                Interlocked.Add(ref queuedBytes, -frame.Length);
             }
 
-            Peer.EndSending();
+            Peer.ShutdownSend();
         }
         catch (Exception)
         {

@@ -20,7 +20,7 @@ internal sealed class PeerAuthorization(NodeIdentity peer, NodeProcessId process
     public NodeProcessId Process => process;
 
     // A scheduler node holds the keys to the cluster and the store, so it is fully trusted.
-    private bool IsScheduler => peer.HasRole(NodeRoles.Scheduler);
+    private bool IsPeerScheduler => peer.HasRole(NodeRoles.Scheduler);
 
     /// <summary>Any member with the peer's address or incarnation must match the peer's certificate.</summary>
     public string? CheckMembers(IEnumerable<KnownMember> members)
@@ -29,7 +29,7 @@ internal sealed class PeerAuthorization(NodeIdentity peer, NodeProcessId process
         {
             if (known.Address != process.Address && known.Incarnation != process.Incarnation)
                 continue;
-            if (NodeRoles.NameOf(roles) is var name && name != peer.Name)
+            if (NodeRoles.DecodeName(roles) is var name && name != peer.Name)
                 return $"it would replace node {name}, which is still a member";
             if (CheckRoles(roles) is { } why)
                 return why;
@@ -42,40 +42,43 @@ internal sealed class PeerAuthorization(NodeIdentity peer, NodeProcessId process
         delivery.Content switch
         {
             Content.Join join when CheckRoles(join.Roles) is { } why => why,
-            _ when IsScheduler => null,
+            _ when IsPeerScheduler => null,
 
             // The reply would reach a third node with this node's authority.
             _ when delivery.Sender is { } sender && !IsPeerActor(sender) => "its sender is an actor on another node",
             Content.Message message => CheckMessage(message, members),
-            Content.Join join => RefuseUnlessOwn(join.Process == process),
-            Content.MemberMessage said => RefuseUnlessOwn(said.Process == process),
-            Content.DeathWatchMessage said => RefuseUnlessOwn(IsPeerActor(said.Path)),
+            Content.Join join => RefuseIfImpersonating(join.Process == process),
+            Content.MemberMessage said => RefuseIfImpersonating(said.Process == process),
+            Content.DeathWatchMessage said => RefuseIfImpersonating(IsPeerActor(said.Path)),
             Content.Routine => null,
-            _ => MissingRoleMessage([NodeRoles.Scheduler]),
+            _ => FormatMissingRoleMessage([NodeRoles.Scheduler]),
         };
 
     private string? CheckRoles(IReadOnlyCollection<string> roles)
     {
-        if (peer.SharedPrefix() is not null)
+        if (peer.GetSharedNamePrefix() is not null)
             return "it uses a shared certificate, which is only for linked executors; set dcron.node.connection = link on that node";
-        var names = roles.Select(role => NodeRoles.NameOf([role])).OfType<string>().ToList();
+        var names = roles.Select(role => NodeRoles.DecodeName([role])).OfType<string>().ToList();
         if (names is not [var name] || name != peer.Name)
             return $"it identifies as '{string.Join("', '", names)}'; set dcron.node.name = {peer.Name} on that node";
-        return NodeRoles.RolesOf(roles).Except(peer.Roles).FirstOrDefault() is { } role
+        return NodeRoles.DecodeRoles(roles).Except(peer.Roles).FirstOrDefault() is { } role
             ? $"it has the role {role}, which its certificate does not allow; remove it from that node's akka.cluster.roles"
             : null;
     }
 
     private string? CheckMessage(Content.Message message, IEnumerable<KnownMember> members)
     {
-        var needed = WireSenders.Roles[message.Row.Type];
+        var needed = WireSenders.AllowedRolesByType[message.MessageType.Type];
         if (!needed.Any(peer.HasRole))
-            return MissingRoleMessage(needed);
+            return FormatMissingRoleMessage(needed);
         try
         {
-            return RefuseUnlessOwn(
-                RefersOnlyToSender(message.Row.Read(message.Body.ToArray()), peer.Name, process.Incarnation, other =>
-                    NameOf(other, members)
+            return RefuseIfImpersonating(
+                RefersOnlyToSender(
+                    message.MessageType.Deserialize(message.Body.ToArray()),
+                    peer.Name,
+                    process.Incarnation,
+                    other => FindNodeName(other, members)
                 )
             );
         }
@@ -85,10 +88,10 @@ internal sealed class PeerAuthorization(NodeIdentity peer, NodeProcessId process
         }
     }
 
-    private static string? NameOf(Incarnation other, IEnumerable<KnownMember> members) =>
+    private static string? FindNodeName(Incarnation other, IEnumerable<KnownMember> members) =>
         members
             .Where(known => known.Process.Incarnation == other)
-            .Select(known => NodeRoles.NameOf(known.Roles) ?? "")
+            .Select(known => NodeRoles.DecodeName(known.Roles) ?? "")
             .FirstOrDefault();
 
     /// <summary>Whether a message refers only to the sender's own node and process.</summary>
@@ -101,8 +104,8 @@ internal sealed class PeerAuthorization(NodeIdentity peer, NodeProcessId process
     ) =>
         message switch
         {
-            ReportBatch m => m.From == own && m.Reports.All(report => report.Attempt.Node == node),
-            RecordAttempts m => m.From == own && m.Records.All(record => record.Id.Node == node),
+            ReportBatch m => m.Sender == own && m.Reports.All(report => report.Attempt.Node == node),
+            RecordAttempts m => m.Sender == own && m.Records.All(record => record.Id.Node == node),
             LedgerReport m => m.From == own
                 && m.Entries.All(entry => entry.Id.Node == node)
                 && m.Predecessors.All(earlier => (nameOf(earlier) ?? node) == node),
@@ -119,8 +122,8 @@ internal sealed class PeerAuthorization(NodeIdentity peer, NodeProcessId process
 
     private bool IsPeerActor(string actor) => actor.StartsWith(actorPathPrefix, StringComparison.Ordinal);
 
-    private static string? RefuseUnlessOwn(bool isOwn) => isOwn ? null : "it impersonates another node";
+    private static string? RefuseIfImpersonating(bool isOwn) => isOwn ? null : "it impersonates another node";
 
-    private static string MissingRoleMessage(string[] roles) =>
+    private static string FormatMissingRoleMessage(string[] roles) =>
         $"its certificate lacks the role {string.Join(" or ", roles)}";
 }

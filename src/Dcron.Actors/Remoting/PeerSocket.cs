@@ -14,12 +14,12 @@ internal sealed class PeerSocket : IDisposable
         this.socket = socket;
         socket.NoDelay = true;
         var address = ((IPEndPoint)socket.RemoteEndPoint!).Address;
-        Host = address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address;
+        RemoteIpAddress = address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address;
         Tls = trust is null ? null : new TlsSession(socket, trust);
         Stream = (Stream?)Tls?.Stream ?? new NetworkStream(socket, ownsSocket: true);
     }
 
-    public IPAddress Host { get; }
+    public IPAddress RemoteIpAddress { get; }
 
     /// <summary>Null if the cluster has no certificates.</summary>
     public TlsSession? Tls { get; }
@@ -27,7 +27,7 @@ internal sealed class PeerSocket : IDisposable
     public Stream Stream { get; }
 
     /// <summary>Half-closes the socket: the peer reads all sent data and then end-of-stream.</summary>
-    public void EndSending() => socket.Shutdown(SocketShutdown.Send);
+    public void ShutdownSend() => socket.Shutdown(SocketShutdown.Send);
 
     public void Dispose() => Stream.Dispose();
 }

@@ -8,30 +8,33 @@ namespace Dcron.Actors.Remoting;
 /// </summary>
 internal sealed class RefusalLog(ILoggingAdapter log, TimeProvider clock)
 {
-    private const int MaxLines = 100;
-    private const int MaxLength = 500;
+    private const int MaxLinesPerWindow = 100;
+    private const int MaxLineLength = 500;
 
-    private static readonly TimeSpan Period = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan RateLimitWindow = TimeSpan.FromMinutes(1);
 
-    private readonly HashSet<string> logged = [];
-    private long since = clock.GetTimestamp();
+    private readonly HashSet<string> loggedLines = [];
+    private long windowStartTimestamp = clock.GetTimestamp();
 
     public void Warn(string line)
     {
-        line = line.TrimEnd('.').KeepFirst(MaxLength).ReplaceControlCharacters();
-        lock (logged)
+        line = line.TrimEnd('.').KeepFirst(MaxLineLength).ReplaceControlCharacters();
+        lock (loggedLines)
         {
-            if (clock.GetElapsedTime(since) >= Period)
+            if (clock.GetElapsedTime(windowStartTimestamp) >= RateLimitWindow)
             {
-                logged.Clear();
-                since = clock.GetTimestamp();
+                loggedLines.Clear();
+                windowStartTimestamp = clock.GetTimestamp();
             }
 
-            if (logged.Count == MaxLines || !logged.Add(line))
+            if (loggedLines.Count == MaxLinesPerWindow || !loggedLines.Add(line))
                 return;
             log.Warning("{0}.", line);
-            if (logged.Count == MaxLines)
-                log.Warning("Suppressing further remoting rejections: at most {0} are logged per minute.", MaxLines);
+            if (loggedLines.Count == MaxLinesPerWindow)
+                log.Warning(
+                    "Suppressing further remoting rejections: at most {0} are logged per minute.",
+                    MaxLinesPerWindow
+                );
         }
     }
 }

@@ -8,9 +8,9 @@ namespace Dcron.Actors.Remoting;
 /// <summary>Makes an actor system use <see cref="SocketTransport"/>, together with <see cref="Config"/>.</summary>
 /// <param name="trust">Restricts peers to nodes with a certificate of this cluster. If null, any peer may connect in
 /// plain text.</param>
-/// <param name="hub">The gateway that receives the sockets of linked executors, once it has started. Null if the node
+/// <param name="gateway">The gateway that receives the sockets of linked executors, once it has started. Null if the node
 /// accepts no links.</param>
-internal sealed class RemotingSetup(NodeTrust? trust, TimeProvider clock, Task<IActorRef>? hub = null) : Setup
+internal sealed class RemotingSetup(NodeTrust? trust, TimeProvider clock, Task<IActorRef>? gateway = null) : Setup
 {
     /// <summary>Must override all other configuration, so that no second transport can be enabled.</summary>
     public static Config Config =>
@@ -24,7 +24,7 @@ internal sealed class RemotingSetup(NodeTrust? trust, TimeProvider clock, Task<I
 
     public NodeTrust? Trust => trust;
 
-    public Task<IActorRef>? Gateway => hub;
+    public Task<IActorRef>? Gateway => gateway;
 
     public TimeProvider Clock => clock;
 }

@@ -33,8 +33,8 @@ internal sealed class SocketTransport : Transport
     );
     private readonly ConcurrentDictionary<RemotingConnection, bool> connections = [];
     private readonly Socket?[] pendingHandshakes = new Socket?[MaxPendingHandshakes];
-    private readonly CancellationTokenSource stop = new();
-    private Task listening = Task.CompletedTask;
+    private readonly CancellationTokenSource shutdownSource = new();
+    private Task acceptLoopTask = Task.CompletedTask;
 
     public SocketTransport(ActorSystem system, Config config)
     {
@@ -48,14 +48,14 @@ internal sealed class SocketTransport : Transport
         MaximumPayloadBytes = config.GetByteSize("maximum-frame-size") ?? 0;
         connectTimeout = config.GetTimeSpan("connection-timeout");
         Log = Logging.GetLogger(system.EventStream, typeof(SocketTransport));
-        Refusals = new RefusalLog(Log, Clock);
+        RefusalLog = new RefusalLog(Log, Clock);
     }
 
     public TimeProvider Clock { get; }
 
     public ILoggingAdapter Log { get; }
 
-    public RefusalLog Refusals { get; }
+    public RefusalLog RefusalLog { get; }
 
     /// <summary>This node's advertised address. Set once it listens.</summary>
     public Address Address { get; private set; } = Address.AllSystems;
@@ -65,49 +65,49 @@ internal sealed class SocketTransport : Transport
     public override async Task<(Address, TaskCompletionSource<IAssociationEventListener>)> Listen()
     {
         var host = Config.GetString("hostname") is { Length: > 0 } named ? named : IPAddress.Any.ToString();
-        var local = await ResolveAsync(host, stop.Token).ConfigureAwait(false);
+        var local = await ResolveHostAsync(host, shutdownSource.Token).ConfigureAwait(false);
         var listener = new TcpListener(local, Config.GetInt("port"));
         if (local.Equals(IPAddress.IPv6Any))
             listener.Server.DualMode = true;
         listener.Start(Config.GetInt("backlog"));
-        Address = AddressOf(
+        Address = CreateAddress(
             Config.GetString("public-hostname") is { Length: > 0 } publicHost ? publicHost : host,
             Config.GetInt("public-port") is > 0 and var publicPort
                 ? publicPort
                 : ((IPEndPoint)listener.LocalEndpoint).Port
         );
         trust?.Changed += CloseRevokedConnections;
-        listening = Task.Run(() => AcceptAsync(listener), CancellationToken.None);
+        acceptLoopTask = Task.Run(() => RunAcceptLoopAsync(listener), CancellationToken.None);
         return (Address, associationListener);
     }
 
     public override Task<AssociationHandle> Associate(Address remoteAddress) =>
-        Task.Run(() => DialAsync(remoteAddress), CancellationToken.None);
+        Task.Run(() => ConnectAsync(remoteAddress), CancellationToken.None);
 
     public override async Task<bool> Shutdown()
     {
         trust?.Changed -= CloseRevokedConnections;
-        await stop.CancelAsync().ConfigureAwait(false);
-        await Task.WhenAll([listening, .. connections.Keys.Select(c => c.CloseAsync())])
+        await shutdownSource.CancelAsync().ConfigureAwait(false);
+        await Task.WhenAll([acceptLoopTask, .. connections.Keys.Select(c => c.CloseAsync())])
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return true;
     }
 
-    private async Task<AssociationHandle> DialAsync(Address remote)
+    private async Task<AssociationHandle> ConnectAsync(Address remote)
     {
         using var timeout = new CancellationTokenSource(connectTimeout, Clock);
-        await using var stopping = stop.Token.Register(timeout.Cancel);
+        await using var stopping = shutdownSource.Token.Register(timeout.Cancel);
         Socket? socket = null;
         PeerSocket? peer = null;
         try
         {
             var host = remote.Host!.Trim('[', ']');
             socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
-            await socket.ConnectAsync(await ResolveAsync(host, timeout.Token), remote.Port!.Value, timeout.Token);
+            await socket.ConnectAsync(await ResolveHostAsync(host, timeout.Token), remote.Port!.Value, timeout.Token);
             peer = new PeerSocket(socket, trust);
             if (peer.Tls is { } tls)
                 await tls.AuthenticateAsClientAsync(host, timeout.Token);
-            return Open(peer, remote, opening: null);
+            return StartConnection(peer, remote, opening: null);
         }
         catch (Exception e)
         {
@@ -115,9 +115,9 @@ internal sealed class SocketTransport : Transport
             socket?.Dispose();
             var who = $"The peer at {remote.Host}:{remote.Port}";
             if (e is AuthenticationException)
-                Refusals.Warn($"{who} was rejected: {e.Message}");
-            else if (peer is not null && !stop.IsCancellationRequested)
-                Refusals.Warn(
+                RefusalLog.Warn($"{who} was rejected: {e.Message}");
+            else if (peer is not null && !shutdownSource.IsCancellationRequested)
+                RefusalLog.Warn(
                     $"{who} did not complete the TLS handshake: it is not a Dcron node, has no certificate, or is stalled or shutting down"
                 );
 
@@ -127,24 +127,24 @@ internal sealed class SocketTransport : Transport
     }
 
     // Keep listening after any error: other nodes take a closed port as proof that this process is dead.
-    private async Task AcceptAsync(TcpListener listener)
+    private async Task RunAcceptLoopAsync(TcpListener listener)
     {
         using var owned = listener;
         for (var place = 0; ; place = (place + 1) % MaxPendingHandshakes)
         {
             try
             {
-                var socket = await listener.AcceptSocketAsync(stop.Token);
+                var socket = await listener.AcceptSocketAsync(shutdownSource.Token);
                 var taken = place;
                 Interlocked.Exchange(ref pendingHandshakes[taken], socket)?.Dispose();
                 _ = trust is null
                     ? HandleInboundAsync(socket, taken)
                     : Task.Run(() => HandleInboundAsync(socket, taken), CancellationToken.None);
             }
-            catch (Exception e) when (!stop.IsCancellationRequested)
+            catch (Exception e) when (!shutdownSource.IsCancellationRequested)
             {
-                Refusals.Warn($"Remoting could not accept a connection; retrying: {e.Message}");
-                await Task.Delay(AcceptRetryDelay, Clock, stop.Token);
+                RefusalLog.Warn($"Remoting could not accept a connection; retrying: {e.Message}");
+                await Task.Delay(AcceptRetryDelay, Clock, shutdownSource.Token);
             }
         }
     }
@@ -152,7 +152,7 @@ internal sealed class SocketTransport : Transport
     private async Task HandleInboundAsync(Socket socket, int place)
     {
         using var timeout = new CancellationTokenSource(connectTimeout, Clock);
-        await using var stopping = stop.Token.Register(timeout.Cancel);
+        await using var stopping = shutdownSource.Token.Register(timeout.Cancel);
         IPEndPoint? from = null;
         PeerSocket? peer = null;
         try
@@ -177,7 +177,11 @@ internal sealed class SocketTransport : Transport
             }
 
             var listener = await associationListener.Task.WaitAsync(timeout.Token);
-            listener.Notify(new InboundAssociation(Open(peer, AddressOf(from.Address.ToString(), from.Port), opening)));
+            listener.Notify(
+                new InboundAssociation(
+                    StartConnection(peer, CreateAddress(from.Address.ToString(), from.Port), opening)
+                )
+            );
         }
         catch (Exception e)
         {
@@ -185,26 +189,26 @@ internal sealed class SocketTransport : Transport
             if (e is IOException or SocketException or OperationCanceledException or ObjectDisposedException)
                 Log.Debug("A client at {0} did not complete the handshake: {1}", from, e.Message);
             else
-                Refusals.Warn($"Rejected a connection from {from?.Address}: {e.Message}");
+                RefusalLog.Warn($"Rejected a connection from {from?.Address}: {e.Message}");
             peer?.Dispose();
             socket.Dispose();
         }
     }
 
     /// <param name="opening">The first bytes of an inbound connection. Null for an outbound one.</param>
-    private RemotingConnection Open(PeerSocket peer, Address remote, byte[]? opening)
+    private RemotingConnection StartConnection(PeerSocket peer, Address remote, byte[]? opening)
     {
         var admission = peer.Tls is { } tls
-            ? new Admission(System, tls, Address, dialled: opening is null ? remote : null, Refusals)
+            ? new ConnectionGuard(System, tls, Address, outboundAddress: opening is null ? remote : null, RefusalLog)
             : null;
         var connection = new RemotingConnection(this, peer, admission, remote);
         connections[connection] = true;
         // The certificate may have been revoked since the handshake.
-        connection.CloseIfRevoked();
+        connection.CloseIfCertificateRevoked();
         _ = connection
             .RunAsync(opening)
             .ContinueWith(ended => connections.TryRemove(connection, out _), TaskScheduler.Default);
-        if (stop.IsCancellationRequested)
+        if (shutdownSource.IsCancellationRequested)
             _ = connection.CloseAsync();
         return connection;
     }
@@ -212,10 +216,10 @@ internal sealed class SocketTransport : Transport
     private void CloseRevokedConnections(object? sender, EventArgs e)
     {
         foreach (var connection in connections.Keys)
-            connection.CloseIfRevoked();
+            connection.CloseIfCertificateRevoked();
     }
 
-    private async Task<IPAddress> ResolveAsync(string host, CancellationToken cancel)
+    private async Task<IPAddress> ResolveHostAsync(string host, CancellationToken cancel)
     {
         if (IPAddress.TryParse(host, out var address))
             return address;
@@ -224,6 +228,6 @@ internal sealed class SocketTransport : Transport
         return found.FirstOrDefault(a => a.AddressFamily == preferred) ?? found[0];
     }
 
-    private Address AddressOf(string host, int port) =>
+    private Address CreateAddress(string host, int port) =>
         new(SchemeIdentifier, System.Name, host.Contains(':') ? $"[{host.Trim('[', ']')}]" : host, port);
 }

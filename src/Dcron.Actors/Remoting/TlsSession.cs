@@ -11,10 +11,13 @@ namespace Dcron.Actors.Remoting;
 internal sealed class TlsSession(Socket socket, NodeTrust trust)
 {
     // Cached, because creating a context builds a certificate chain, which is too expensive for every port probe.
-    private static readonly ConditionalWeakTable<NodeCredentials, SslStreamCertificateContext> Contexts = [];
+    private static readonly ConditionalWeakTable<
+        NodeCredentials,
+        SslStreamCertificateContext
+    > CertificateContextCache = [];
 
-    private X509Certificate2? certificate;
-    private string? refusal;
+    private X509Certificate2? peerCertificate;
+    private string? rejectionReason;
 
     public SslStream Stream { get; } = new(new NetworkStream(socket, ownsSocket: true));
 
@@ -22,10 +25,10 @@ internal sealed class TlsSession(Socket socket, NodeTrust trust)
     public NodeIdentity Peer { get; private set; } = null!;
 
     /// <summary>False once the peer's certificate has been revoked.</summary>
-    public bool IsTrusted => trust.Current.MayKeepConnection(certificate!);
+    public bool IsTrusted => trust.Current.MayKeepConnection(peerCertificate!);
 
     private SslStreamCertificateContext OwnCertificateContext =>
-        Contexts.GetValue(trust.Current, own =>
+        CertificateContextCache.GetValue(trust.Current, own =>
             SslStreamCertificateContext.Create(own.Certificate, [.. own.Intermediates, .. own.Roots], offline: true)
         );
 
@@ -62,7 +65,7 @@ internal sealed class TlsSession(Socket socket, NodeTrust trust)
             )
         );
 
-    public bool CoversHost(string host) => NodeCredentials.MatchesHost(certificate!, host);
+    public bool PeerCertificateMatchesHost(string host) => NodeCredentials.MatchesHost(peerCertificate!, host);
 
     // SslStream builds its own chain, whose result is ignored. It must not download URLs from an untrusted certificate.
     private static X509ChainPolicy CreateOfflinePolicy() =>
@@ -83,7 +86,7 @@ internal sealed class TlsSession(Socket socket, NodeTrust trust)
         {
             var cause = e.GetBaseException().Message.TrimEnd('.');
             throw new AuthenticationException(
-                refusal ?? $"TLS failed ({cause}). If that node has no certificate, add it with dcrond join",
+                rejectionReason ?? $"TLS failed ({cause}). If that node has no certificate, add it with dcrond join",
                 e
             );
         }
@@ -97,8 +100,8 @@ internal sealed class TlsSession(Socket socket, NodeTrust trust)
     )
     {
         // A copy, since SslStream disposes of its own.
-        certificate = shown is null ? null : X509CertificateLoader.LoadCertificate(shown.GetRawCertData());
-        (var identity, refusal) = trust.Check(certificate, chain?.ChainPolicy.ExtraStore);
+        peerCertificate = shown is null ? null : X509CertificateLoader.LoadCertificate(shown.GetRawCertData());
+        (var identity, rejectionReason) = trust.VerifyPeerCertificate(peerCertificate, chain?.ChainPolicy.ExtraStore);
         if (identity is null)
             return false;
         Peer = identity;

@@ -19,7 +19,7 @@ internal static class CrontabExchange
         ICanTell history
     )
     {
-        var admitted = Sanitize(report, node.Name);
+        var admitted = SanitizeReport(report, node.Name);
         var answers = await Task.WhenAll(
             partitions.Select(partition =>
                 partition.Ask<CrontabsAnswered>(
@@ -29,10 +29,10 @@ internal static class CrontabExchange
                 )
             )
         );
-        var orders = Merge(answers);
+        var orders = MergeAnswers(answers);
         if (orders.IsRejected)
             return orders;
-        if (RecordsOf(admitted, answers) is not { IsEmpty: false } records)
+        if (BuildHistoryRecords(admitted, answers) is not { IsEmpty: false } records)
             return orders with { IsRecorded = true };
 
         // A pause must reach the node even if the history is down.
@@ -42,7 +42,7 @@ internal static class CrontabExchange
     }
 
     /// <summary>Removes the parts of the report that the node is not authorized to send.</summary>
-    public static CrontabReport Sanitize(CrontabReport report, string node) =>
+    public static CrontabReport SanitizeReport(CrontabReport report, string node) =>
         report with
         {
             Declaration = report.Declaration is not { } declared
@@ -51,7 +51,9 @@ internal static class CrontabExchange
                 {
                     Lines =
                     [
-                        .. from line in declared.Lines.Take(WatchedCrontabs.MaxLines).DistinctBy(line => line.Job.Name)
+                        .. from line in declared
+                            .Lines.Take(WatchedCrontabs.MaxLinesPerNode)
+                            .DistinctBy(line => line.Job.Name)
                         let job = WatchedJobs.SanitizeDeclaration(line.Job, node)
                         where job is not null
                         select line with
@@ -62,7 +64,7 @@ internal static class CrontabExchange
                     Inactive =
                     [
                         .. declared
-                            .Inactive.Take(WatchedCrontabs.MaxLines)
+                            .Inactive.Take(WatchedCrontabs.MaxLinesPerNode)
                             .DistinctBy(line => line.Job)
                             .Select(TruncateCause),
                     ],
@@ -76,7 +78,7 @@ internal static class CrontabExchange
             },
         };
 
-    public static CrontabOrders Merge(IReadOnlyList<CrontabsAnswered> answers)
+    public static CrontabOrders MergeAnswers(IReadOnlyList<CrontabsAnswered> answers)
     {
         var parts = answers.Select(answer => answer.Orders).ToList();
         return parts.Find(part => part.IsRejected)
@@ -94,16 +96,19 @@ internal static class CrontabExchange
     private static InactiveLine TruncateCause(InactiveLine line) =>
         line with
         {
-            Cause = NodeProblems.Shorten(line.Cause),
+            Cause = NodeProblems.TruncateAndSanitize(line.Cause),
         };
 
     // Replace the node's local revision numbers, which cannot be looked up in the cluster.
-    private static ImmutableArray<AttemptRecord> RecordsOf(CrontabReport report, CrontabsAnswered[] answers) =>
+    private static ImmutableArray<AttemptRecord> BuildHistoryRecords(
+        CrontabReport report,
+        CrontabsAnswered[] answers
+    ) =>
         [
             .. from record in report.Results.Records
             let job = record.Id.Execution.Job
-            let answer = answers[job.PartitionOf(answers.Length)]
-            where !answer.Foreign.Contains(job)
+            let answer = answers[job.GetPartition(answers.Length)]
+            where !answer.NameClashingJobs.Contains(job)
             select record with
             {
                 Revision = answer.Revisions.GetValueOrDefault(job, record.Revision),
@@ -113,7 +118,7 @@ internal static class CrontabExchange
 
 /// <summary>Executor link to each partition. Answered by <see cref="CrontabsAnswered"/> when its effects are
 /// durable.</summary>
-internal sealed record CrontabsReported(NodeInfo Node, CrontabReport Report, int Partitions, IActorRef Asker);
+internal sealed record CrontabsReported(NodeInfo Node, CrontabReport Report, int PartitionCount, IActorRef ReplyTo);
 
 internal sealed record CrontabsAnswered(CrontabOrders Orders)
 {
@@ -123,5 +128,5 @@ internal sealed record CrontabsAnswered(CrontabOrders Orders)
     /// <summary>
     /// Unrelated jobs with the same name as a line. The line's output must not appear in their history.
     /// </summary>
-    public ImmutableHashSet<JobId> Foreign { get; init; } = [];
+    public ImmutableHashSet<JobId> NameClashingJobs { get; init; } = [];
 }

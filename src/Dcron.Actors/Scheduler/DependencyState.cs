@@ -4,11 +4,11 @@ namespace Dcron.Actors.Scheduler;
 /// The job dependency graph across all partitions. Only the scheduler sees all of it, so it rejects dependency cycles
 /// and informs the partitions of each job's dependents.
 /// </summary>
-internal sealed class DependencyState(NotedParents noted)
+internal sealed class DependencyState(PersistedDependencies persistedDependencies)
 {
     private readonly DependencyGraph graph = new();
     private readonly HashSet<int> reportedPartitions = [];
-    private object? lastPublished;
+    private object? lastPublishedDependents;
 
     /// <summary>
     /// True once every partition has reported its jobs, which cycle detection requires. A report stays valid while its
@@ -19,50 +19,54 @@ internal sealed class DependencyState(NotedParents noted)
     /// <summary>
     /// The full graph, for a partition that has started. Null while it is unknown, and the partition must wait.
     /// </summary>
-    public DependentsKnown? All => noted.IsKnown ? new DependentsKnown(graph.Dependents) : null;
+    public DependentsKnown? AllDependents =>
+        persistedDependencies.IsComplete ? new DependentsKnown(graph.Dependents) : null;
 
-    public IEnumerable<KeyValuePair<JobId, ImmutableArray<JobId>>> Parents => graph.Parents;
+    public IEnumerable<KeyValuePair<JobId, ImmutableArray<JobId>>> ParentsByJob => graph.Parents;
 
     /// <summary>Initializes the graph from the journal at the start of a term.</summary>
     public void BeginTerm()
     {
-        foreach (var job in noted.All ?? [])
-            graph.Commit(job.Job, 0, job.Parents);
-        if (noted.IsKnown)
-            lastPublished = graph.Dependents;
+        foreach (var job in persistedDependencies.All ?? [])
+            graph.CommitDependencies(job.Job, 0, job.Parents);
+        if (persistedDependencies.IsComplete)
+            lastPublishedDependents = graph.Dependents;
     }
 
     /// <summary>Returns true once, when this partition completes the graph.</summary>
     public bool HandlePartitionUp(PartitionUp up, int partitions)
     {
         reportedPartitions.Add(up.Index);
-        graph.CommitPartition(job => job.PartitionOf(partitions) == up.Index, up.Parents);
+        graph.ReplacePartitionDependencies(job => job.GetPartition(partitions) == up.Index, up.ParentsByJob);
         if (IsComplete || reportedPartitions.Count < partitions)
             return false;
         return IsComplete = true;
     }
 
-    public void HandleParentsSaved(ParentsSaved saved) => graph.Commit(saved.Job, saved.Reservation, saved.Parents);
+    public void HandleParentsSaved(ParentsSaved saved) =>
+        graph.CommitDependencies(saved.Job, saved.ReservationNumber, saved.Parents);
 
-    public JobReply.Refused? Validate(JobId job, ImmutableArray<JobId> parents) => graph.RefuseIfCyclic(job, parents);
+    public JobReply.Refused? RefuseIfCyclic(JobId job, ImmutableArray<JobId> parents) =>
+        graph.RefuseIfCyclic(job, parents);
 
     /// <summary>Reserves the dependencies of a job that is about to be saved.</summary>
     /// <returns>The reservation number for the <see cref="ParentsSaved"/> that follows.</returns>
-    public long Reserve(JobId job, ImmutableArray<JobId> parents) => graph.Reserve(job, parents);
+    public long ReserveDependencies(JobId job, ImmutableArray<JobId> parents) =>
+        graph.ReserveDependencies(job, parents);
 
     public void PublishChanges(PartitionRouter partitions)
     {
-        if (TakeChanges() is { } known)
+        if (TakeUnpublishedChanges() is { } known)
             partitions.TellAll(known);
     }
 
     /// <summary>Null if the partitions have received every change.</summary>
-    public DependentsKnown? TakeChanges()
+    public DependentsKnown? TakeUnpublishedChanges()
     {
-        if (!noted.IsKnown || ReferenceEquals(lastPublished, graph.Dependents))
+        if (!persistedDependencies.IsComplete || ReferenceEquals(lastPublishedDependents, graph.Dependents))
             return null;
-        var changed = lastPublished is null ? null : graph.TakeChanged();
-        lastPublished = graph.Dependents;
+        var changed = lastPublishedDependents is null ? null : graph.TakeChangedParents();
+        lastPublishedDependents = graph.Dependents;
         return new DependentsKnown(graph.Dependents, changed);
     }
 }

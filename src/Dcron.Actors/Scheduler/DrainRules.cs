@@ -5,8 +5,8 @@ namespace Dcron.Actors.Scheduler;
 /// <summary>Pure rules for draining and undraining nodes.</summary>
 internal static class DrainRules
 {
-    /// <param name="Next">The state to persist before answering. Null if nothing changes.</param>
-    public readonly record struct Decision(DrainAnswer Answer, Drains? Next);
+    /// <param name="NewDrains">The state to persist before answering. Null if nothing changes.</param>
+    public readonly record struct Decision(DrainAnswer Answer, Drains? NewDrains);
 
     public static Decision Decide(Drains known, DrainNode asked, DateTimeOffset now)
     {

@@ -19,31 +19,31 @@ internal sealed class ExecutorLink : UntypedActor
     /// <summary>
     /// The term of the link between a node's local planner and its local executor. A scheduler's terms begin at 1.
     /// </summary>
-    public const long LocalTerm = 0;
+    public const long LocalPlannerTerm = 0;
 
-    private const int MaxOrders = 500;
-    private const int MaxInFlight = 8;
-    private static readonly TimeSpan RepeatAfter = TimeSpan.FromSeconds(1);
+    private const int MaxOrdersPerBatch = 500;
+    private const int MaxInFlightBatches = 8;
+    private static readonly TimeSpan ResendInterval = TimeSpan.FromSeconds(1);
 
     private readonly long term;
     private readonly IReadOnlyList<IActorRef> partitions;
     private readonly TimeProvider clock;
     private readonly ILoggingAdapter log = Context.GetLogger();
-    private readonly Queue<(Order Order, int Bytes)> waiting = new();
-    private readonly Queue<(OrderBatch Batch, int Bytes)> inFlight = new();
-    private readonly List<LedgerReport> ledger = [];
+    private readonly Queue<(Order Order, int Bytes)> queuedOrders = new();
+    private readonly Queue<(OrderBatch Batch, int Bytes)> inFlightBatches = new();
+    private readonly List<LedgerReport> ledgerParts = [];
     private readonly WakeTimer resendTimer;
     private NodeInfo node;
     private ICanTell executor;
-    private bool isLinked;
+    private bool isLinkedExecutor;
     private bool isRemote;
-    private bool reachable = true;
-    private bool up;
-    private bool wasUp;
-    private bool draining;
+    private bool isExecutorReachable = true;
+    private bool isHandshakeComplete;
+    private bool hasCompletedHandshakeBefore;
+    private bool isDraining;
     private long lastBatchNumber;
-    private long session;
-    private long lastCrontabReport;
+    private long sessionNumber;
+    private long lastCrontabReportNumber;
 
     public ExecutorLink(
         long term,
@@ -69,8 +69,8 @@ internal sealed class ExecutorLink : UntypedActor
     {
         switch (message)
         {
-            case SendOrders m when m.Session == session:
-                Enqueue(m.Orders);
+            case SendOrders m when m.Session == sessionNumber:
+                EnqueueOrders(m.Orders);
                 break;
             case SendOrders:
                 break; // from an earlier session
@@ -78,47 +78,49 @@ internal sealed class ExecutorLink : UntypedActor
                 executor.Tell(m.Orders, Self);
                 break;
             case FlushOrders:
-                SendWaiting();
+                SendQueuedOrders();
                 break;
-            case ExecutorMessage when isLinked && !executor.Equals(Sender):
+            case ExecutorMessage when isLinkedExecutor && !executor.Equals(Sender):
                 break; // via the gateway of an earlier session
-            case OrdersTaken { WantsHello: true } m when up && m.From == node.Incarnation && m.Term == term:
+            case OrdersTaken { WantsHello: true } m
+                when isHandshakeComplete && m.From == node.Incarnation && m.Term == term:
                 StartHandshake();
                 break;
             case OrdersTaken m when m.From == node.Incarnation && m.Term == term:
                 OnBatchesAcknowledged(m.Number);
                 break;
-            case ReportBatch m when m.From == node.Incarnation && m.Term == term:
+            case ReportBatch m when m.Sender == node.Incarnation && m.Term == term:
                 DistributeReports(m.Reports);
                 break;
-            case LedgerReport m when m.From == node.Incarnation && m.Term == term && m.Session == session:
+            case LedgerReport m when m.From == node.Incarnation && m.Term == term && m.Session == sessionNumber:
                 CollectLedgerPart(m);
                 break;
-            case CrontabReport m when up && m.From == node.Incarnation && m.Term == term && m.Session == session:
+            case CrontabReport m
+                when isHandshakeComplete && m.From == node.Incarnation && m.Term == term && m.Session == sessionNumber:
                 ExchangeCrontabs(m);
                 break;
             case DrainNotice m when m.From == node.Incarnation:
-                Drain();
+                StartDraining();
                 break;
             case NodeLeaving:
-                Drain();
+                StartDraining();
                 break;
             case LinkReachable m:
-                ReachabilityChanged(m.Reachable);
+                HandleReachabilityChanged(m.IsReachable);
                 break;
             case LinkRouted m:
                 RouteViaGateway(m.Gateway);
                 break;
             case LinkEnded m:
-                CloseLink(m.Gone);
+                CloseLink(m.NodeGoneMessage);
                 break;
-            case PartitionUp when isLinked && !up:
+            case PartitionUp when isLinkedExecutor && !isHandshakeComplete:
                 break; // the partition will get the ledger that is already requested
             case PartitionUp:
                 StartHandshake();
                 break;
             case Wake:
-                RepeatUnanswered();
+                ResendUnacknowledged();
                 break;
             case ReportBatch m:
                 LogMisaddressedResults(m);
@@ -133,84 +135,84 @@ internal sealed class ExecutorLink : UntypedActor
 
     private void StartHandshake()
     {
-        up = false;
+        isHandshakeComplete = false;
         lastBatchNumber = 0;
-        waiting.Clear();
-        inFlight.Clear();
-        ledger.Clear();
+        queuedOrders.Clear();
+        inFlightBatches.Clear();
+        ledgerParts.Clear();
         // Based on the clock, so that the session number increases even if this actor restarts.
-        session = Math.Max(session + 1, clock.Now().UtcTicks);
+        sessionNumber = Math.Max(sessionNumber + 1, clock.Now().UtcTicks);
         SendHello();
     }
 
     private void SendHello()
     {
-        executor.Tell(new Hello(term, node.Incarnation, session) { AwaitsReturn = true }, Self);
-        resendTimer.WakeAt(clock.Now() + RepeatAfter);
+        executor.Tell(new Hello(term, node.Incarnation, sessionNumber) { AwaitsReturn = true }, Self);
+        resendTimer.WakeAt(clock.Now() + ResendInterval);
     }
 
     // The parts of one ledger come in order. A repeated hello is answered by the whole ledger again, from its first
     // part.
     private void CollectLedgerPart(LedgerReport report)
     {
-        if (up)
+        if (isHandshakeComplete)
             return; // a repeated hello was answered twice
         if (report.Part == 0)
-            ledger.Clear();
-        else if (report.Part != ledger.Count)
+            ledgerParts.Clear();
+        else if (report.Part != ledgerParts.Count)
             return;
-        ledger.Add(report);
+        ledgerParts.Add(report);
         if (report.More)
             return;
-        CompleteHandshake(report, [.. ledger.SelectMany(part => part.Entries)]);
-        ledger.Clear();
+        CompleteHandshake(report, [.. ledgerParts.SelectMany(part => part.Entries)]);
+        ledgerParts.Clear();
     }
 
     private void CompleteHandshake(LedgerReport report, ImmutableArray<LedgerEntry> entries)
     {
-        up = true;
+        isHandshakeComplete = true;
         if (report.Profile is { } reloaded)
             node = node with { Tags = reloaded.Tags };
         isRemote = Sender is { } from && ForwardingRef.IsRemote(from);
-        if (wasUp)
+        if (hasCompletedHandshakeBefore)
             log.Debug("Executor {0} resent its ledger: {1} attempts.", node.Name, entries.Length);
-        else if (!isLinked && term != LocalTerm)
+        else if (!isLinkedExecutor && term != LocalPlannerTerm)
             log.Info("Executor {0} is up in term {1} and holds {2} attempts.", node.Name, term, entries.Length);
-        wasUp = true;
-        var parts = entries.ToLookup(e => e.Id.Execution.Job.PartitionOf(partitions.Count));
-        var ready = new NodeReady(node, Self, [], report.PreviousTerm, session, report.Predecessors)
+        hasCompletedHandshakeBefore = true;
+        var parts = entries.ToLookup(e => e.Id.Execution.Job.GetPartition(partitions.Count));
+        var ready = new NodeReady(node, Self, [], report.PreviousTerm, sessionNumber, report.Predecessors)
         {
             ReturnGrace = report.ReturnGrace,
             WatchesCrontabs = report.WatchesCrontabs,
         };
         for (var i = 0; i < partitions.Count; i++)
-            partitions[i].Tell(ready with { Entries = [.. parts[i]] });
+            partitions[i].Tell(ready with { LedgerEntries = [.. parts[i]] });
         // A local planner is both parent and partition, and would read this message as an empty ledger.
-        if (term != LocalTerm)
+        if (term != LocalPlannerTerm)
             Context.Parent.Tell(ready);
-        if (isLinked && !reachable)
+        if (isLinkedExecutor && !isExecutorReachable)
             TellPartitions(new NodeUnavailable(node.Incarnation));
-        if (draining)
+        if (isDraining)
             TellPartitions(new NodeLeaving(node.Incarnation));
         // The first batch tells the executor that the scheduler knows of its adopted commands, so the shim may lift its
         // fence.
         if (entries.Any(entry => entry.Adopted))
-            Send([], 0);
+            SendBatch([], 0);
     }
 
-    private void Enqueue(ImmutableArray<Order> orders)
+    private void EnqueueOrders(ImmutableArray<Order> orders)
     {
-        if (!up)
+        if (!isHandshakeComplete)
             return;
         // Send through the mailbox, so that orders already queued there join the same batch.
-        if (waiting.Count == 0)
+        if (queuedOrders.Count == 0)
             Self.Tell(FlushOrders.Instance);
         foreach (var order in orders)
-            waiting.Enqueue(isLinked || isRemote ? MakeDeliverable(order) : (order, 0));
+            queuedOrders.Enqueue(isLinkedExecutor || isRemote ? ReplaceOrderIfOversized(order) : (order, 0));
     }
 
     // Batches are delivered in order, so one that never arrives would block all later ones.
-    private (Order Order, int Bytes) MakeDeliverable(Order order)
+    private (Order Order, int Bytes) ReplaceOrderIfOversized(Order order)
     {
         var bytes = MessageSize.Of(order);
         if (bytes <= MessageSize.MaxBytes || order is not Order.Arm arm)
@@ -221,52 +223,54 @@ internal sealed class ExecutorLink : UntypedActor
             node.Name,
             bytes
         );
-        var failing = new Order.Arm(OversizedAttempt.Replace(arm.Attempt, bytes));
+        var failing = new Order.Arm(OversizedAttempt.CreateFailingSubstitute(arm.Attempt, bytes));
         return (failing, MessageSize.Of(failing));
     }
 
-    private void SendWaiting()
+    private void SendQueuedOrders()
     {
         // Unconfirmed batches are repeated every second, and a link disconnects when too many bytes wait to be sent.
         while (
-            waiting.Count > 0 && inFlight.Count < MaxInFlight && inFlight.Sum(sent => sent.Bytes) < MessageSize.MaxBytes
+            queuedOrders.Count > 0
+            && inFlightBatches.Count < MaxInFlightBatches
+            && inFlightBatches.Sum(sent => sent.Bytes) < MessageSize.MaxBytes
         )
         {
-            var orders = ImmutableArray.CreateBuilder<Order>(Math.Min(waiting.Count, MaxOrders));
+            var orders = ImmutableArray.CreateBuilder<Order>(Math.Min(queuedOrders.Count, MaxOrdersPerBatch));
             var budget = new MessageBudget();
-            while (orders.Count < MaxOrders && waiting.TryPeek(out var next) && budget.TryAdd(next.Bytes))
-                orders.Add(waiting.Dequeue().Order);
-            Send(orders.DrainToImmutable(), budget.Bytes);
+            while (orders.Count < MaxOrdersPerBatch && queuedOrders.TryPeek(out var next) && budget.TryAdd(next.Bytes))
+                orders.Add(queuedOrders.Dequeue().Order);
+            SendBatch(orders.DrainToImmutable(), budget.UsedBytes);
         }
     }
 
-    private void Send(ImmutableArray<Order> orders, int bytes)
+    private void SendBatch(ImmutableArray<Order> orders, int bytes)
     {
         var batch = new OrderBatch(term, node.Incarnation, ++lastBatchNumber, orders);
-        inFlight.Enqueue((batch, bytes));
+        inFlightBatches.Enqueue((batch, bytes));
         executor.Tell(batch, Self);
-        resendTimer.WakeAt(clock.Now() + RepeatAfter);
+        resendTimer.WakeAt(clock.Now() + ResendInterval);
     }
 
     private void OnBatchesAcknowledged(long through)
     {
-        if (!up)
+        if (!isHandshakeComplete)
             return;
-        while (inFlight.TryPeek(out var sent) && sent.Batch.Number <= through)
-            inFlight.Dequeue();
-        SendWaiting();
-        if (inFlight.Count == 0)
+        while (inFlightBatches.TryPeek(out var sent) && sent.Batch.SequenceNumber <= through)
+            inFlightBatches.Dequeue();
+        SendQueuedOrders();
+        if (inFlightBatches.Count == 0)
             resendTimer.WakeAt(null);
     }
 
-    private void RepeatUnanswered()
+    private void ResendUnacknowledged()
     {
-        if (!up)
+        if (!isHandshakeComplete)
             SendHello();
-        foreach (var (batch, _) in inFlight)
+        foreach (var (batch, _) in inFlightBatches)
             executor.Tell(batch, Self);
-        if (!up || inFlight.Count > 0)
-            resendTimer.WakeAt(clock.Now() + RepeatAfter);
+        if (!isHandshakeComplete || inFlightBatches.Count > 0)
+            resendTimer.WakeAt(clock.Now() + ResendInterval);
     }
 
     private void DistributeReports(ImmutableArray<Report> reports)
@@ -274,7 +278,7 @@ internal sealed class ExecutorLink : UntypedActor
         var places = new ushort[reports.Length];
         Span<int> counts = stackalloc int[partitions.Count];
         for (var i = 0; i < places.Length; i++)
-            counts[places[i] = (ushort)reports[i].Attempt.Execution.Job.PartitionOf(counts.Length)]++;
+            counts[places[i] = (ushort)reports[i].Attempt.Execution.Job.GetPartition(counts.Length)]++;
         for (var partition = 0; partition < counts.Length; partition++)
         {
             if (counts[partition] == 0)
@@ -289,9 +293,9 @@ internal sealed class ExecutorLink : UntypedActor
 
     private void ExchangeCrontabs(CrontabReport report)
     {
-        if (report.Number <= lastCrontabReport)
+        if (report.Number <= lastCrontabReportNumber)
             return;
-        lastCrontabReport = report.Number;
+        lastCrontabReportNumber = report.Number;
         var rejected = new CrontabsExchanged(new CrontabOrders(term, report.From, report.Number) { IsRejected = true });
         _ = CrontabExchange
             .RunAsync(node, report, partitions, Context.ActorSelection($"/user/{ClusterPeers.HistoryName}"))
@@ -301,24 +305,24 @@ internal sealed class ExecutorLink : UntypedActor
     // A batch from this process for an earlier term needs no warning: it is resent after the handshake.
     private void LogMisaddressedResults(ReportBatch batch)
     {
-        if (batch.From == node.Incarnation)
+        if (batch.Sender == node.Incarnation)
             return;
         foreach (var late in batch.Reports.OfType<Report.Finished>())
             log.Warning(
                 "Ignoring a result for attempt {0} from another process of node {1} (incarnation {2}; current is {3}), which reported {4}.",
                 late.Attempt,
                 node.Name,
-                batch.From,
+                batch.Sender,
                 node.Incarnation,
                 late.Result.Outcome
             );
     }
 
-    private void ReachabilityChanged(bool isReachable)
+    private void HandleReachabilityChanged(bool isReachable)
     {
-        if (reachable == isReachable)
+        if (isExecutorReachable == isReachable)
             return;
-        reachable = isReachable;
+        isExecutorReachable = isReachable;
         if (isReachable)
             StartHandshake();
         else
@@ -327,30 +331,30 @@ internal sealed class ExecutorLink : UntypedActor
 
     private void RouteViaGateway(IActorRef? gateway)
     {
-        isLinked = true;
+        isLinkedExecutor = true;
         if (gateway is not null && !executor.Equals(gateway))
         {
             executor = gateway;
-            reachable = false;
+            isExecutorReachable = false;
         }
-        ReachabilityChanged(gateway is not null);
+        HandleReachabilityChanged(gateway is not null);
     }
 
     // The link sends these messages itself, so that no partition gets the ledger after them.
     private void CloseLink(NodeGone? gone)
     {
-        TellPartitions(new NodeUnavailable(node.Incarnation, Removed: true));
+        TellPartitions(new NodeUnavailable(node.Incarnation, IsRemoved: true));
         if (gone is not null)
             TellPartitions(gone);
         Context.Stop(Self);
     }
 
-    private void Drain()
+    private void StartDraining()
     {
-        if (draining)
+        if (isDraining)
             return;
-        draining = true;
-        if (term != LocalTerm)
+        isDraining = true;
+        if (term != LocalPlannerTerm)
             log.Info("Executor {0} is draining: withdrawing its armed attempts.", node.Name);
         TellPartitions(new NodeLeaving(node.Incarnation));
     }

@@ -18,12 +18,12 @@ internal sealed class ExecutorLinks(
     TimeProvider clock
 )
 {
-    private readonly ExecutorMembers members = new();
-    private readonly Dictionary<Incarnation, IActorRef> linked = [];
-    private readonly HashSet<Incarnation> linkedThatAnswered = [];
+    private readonly ExecutorMembers memberExecutors = new();
+    private readonly Dictionary<Incarnation, IActorRef> linkedExecutorLinks = [];
+    private readonly HashSet<Incarnation> readyLinkedExecutors = [];
 
     /// <summary>Null until it has been read. No executor may be declared gone before that.</summary>
-    private ExecutorRegistry? registry = settings.AcceptsLinks ? null : ExecutorRegistry.Empty;
+    private ExecutorRegistry? registry = settings.AcceptsLinkedExecutors ? null : ExecutorRegistry.Empty;
     private bool hasSentNodesKnown;
 
     public ExecutorRegistry Registry => registry ?? ExecutorRegistry.Empty;
@@ -32,13 +32,16 @@ internal sealed class ExecutorLinks(
     public MemberList? MembershipTable { get; set; }
 
     public DateTimeOffset? NextLeaseExpiry =>
-        Instants.Earliest(members.NextGone, hasSentNodesKnown || registry is null ? null : OldLeasesExpireAt);
+        Instants.Earliest(
+            memberExecutors.NextLeaseExpiry,
+            hasSentNodesKnown || registry is null ? null : OldLeasesExpireAt
+        );
 
     // One lease period into the term, executors that left before it can no longer start anything.
-    private DateTimeOffset OldLeasesExpireAt => state.Terms[^1].At + settings.Lease;
+    private DateTimeOffset OldLeasesExpireAt => state.RecentTerms[^1].At + settings.LeaseDuration;
 
     // Each member with role executor has a link, from when it is up until it is removed.
-    public void OnMember(ClusterEvent.IMemberEvent e)
+    public void HandleMemberEvent(ClusterEvent.IMemberEvent e)
     {
         var member = e.Member;
         // Scheduler nodes serve the node list, so their node directories need the drains.
@@ -55,13 +58,13 @@ internal sealed class ExecutorLinks(
                 break;
             case ClusterEvent.MemberLeft or ClusterEvent.MemberExited:
                 // A new scheduler may find the member already leaving, and still needs its results.
-                GetOrCreateLink(member).Tell(new NodeLeaving(ClusterMembers.ProcessOf(member)));
+                GetOrCreateLink(member).Tell(new NodeLeaving(ClusterMembers.IncarnationOf(member)));
                 break;
             case ClusterEvent.MemberRemoved:
-                if (members.LinkOf(member) is { } link)
+                if (memberExecutors.FindLink(member) is { } link)
                     context.Stop(link);
-                partitions.TellAll(new NodeUnavailable(ClusterMembers.ProcessOf(member), Removed: true));
-                members.Remove(member, clock.Now() + settings.Lease);
+                partitions.TellAll(new NodeUnavailable(ClusterMembers.IncarnationOf(member), IsRemoved: true));
+                memberExecutors.Remove(member, clock.Now() + settings.LeaseDuration);
                 setTimer();
                 break;
         }
@@ -69,43 +72,43 @@ internal sealed class ExecutorLinks(
 
     private IActorRef GetOrCreateLink(Member member)
     {
-        if (members.LinkOf(member) is { } known)
+        if (memberExecutors.FindLink(member) is { } known)
             return known;
         var node = new NodeInfo(
             ClusterMembers.NameOf(member),
-            ClusterMembers.ProcessOf(member),
-            NodeRoles.TagsOf(member.Roles)
+            ClusterMembers.IncarnationOf(member),
+            NodeRoles.DecodeTags(member.Roles)
         );
         var executor = context.System.ActorSelection(
             new RootActorPath(member.Address) / "user" / ClusterPeers.ExecutorName
         );
         var term = state.Term;
-        var all = partitions.All;
+        var all = partitions.Partitions;
         var link = context.ActorOf(
             Props.Create(() => new ExecutorLink(term, node, executor, all, clock)),
             $"link-{node.Incarnation}"
         );
-        members.Add(member, link);
+        memberExecutors.Add(member, link);
         return link;
     }
 
     public void SetReachable(Member member, bool isReachable) =>
-        members.LinkOf(member)?.Tell(new LinkReachable(isReachable));
+        memberExecutors.FindLink(member)?.Tell(new LinkReachable(isReachable));
 
-    public void RecordDeath(NodeDied died) => members.RecordDeath(died);
+    public void RecordDeath(NodeDied died) => memberExecutors.RecordDeath(died);
 
-    public void RecordReady(Incarnation process)
+    public void RecordExecutorReady(Incarnation process)
     {
-        if (linked.ContainsKey(process))
-            linkedThatAnswered.Add(process);
+        if (linkedExecutorLinks.ContainsKey(process))
+            readyLinkedExecutors.Add(process);
     }
 
     // A restarted partition has missed earlier messages.
     public void OnPartitionUp(PartitionUp up)
     {
-        if (settings.AcceptsLinks && registry is { } linkedOnes)
-            partitions.All[up.Index].Tell(BuildNodesAwaited(linkedOnes));
-        foreach (var link in members.Links.Concat(linked.Values))
+        if (settings.AcceptsLinkedExecutors && registry is { } linkedOnes)
+            partitions.Partitions[up.Index].Tell(BuildNodesAwaited(linkedOnes));
+        foreach (var link in memberExecutors.Links.Concat(linkedExecutorLinks.Values))
             link.Tell(up);
     }
 
@@ -117,7 +120,7 @@ internal sealed class ExecutorLinks(
 
     public void ReportExpiredLeases(DateTimeOffset now)
     {
-        foreach (var gone in members.TakeGone(now, MembershipTable))
+        foreach (var gone in memberExecutors.TakeMembersWithExpiredLeases(now, MembershipTable))
             partitions.TellAll(gone);
         if (!hasSentNodesKnown && now >= OldLeasesExpireAt && registry is { } read)
         {
@@ -127,29 +130,32 @@ internal sealed class ExecutorLinks(
     }
 
     private NodesKnown BuildNodesKnown(ExecutorRegistry read) =>
-        new(members.GetPossiblyActive(clock.Now()).Union(read.Nodes.Keys)) { List = MembershipTable };
+        new(memberExecutors.GetPossiblyActiveProcesses(clock.Now()).Union(read.Nodes.Keys))
+        {
+            MembershipTable = MembershipTable,
+        };
 
     private NodesAwaited BuildNodesAwaited(ExecutorRegistry read) =>
         new([
-            .. members.GetPossiblyActive(DateTimeOffset.MaxValue),
-            .. read.Admitted.Values.Select(node => node.Process),
+            .. memberExecutors.GetPossiblyActiveProcesses(DateTimeOffset.MaxValue),
+            .. read.AdmittedByName.Values.Select(node => node.Process),
         ]);
 
-    public void OnRegistry(RegistryPersisted persisted)
+    public void HandleRegistryPersisted(RegistryPersisted persisted)
     {
-        var ends = persisted.Absences.ToDictionary(end => end.Process, end => end.StoppedBy);
-        foreach (var barred in persisted.Registry.Barred.Keys)
-            Unlink(barred, gone: null);
+        var ends = persisted.DepartedExecutors.ToDictionary(end => end.Process, end => end.StoppedBy);
+        foreach (var barred in persisted.Registry.BarReasonsByProcess.Keys)
+            CloseLink(barred, gone: null);
         foreach (var (process, node) in Registry.Nodes)
         {
             if (persisted.Registry.Nodes.ContainsKey(process))
                 continue;
             var stoppedBy = ends.GetValueOrDefault(process);
             var isFree =
-                linkedThatAnswered.Remove(process)
+                readyLinkedExecutors.Remove(process)
                 || stoppedBy is not null
                 || !node.MayHaveLeaseFromOldCluster(MembershipTable);
-            Unlink(process, isFree ? new NodeGone(process, stoppedBy) : NodeGone.Unfenced(process));
+            CloseLink(process, isFree ? new NodeGone(process, stoppedBy) : NodeGone.CreateUnfenced(process));
         }
 
         if (registry is null)
@@ -157,25 +163,25 @@ internal sealed class ExecutorLinks(
         registry = persisted.Registry;
     }
 
-    public void OnRoute(LinkRouted routed)
+    public void HandleLinkRouted(LinkRouted routed)
     {
-        if (!linked.TryGetValue(routed.Node.Process, out var link))
+        if (!linkedExecutorLinks.TryGetValue(routed.Node.Process, out var link))
         {
             if (routed.Gateway is null)
                 return;
             var node = new NodeInfo(routed.Node.Name, routed.Node.Process, routed.Node.Tags);
             // Avoid the expression overload of Props.Create, which is too slow for thousands of links.
-            linked[node.Incarnation] = link = context.ActorOf(
-                Props.Create<ExecutorLink>(state.Term, node, routed.Gateway, partitions.All, clock)
+            linkedExecutorLinks[node.Incarnation] = link = context.ActorOf(
+                Props.Create<ExecutorLink>(state.Term, node, routed.Gateway, partitions.Partitions, clock)
             );
         }
 
         link.Tell(routed);
     }
 
-    private void Unlink(Incarnation process, NodeGone? gone)
+    private void CloseLink(Incarnation process, NodeGone? gone)
     {
-        if (linked.Remove(process, out var link))
+        if (linkedExecutorLinks.Remove(process, out var link))
             link.Tell(new LinkEnded(gone));
         else if (gone is not null)
             partitions.TellAll(gone);

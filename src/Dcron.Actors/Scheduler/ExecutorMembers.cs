@@ -12,35 +12,37 @@ internal sealed class ExecutorMembers
 {
     private readonly Dictionary<Incarnation, IActorRef> links = [];
     private readonly Dictionary<Incarnation, DateTimeOffset> leaseExpiries = [];
-    private readonly Dictionary<Incarnation, DateTimeOffset?> dead = [];
+    private readonly Dictionary<Incarnation, DateTimeOffset?> stopTimesOfDeadProcesses = [];
 
     public IEnumerable<IActorRef> Links => links.Values;
 
-    public IActorRef? LinkOf(Member member) => links.GetValueOrDefault(ClusterMembers.ProcessOf(member));
+    public IActorRef? FindLink(Member member) => links.GetValueOrDefault(ClusterMembers.IncarnationOf(member));
 
-    public void Add(Member member, IActorRef link) => links[ClusterMembers.ProcessOf(member)] = link;
+    public void Add(Member member, IActorRef link) => links[ClusterMembers.IncarnationOf(member)] = link;
 
     /// <param name="leaseEnds">When its last execution lease expires.</param>
     public void Remove(Member member, DateTimeOffset leaseEnds)
     {
-        var incarnation = ClusterMembers.ProcessOf(member);
+        var incarnation = ClusterMembers.IncarnationOf(member);
         links.Remove(incarnation);
-        leaseExpiries[incarnation] = dead.ContainsKey(incarnation) ? DateTimeOffset.MinValue : leaseEnds;
+        leaseExpiries[incarnation] = stopTimesOfDeadProcesses.ContainsKey(incarnation)
+            ? DateTimeOffset.MinValue
+            : leaseEnds;
     }
 
     /// <summary>Records a confirmed death, so the lease need not expire first. A process that is still a member counts
     /// as gone once it is removed.</summary>
     public void RecordDeath(NodeDied died)
     {
-        dead[died.Node] = died.StoppedBy;
+        stopTimesOfDeadProcesses[died.Node] = died.StoppedBy;
         if (!links.ContainsKey(died.Node))
             leaseExpiries[died.Node] = DateTimeOffset.MinValue;
     }
 
-    public DateTimeOffset? NextGone => leaseExpiries.Count == 0 ? null : leaseExpiries.Values.Min();
+    public DateTimeOffset? NextLeaseExpiry => leaseExpiries.Count == 0 ? null : leaseExpiries.Values.Min();
 
     /// <param name="list">The membership table. Null if the cluster has none.</param>
-    public IReadOnlyList<NodeGone> TakeGone(DateTimeOffset now, MemberList? list)
+    public IReadOnlyList<NodeGone> TakeMembersWithExpiredLeases(DateTimeOffset now, MemberList? list)
     {
         var gone = leaseExpiries.Where(x => x.Value <= now).Select(x => x.Key).ToList();
         foreach (var incarnation in gone)
@@ -48,14 +50,14 @@ internal sealed class ExecutorMembers
         return
         [
             .. gone.Select(g =>
-                list?.FindDowning(g) is { Free: false } && !dead.ContainsKey(g)
-                    ? NodeGone.Unfenced(g)
-                    : new NodeGone(g, dead.GetValueOrDefault(g))
+                list?.FindDowningChange(g) is { Free: false } && !stopTimesOfDeadProcesses.ContainsKey(g)
+                    ? NodeGone.CreateUnfenced(g)
+                    : new NodeGone(g, stopTimesOfDeadProcesses.GetValueOrDefault(g))
             ),
         ];
     }
 
     /// <summary>Processes that may still start armed attempts.</summary>
-    public ImmutableHashSet<Incarnation> GetPossiblyActive(DateTimeOffset now) =>
+    public ImmutableHashSet<Incarnation> GetPossiblyActiveProcesses(DateTimeOffset now) =>
         [.. links.Keys, .. leaseExpiries.Where(x => x.Value > now).Select(x => x.Key)];
 }

@@ -7,10 +7,13 @@ namespace Dcron.Actors.Scheduler;
 /// <summary>
 /// The scheduler's features in one term: starts them in the order given, and passes them their messages.
 /// </summary>
-internal sealed class FeatureRouter(IReadOnlyList<SchedulerFeature> features, Func<SchedulerFeature, IActorRef> start)
+internal sealed class FeatureRouter(
+    IReadOnlyList<SchedulerFeature> features,
+    Func<SchedulerFeature, IActorRef> startFeature
+)
 {
-    private readonly Dictionary<string, IActorRef> started = [];
-    private readonly Dictionary<string, StatusPart> status = [];
+    private readonly Dictionary<string, IActorRef> actorsByFeature = [];
+    private readonly Dictionary<string, StatusPart> statusByFeature = [];
 
     // By path, so that a restarted actor replaces its predecessor.
     private readonly Dictionary<ActorPath, IActorRef> subscribers = [];
@@ -21,12 +24,12 @@ internal sealed class FeatureRouter(IReadOnlyList<SchedulerFeature> features, Fu
             GetOrStartActor(feature);
     }
 
-    public bool Accepts(object message) => Recipients(message).Any();
+    public bool AnyFeatureAccepts(object message) => FindAcceptingFeatures(message).Any();
 
     /// <summary>Forwards the message to every feature that accepts it. Returns false if none does.</summary>
-    public bool Forward(object message)
+    public bool TryForward(object message)
     {
-        var recipients = Recipients(message).ToList();
+        var recipients = FindAcceptingFeatures(message).ToList();
         foreach (var feature in recipients)
             GetOrStartActor(feature).Forward(message);
         return recipients.Count > 0;
@@ -41,17 +44,17 @@ internal sealed class FeatureRouter(IReadOnlyList<SchedulerFeature> features, Fu
             subscriber.Tell(facts);
     }
 
-    public void UpdateStatus(StatusPart part) => status[part.Feature] = part;
+    public void UpdateStatus(StatusPart part) => statusByFeature[part.FeatureName] = part;
 
-    public bool AwaitsStatusOf(SchedulerFeature feature) =>
-        !status.ContainsKey(feature.Name) && features.Contains(feature);
+    public bool IsAwaitingStatusFrom(SchedulerFeature feature) =>
+        !statusByFeature.ContainsKey(feature.Name) && features.Contains(feature);
 
-    public SchedulerShown AddStatus(SchedulerShown own) =>
-        status.Values.Aggregate(own, (shown, part) => part.AddTo(shown));
+    public SchedulerShown AddFeatureStatuses(SchedulerShown own) =>
+        statusByFeature.Values.Aggregate(own, (shown, part) => part.AddToStatus(shown));
 
-    private IEnumerable<SchedulerFeature> Recipients(object message) =>
-        features.Where(feature => feature.Accepts?.Invoke(message) == true);
+    private IEnumerable<SchedulerFeature> FindAcceptingFeatures(object message) =>
+        features.Where(feature => feature.AcceptsMessage?.Invoke(message) == true);
 
     private IActorRef GetOrStartActor(SchedulerFeature feature) =>
-        started.GetValueOrDefault(feature.Name) ?? (started[feature.Name] = start(feature));
+        actorsByFeature.GetValueOrDefault(feature.Name) ?? (actorsByFeature[feature.Name] = startFeature(feature));
 }

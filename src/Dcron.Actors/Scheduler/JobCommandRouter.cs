@@ -12,48 +12,48 @@ internal sealed class JobCommandRouter(
     IActorRef self,
     PartitionRouter partitions,
     DependencyState dependencies,
-    WaitingPuts puts,
-    FormatGate? formats,
+    WaitingPuts waitingPuts,
+    FormatGate? formatGate,
     Action<ParentsNoted, RoutedCommand> persistAndRoute,
     TimeProvider clock
 )
 {
-    public void Put(JobCommand.Put put, IActorRef asker, bool mayWait)
+    public void HandlePut(JobCommand.Put put, IActorRef asker, bool mayWait)
     {
-        if (HoldForFormat(put, asker, mayWait))
+        if (DeferOrRefuseForStorageFormat(put, asker, mayWait))
             return;
         if (put is { Definition.Schedule: AfterSchedule after, Saved: not { Deleted: true } })
             PutDependentJob(put, after, asker);
         else
-            SupersedeAndRoute(put, asker);
+            SupersedeWaitingPutsAndRoute(put, asker);
     }
 
-    public void RetryPuts(bool mayWait)
+    public void RetryWaitingPuts(bool mayWait)
     {
-        foreach (var (put, asker) in puts.TakeAll(clock.Now()))
-            Put(put, asker, mayWait);
+        foreach (var (put, asker) in waitingPuts.TakeAll(clock.Now()))
+            HandlePut(put, asker, mayWait);
     }
 
     private void PutDependentJob(JobCommand.Put put, AfterSchedule after, IActorRef asker)
     {
         if (!dependencies.IsComplete)
-            puts.Add(put, asker, clock.Now());
-        else if (dependencies.Validate(put.Job, after.Jobs) is { } refusal)
+            waitingPuts.Add(put, asker, clock.Now());
+        else if (dependencies.RefuseIfCyclic(put.Job, after.Jobs) is { } refusal)
             asker.Tell(refusal);
         else
-            ReserveAndRoute(put, after, asker);
+            ReserveDependenciesAndRoute(put, after, asker);
     }
 
     // The parents' partitions and the journal must know the dependency before the job is saved.
-    private void ReserveAndRoute(JobCommand.Put put, AfterSchedule after, IActorRef asker)
+    private void ReserveDependenciesAndRoute(JobCommand.Put put, AfterSchedule after, IActorRef asker)
     {
         RefuseSupersededPuts(put.Job);
-        var asked = new RoutedCommand(put, asker, dependencies.Reserve(put.Job, after.Jobs));
+        var asked = new RoutedCommand(put, asker, dependencies.ReserveDependencies(put.Job, after.Jobs));
         dependencies.PublishChanges(partitions);
         persistAndRoute(new ParentsNoted(put.Job, after.Jobs), asked);
     }
 
-    public void SupersedeAndRoute(JobCommand command, IActorRef asker)
+    public void SupersedeWaitingPutsAndRoute(JobCommand command, IActorRef asker)
     {
         RefuseSupersededPuts(command.Job);
         partitions.Route(command.Job, new RoutedCommand(command, asker));
@@ -62,7 +62,7 @@ internal sealed class JobCommandRouter(
     // A waiting put is older than this command, and must not undo it later.
     private void RefuseSupersededPuts(JobId job)
     {
-        foreach (var (asker, reply) in puts.TakeSuperseded(job))
+        foreach (var (asker, reply) in waitingPuts.TakeSuperseded(job))
             asker.Tell(reply);
     }
 
@@ -72,45 +72,46 @@ internal sealed class JobCommandRouter(
     /// </summary>
     /// <param name="mayWait">False if the request has already waited for one upgrade attempt, because its client would
     /// not wait longer.</param>
-    private bool HoldForFormat(JobCommand.Put put, IActorRef asker, bool mayWait)
+    private bool DeferOrRefuseForStorageFormat(JobCommand.Put put, IActorRef asker, bool mayWait)
     {
-        if (formats is not { } gate || JobFormats.FindFormat3Feature(put.Definition) is not { } feature)
+        if (formatGate is not { } gate || JobFormats.FindFeatureRequiringFormat3(put.Definition) is not { } feature)
             return false;
         var passing = gate.EnableAsync(StoreFormat.V3);
         if (mayWait && !passing.IsCompleted)
         {
-            puts.Add(put, asker, clock.Now());
+            waitingPuts.Add(put, asker, clock.Now());
             _ = passing.PipeTo(self, success: _ => new FormatDecided());
             return true;
         }
 
         if (passing is { IsCompletedSuccessfully: true, Result: true })
             return false;
-        asker.Tell(new JobReply.Refused(gate.ExplainRefusal("job", put.Job.Value, feature)));
+        asker.Tell(new JobReply.Refused(gate.ExplainSaveRefusal("job", put.Job.Value, feature)));
         return true;
     }
 
     // Release 0.2.0 cannot read a MarkedSucceeded event, so the store is upgraded to format 3 before a partition gets
     // the command.
-    public void AwaitFormat(JobCommand.MarkSucceeded mark, IActorRef asker, FormatGate gate)
+    public void UpgradeStorageFormatForMark(JobCommand.MarkSucceeded mark, IActorRef asker, FormatGate gate)
     {
         var asked = new RoutedCommand(mark, asker);
         _ = gate.EnableAsync(StoreFormat.V3)
             .PipeTo(self, success: passed => new MarkFormatDecided(
                 asked,
-                passed ? null : FormatGate.ExplainMarkRefusal(gate.GetBlockingNodes(StoreFormat.V3))
+                passed ? null : FormatGate.ExplainMarkSucceededRefusal(gate.GetBlockingNodes(StoreFormat.V3))
             ));
     }
 
     public void OnMarkFormatDecided(MarkFormatDecided mark)
     {
         if (mark.Refusal is { } refusal)
-            mark.Asked.Asker.Tell(new JobReply.Refused(refusal));
+            mark.Request.ReplyTo.Tell(new JobReply.Refused(refusal));
         else
-            partitions.Route(mark.Asked.Command.Job, mark.Asked);
+            partitions.Route(mark.Request.Command.Job, mark.Request);
     }
 
-    internal sealed record MarkFormatDecided(RoutedCommand Asked, string? Refusal) : INoSerializationVerificationNeeded;
+    internal sealed record MarkFormatDecided(RoutedCommand Request, string? Refusal)
+        : INoSerializationVerificationNeeded;
 
     internal sealed record FormatDecided;
 }

@@ -5,11 +5,11 @@ namespace Dcron.Actors.Scheduler;
 // Messages between the scheduler, its partitions and its links. They never leave the node, so they have no serializer.
 
 /// <summary>Scheduler to link: whether the member is reachable according to gossip.</summary>
-internal sealed record LinkReachable(bool Reachable);
+internal sealed record LinkReachable(bool IsReachable);
 
 /// <summary>Scheduler to link: its linked executor was removed.</summary>
-/// <param name="Gone">The message to forward to the partitions. Null if the executor may still hold a lease.</param>
-internal sealed record LinkEnded(NodeGone? Gone);
+/// <param name="NodeGoneMessage">The message to forward to the partitions. Null if the executor may still hold a lease.</param>
+internal sealed record LinkEnded(NodeGone? NodeGoneMessage);
 
 /// <summary>
 /// Partition to link: orders for its executor. They are dropped if the link is down or if they predate this session's
@@ -26,7 +26,7 @@ internal sealed record SendOrders(long Session, ImmutableArray<Order> Orders);
 internal sealed record NodeReady(
     NodeInfo Node,
     IActorRef Link,
-    ImmutableArray<LedgerEntry> Entries,
+    ImmutableArray<LedgerEntry> LedgerEntries,
     long PreviousTerm,
     long Session,
     ImmutableArray<Incarnation> Predecessors
@@ -40,37 +40,37 @@ internal sealed record NodeReady(
 }
 
 /// <summary>To partitions: plan nothing more on this process. Armed attempts stay armed.</summary>
-/// <param name="Removed">True if it is no longer a member, false if it is only unreachable.</param>
-internal sealed record NodeUnavailable(Incarnation On, bool Removed = false);
+/// <param name="IsRemoved">True if it is no longer a member, false if it is only unreachable.</param>
+internal sealed record NodeUnavailable(Incarnation Process, bool IsRemoved = false);
 
 /// <summary>To partitions: the node is about to leave, so its armed attempts move to other nodes.</summary>
-internal sealed record NodeLeaving(Incarnation On);
+internal sealed record NodeLeaving(Incarnation Process);
 
 /// <summary>
 /// To partitions: the node is gone and its last lease has expired, so its armed attempts can no longer start.
 /// </summary>
-/// <param name="StoppedBy">The node started nothing after this time, by its own clock. If null, it may have started
+/// <param name="StoppedNoLaterThan">The node started nothing after this time, by its own clock. If null, it may have started
 /// attempts until now.</param>
-internal sealed record NodeGone(Incarnation On, DateTimeOffset? StoppedBy = null)
+internal sealed record NodeGone(Incarnation Process, DateTimeOffset? StoppedNoLaterThan = null)
 {
     /// <summary>
     /// For a node that may still start its armed attempts whenever they are due. Only that node can report what it ran.
     /// </summary>
-    public static NodeGone Unfenced(Incarnation on) => new(on, DateTimeOffset.MaxValue);
+    public static NodeGone CreateUnfenced(Incarnation on) => new(on, DateTimeOffset.MaxValue);
 }
 
 /// <summary>To partitions: these executors are members; any other that an open attempt names is gone.</summary>
 internal sealed record NodesKnown(ImmutableHashSet<Incarnation> Members)
 {
     /// <summary>Determines whose attempts may be reassigned to another node. If null, all may.</summary>
-    public MemberList? List { get; init; }
+    public MemberList? MembershipTable { get; init; }
 }
 
 /// <summary>To a partition that has started: the cluster's executors, whose ledgers have been requested.</summary>
 internal sealed record NodesAwaited(ImmutableHashSet<Incarnation> Processes);
 
 /// <summary>Link to partition: an executor's reports about the partition's jobs.</summary>
-internal sealed record NodeReports(Incarnation On, ImmutableArray<Report> Reports);
+internal sealed record NodeReports(Incarnation Process, ImmutableArray<Report> Reports);
 
 /// <summary>Scheduler to partitions, once per cluster start: <c>@reboot</c> jobs are due.</summary>
 internal sealed record ClusterStarted;
@@ -78,7 +78,7 @@ internal sealed record ClusterStarted;
 /// <summary>Partition to scheduler: it has recovered, fenced its journal, and needs the executors' state.</summary>
 internal sealed record PartitionUp(int Index)
 {
-    public ImmutableDictionary<JobId, ImmutableArray<JobId>> Parents { get; init; } =
+    public ImmutableDictionary<JobId, ImmutableArray<JobId>> ParentsByJob { get; init; } =
         ImmutableDictionary<JobId, ImmutableArray<JobId>>.Empty;
 }
 
@@ -89,19 +89,19 @@ internal sealed record PartitionUp(int Index)
 internal sealed record PartitionDown(int Index);
 
 /// <summary>A client's command, routed from the scheduler to a partition.</summary>
-/// <param name="Reservation">The number for the <see cref="ParentsSaved"/> that must follow, or 0 if none is
+/// <param name="ReservationNumber">The number for the <see cref="ParentsSaved"/> that must follow, or 0 if none is
 /// required.</param>
-internal sealed record RoutedCommand(JobCommand Command, IActorRef Asker, long Reservation = 0);
+internal sealed record RoutedCommand(JobCommand Command, IActorRef ReplyTo, long ReservationNumber = 0);
 
 /// <summary>
 /// Pause actor to partitions: the current rules. Answered by <see cref="PausesApplied"/> once they apply to every job
 /// and no revocation is pending.
 /// </summary>
-internal sealed record ApplyPauses(PauseRules Rules, IActorRef Asker);
+internal sealed record ApplyPauses(PauseRules Rules, IActorRef ReplyTo);
 
 /// <summary>Partition to the pause actor.</summary>
-/// <param name="Unreached">Nodes that did not confirm the revocations in time.</param>
-internal sealed record PausesApplied(int Index, long Version, IReadOnlyList<string> Unreached);
+/// <param name="UnresponsiveNodes">Nodes that did not confirm the revocations in time.</param>
+internal sealed record PausesApplied(int PartitionIndex, long Version, IReadOnlyList<string> UnresponsiveNodes);
 
 /// <summary>Partition to scheduler: it has jobs that are placed by load, and needs <see cref="NodeLoads"/>.</summary>
 internal sealed record LoadsWanted;
@@ -112,10 +112,15 @@ internal sealed record NodeLoads(ImmutableArray<NodeView> Nodes);
 /// <summary>
 /// Partition to scheduler: the slot usage of changed jobs. Sent only if there are concurrency limits.
 /// </summary>
-/// <param name="Began">For a full report, the journal sequence number at which the partition started. Null for an
+/// <param name="StartSequenceNr">For a full report, the journal sequence number at which the partition started. Null for an
 /// incremental one.</param>
 /// <param name="LastAppliedGrant">The last grant that the partition has applied.</param>
-internal sealed record SlotsReported(int Index, long? Began, long LastAppliedGrant, ImmutableArray<JobSlots> Jobs)
+internal sealed record SlotsReported(
+    int PartitionIndex,
+    long? StartSequenceNr,
+    long LastAppliedGrant,
+    ImmutableArray<JobSlots> Jobs
+)
 {
     /// <summary>The limits that the partition used to count slots, compared by reference.</summary>
     public SlotLimits? Limits { get; init; }
@@ -129,9 +134,9 @@ internal sealed record LimitsChanged(SlotLimits Limits);
 
 /// <summary>Scheduler to partition: these attempts have been granted a slot. Answered by
 /// <see cref="SlotsReported"/>.</summary>
-/// <param name="Began">As the partition last reported it. If it has restarted since, the slots may have gone to other
+/// <param name="StartSequenceNr">As the partition last reported it. If it has restarted since, the slots may have gone to other
 /// attempts.</param>
-internal sealed record SlotsGranted(long Began, long Number, ImmutableArray<AttemptId> Attempts);
+internal sealed record SlotsGranted(long StartSequenceNr, long LastGrantNumber, ImmutableArray<AttemptId> Attempts);
 
 /// <summary>Partition to scheduler, with each heartbeat: its journal statistics.</summary>
-internal sealed record JournalReported(int Index, JournalView Journal);
+internal sealed record JournalReported(int PartitionIndex, JournalView Journal);

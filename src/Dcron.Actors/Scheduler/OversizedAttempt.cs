@@ -12,7 +12,7 @@ internal static class OversizedAttempt
     /// <summary>Short labels are kept, because an executor's allow-list may ask for them.</summary>
     private const int MaxLabelLength = 256;
 
-    public static ArmedAttempt Replace(ArmedAttempt attempt, int bytes) =>
+    public static ArmedAttempt CreateFailingSubstitute(ArmedAttempt attempt, int bytes) =>
         attempt with
         {
             Work = new ForeignWork

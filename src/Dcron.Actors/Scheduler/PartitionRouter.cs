@@ -6,17 +6,18 @@ namespace Dcron.Actors.Scheduler;
 internal sealed class PartitionRouter
 {
     /// <summary>The partitions by index. Empty until the term has begun.</summary>
-    public IReadOnlyList<IActorRef> All { get; private set; } = [];
+    public IReadOnlyList<IActorRef> Partitions { get; private set; } = [];
 
-    public int Count => All.Count;
+    public int Count => Partitions.Count;
 
-    public void Start(int count, Func<int, IActorRef> start) => All = [.. Enumerable.Range(0, count).Select(start)];
+    public void Start(int count, Func<int, IActorRef> start) =>
+        Partitions = [.. Enumerable.Range(0, count).Select(start)];
 
-    public void Route(JobId job, object message) => All[job.PartitionOf(Count)].Tell(message);
+    public void Route(JobId job, object message) => Partitions[job.GetPartition(Count)].Tell(message);
 
     public void TellAll(object message)
     {
-        foreach (var partition in All)
+        foreach (var partition in Partitions)
             partition.Tell(message);
     }
 }

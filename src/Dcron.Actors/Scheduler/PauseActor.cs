@@ -16,10 +16,10 @@ internal sealed class PauseActor(
     IActorRef scheduler,
     IReadOnlyList<IActorRef> partitions,
     TimeProvider clock
-) : ClusterStateActor("pauses", term, clock, factsFrom: scheduler)
+) : ClusterStateActor("pauses", term, clock, schedulerFactsSource: scheduler)
 {
     /// <summary>The scheduler's status message carries all pauses, and needs room for its other fields.</summary>
-    private const int MaxBytes = MessageSize.MaxBytes - MessageSize.BatchBytes;
+    private const int MaxTotalRuleBytes = MessageSize.MaxBytes - MessageSize.TargetBatchBytes;
 
     private readonly IActorRef scheduler = scheduler;
     private readonly Acknowledgements acknowledgements = new(partitions.Count);
@@ -31,11 +31,11 @@ internal sealed class PauseActor(
             term =>
                 Props
                     .Create(() => new PauseActor(term.Number, term.Scheduler, term.Partitions, term.Clock))
-                    .Supervised(),
+                    .WithBackoffSupervisor(),
             message => message is SetPause or LiftPause or ReadBackup { Part: BackupPart.Pauses } or PartitionUp
         );
 
-    protected override bool Recover(object entry)
+    protected override bool TryApplyStoredEntry(object entry)
     {
         if (entry is not PauseRules recorded)
             return false;
@@ -45,14 +45,14 @@ internal sealed class PauseActor(
 
     protected override void OnTermEntered()
     {
-        SaveState(rules);
+        SaveStateSnapshot(rules);
         // The initial pause is persisted before the partitions receive any rules. The scheduler gets the answer.
         if (Facts.InitialPause is not { } asked)
-            SendToAllPartitions();
-        else if (rules.Find(PauseRule.AllJobs) is { Until: null } existing)
+            SendRulesToAllPartitions();
+        else if (rules.Find(PauseRule.AllJobsRuleId) is { Until: null } existing)
             AnswerWhenApplied(scheduler, JobChange.None, existing);
         else
-            Set(asked, scheduler);
+            HandleSetPause(asked, scheduler);
     }
 
     protected override bool TryHandleMessage(object message)
@@ -60,32 +60,32 @@ internal sealed class PauseActor(
         switch (message)
         {
             case SetPause m:
-                Set(m, Sender);
+                HandleSetPause(m, Sender);
                 return true;
             case LiftPause m:
-                Lift(m);
+                HandleLiftPause(m);
                 return true;
             case ReadBackup:
                 Sender.Tell(new BackupPage { Pauses = rules.Rules });
                 return true;
             case PausesApplied m:
-                acknowledgements.Acknowledge(m.Index, m.Version, m.Unreached);
+                acknowledgements.Acknowledge(m.PartitionIndex, m.Version, m.UnresponsiveNodes);
                 SetTimer();
                 return true;
             case PartitionUp m:
-                acknowledgements.RequestFrom(m.Index);
-                SendDueMessages();
+                acknowledgements.RequestFromPartition(m.Index);
+                SendUnacknowledgedRules();
                 return true;
             case Wake:
-                LiftExpired();
-                SendDueMessages();
+                LiftExpiredPause();
+                SendUnacknowledgedRules();
                 return true;
             default:
                 return false;
         }
     }
 
-    private void Set(SetPause asked, IActorRef asker)
+    private void HandleSetPause(SetPause asked, IActorRef asker)
     {
         var known = rules.Find(PauseRule.GetId(asked.Label));
         var at = asked.At ?? known?.At ?? Clock.Now();
@@ -95,20 +95,22 @@ internal sealed class PauseActor(
         };
         if (rule == known)
             AnswerWhenApplied(asker, JobChange.None, rule);
-        else if (!Fits(rule))
+        else if (!FitsSizeLimit(rule))
             asker.Tell(
-                new JobReply.Refused($"Label pauses would exceed {MaxBytes} bytes in total. Resume some of them first.")
+                new JobReply.Refused(
+                    $"Label pauses would exceed {MaxTotalRuleBytes} bytes in total. Resume some of them first."
+                )
             );
         else
             PersistChange(rules.With(rule), asker, known is null ? JobChange.Created : JobChange.Updated, rule);
     }
 
     // The pause of all jobs is the emergency stop, so it is never refused.
-    private bool Fits(PauseRule rule) =>
+    private bool FitsSizeLimit(PauseRule rule) =>
         rule.Label is null
-        || MessageSize.OfMessage(rules.With(rule)) <= Math.Max(MaxBytes, MessageSize.OfMessage(rules));
+        || MessageSize.OfMessage(rules.With(rule)) <= Math.Max(MaxTotalRuleBytes, MessageSize.OfMessage(rules));
 
-    private void Lift(LiftPause asked)
+    private void HandleLiftPause(LiftPause asked)
     {
         if (rules.Find(asked.Id) is { } rule)
             PersistChange(rules.Without(asked.Id), Sender, JobChange.Deleted, rule);
@@ -116,7 +118,7 @@ internal sealed class PauseActor(
             AnswerWhenApplied(Sender, JobChange.None, rule: null);
     }
 
-    private void LiftExpired()
+    private void LiftExpiredPause()
     {
         var now = Clock.Now();
         if (rules.Rules.FirstOrDefault(r => r.Until <= now) is { } expired)
@@ -133,21 +135,21 @@ internal sealed class PauseActor(
     // Wait even without a change: this may retry a request whose revocations are unconfirmed.
     private void AnswerWhenApplied(IActorRef asker, JobChange change, PauseRule? rule)
     {
-        SendToAllPartitions();
+        SendRulesToAllPartitions();
         acknowledgements.WhenAllAcknowledged(unreached => asker.Tell(new PauseAnswer(change, rule, unreached)));
     }
 
-    private void SendToAllPartitions()
+    private void SendRulesToAllPartitions()
     {
         var current = rules.Rules;
         scheduler.Tell(new StatusPart(Feature.Name, status => status with { Pauses = current }));
-        acknowledgements.RequestFromAll(rules.Version);
-        SendDueMessages();
+        acknowledgements.RequestFromAllPartitions(rules.Version);
+        SendUnacknowledgedRules();
     }
 
-    private void SendDueMessages()
+    private void SendUnacknowledgedRules()
     {
-        foreach (var partition in acknowledgements.TakeDue(Clock.Now()))
+        foreach (var partition in acknowledgements.TakePartitionsDueForSend(Clock.Now()))
             partitions[partition].Tell(new ApplyPauses(rules, Self));
         SetTimer();
     }

@@ -17,10 +17,10 @@ internal sealed class RetentionReview(IReadOnlyList<IActorRef> partitions, ICanT
 {
     private const int MinutesPerDay = 24 * 60;
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1),
-        IdleAfter = TimeSpan.FromHours(1);
+        JobIdleThreshold = TimeSpan.FromHours(1);
 
     private readonly WakeTimer timer = new(clock, Context.Self);
-    private DateTimeOffset reviewedAt = clock.Now();
+    private DateTimeOffset lastReviewAt = clock.Now();
 
     public static SchedulerFeature Feature { get; } = new("retention", term =>
         {
@@ -31,20 +31,20 @@ internal sealed class RetentionReview(IReadOnlyList<IActorRef> partitions, ICanT
     /// <summary>
     /// Whether the job's review falls in (after, through]. A hash of the name spreads the daily reviews over the day.
     /// </summary>
-    internal static bool IsDue(JobState job, DateTimeOffset after, DateTimeOffset through)
+    internal static bool IsReviewDue(JobState job, DateTimeOffset after, DateTimeOffset through)
     {
         if (job.Deleted || job.Last.IsEmpty)
             return false;
         if (job.UpdatedAt > after && job.Revision > 1)
             return true;
-        if (through - job.Last[0].At < IdleAfter)
+        if (through - job.Last[0].At < JobIdleThreshold)
             return false;
 
         var offset = TimeSpan.FromMinutes((long)(StableHash.Compute(job.Name.Value) % MinutesPerDay));
         return (after + offset).UtcDateTime.Date != (through + offset).UtcDateTime.Date;
     }
 
-    protected override void PreStart() => timer.WakeAt(reviewedAt + Interval);
+    protected override void PreStart() => timer.WakeAt(lastReviewAt + Interval);
 
     protected override void PostStop() => timer.Dispose();
 
@@ -53,7 +53,7 @@ internal sealed class RetentionReview(IReadOnlyList<IActorRef> partitions, ICanT
         switch (message)
         {
             case Wake:
-                Review();
+                QueryJobsToTrim();
                 break;
             case TrimJobs { Jobs.Count: > 0 } m:
                 history.Tell(m, Self);
@@ -66,23 +66,23 @@ internal sealed class RetentionReview(IReadOnlyList<IActorRef> partitions, ICanT
         }
     }
 
-    private void Review()
+    private void QueryJobsToTrim()
     {
-        var after = reviewedAt;
+        var after = lastReviewAt;
         var through = clock.Now();
         if (through.HasReached(after + Interval, Interval))
         {
-            reviewedAt = through;
+            lastReviewAt = through;
             foreach (var partition in partitions)
                 partition.Tell(new PartitionQuery(Select, Self));
         }
 
-        timer.WakeAt(reviewedAt + Interval);
+        timer.WakeAt(lastReviewAt + Interval);
 
         TrimJobs Select(Partition partition, DateTimeOffset now) =>
             new(
                 partition
-                    .Jobs.Unsteady.Where(job => IsDue(job, after, through))
+                    .Jobs.SlowPathJobs.Where(job => IsReviewDue(job, after, through))
                     .ToDictionary(job => job.Name, job => job.Definition.History)
             );
     }

@@ -21,7 +21,7 @@ internal sealed class RollbackRecovery(DcronSettings settings, ILoggingAdapter l
         // If another node has scheduled since, the cluster is in use again, and a late failover must not pause it.
         if (notice.Paused && terms.All(term => term.At <= notice.At || term.Node == settings.NodeName))
         {
-            var reason = $"the store was restored at {Instants.Text(notice.At)}";
+            var reason = $"the store was restored at {Instants.Format(notice.At)}";
             InitialPause = new SetPause(null, reason, By: "store recovery", Until: null) { ByAdministrator = true };
         }
 
@@ -31,7 +31,7 @@ internal sealed class RollbackRecovery(DcronSettings settings, ILoggingAdapter l
         var rollback = StoreRollback.Create(Instants.Earlier(notice.At, now), settings.ArmAhead);
         log.Warning(
             "The store was rolled back. At-most-once jobs skip their unrecorded due times through {0}; use 'dcron job backfill' to run them.",
-            Instants.Text(rollback.Through)
+            Instants.Format(rollback.Through)
         );
         return rollback;
     }

@@ -32,15 +32,15 @@ internal sealed class SchedulerActor : UntypedPersistentActor
 
     private readonly SchedulerState state = new();
     private readonly PartitionRouter partitions = new();
-    private readonly ClusterStart start = new();
-    private readonly LoadWatch loads = new();
+    private readonly ClusterStartDetector clusterStartDetector = new();
+    private readonly LoadPollSchedule nodeLoadPolling = new();
     private readonly DependencyState dependencies;
-    private readonly JobCommandRouter commands;
+    private readonly JobCommandRouter commandRouter;
     private readonly ExecutorLinks executors;
     private readonly SlotAllocator slots;
-    private readonly RollbackRecovery rollback;
-    private readonly SortedDictionary<int, JournalView> journals = [];
-    private readonly HashSet<int> partitionsUp = [];
+    private readonly RollbackRecovery rollbackRecovery;
+    private readonly SortedDictionary<int, JournalView> journalsByPartition = [];
+    private readonly HashSet<int> runningPartitionIndexes = [];
     private bool isMembershipVerified;
     private TimeSpan? termWriteDuration;
     private long snapshotSequenceNr;
@@ -56,27 +56,28 @@ internal sealed class SchedulerActor : UntypedPersistentActor
         this.options = options;
         this.clock = clock;
         this.features = new FeatureRouter(features, StartFeature);
-        dependencies = new DependencyState(state.Parents);
-        commands = new JobCommandRouter(
+        dependencies = new DependencyState(state.JobParents);
+        commandRouter = new JobCommandRouter(
             Self,
             partitions,
             dependencies,
             new WaitingPuts(settings.ClientTimeout),
-            options.Formats,
+            options.FormatGate,
             PersistParentsAndRoute,
             clock
         );
         executors = new ExecutorLinks(Context, settings, state, partitions, SetTimer, clock);
-        slots = new SlotAllocator(settings.Limits, state, partitions, clock);
-        rollback = new RollbackRecovery(settings, log);
+        slots = new SlotAllocator(settings.ConcurrencyLimits, state, partitions, clock);
+        rollbackRecovery = new RollbackRecovery(settings, log);
         timer = new WakeTimer(clock, Self);
     }
 
     public override string PersistenceId => "scheduler";
 
-    private DateTimeOffset TermStartedAt => state.Terms[^1].At;
+    private DateTimeOffset TermStartedAt => state.RecentTerms[^1].At;
 
-    private SchedulerFacts Facts => new(executors.MembershipTable, executors.Registry, rollback.InitialPause);
+    private SchedulerFacts FactsForFeatures =>
+        new(executors.MembershipTable, executors.Registry, rollbackRecovery.InitialPause);
 
     protected override void PostStop()
     {
@@ -135,11 +136,11 @@ internal sealed class SchedulerActor : UntypedPersistentActor
     private void BeginTerm()
     {
         // A process that has seen an earlier term shows that this is a failover, not a cluster start.
-        Directory.Tell(new AskTerm());
+        NodeDirectoryActor.Tell(new AskTerm());
         var now = clock.Now();
-        if (state.Partitions == 0)
-            Persist(new ClusterCreated(settings.Partitions, now), e => state.Apply(e));
-        var lastRollback = rollback.ReadRollback(state.Terms, now);
+        if (state.PartitionCount == 0)
+            Persist(new ClusterCreated(settings.PartitionCount, now), e => state.Apply(e));
+        var lastRollback = rollbackRecovery.ReadRollback(state.RecentTerms, now);
         Persist(new TermBegan(state.Term + 1, settings.NodeName, now) { Rollback = lastRollback }, e =>
         {
             state.Apply(e);
@@ -151,17 +152,17 @@ internal sealed class SchedulerActor : UntypedPersistentActor
     private void OnTermBegan()
     {
         log.Info("Term {0} began on node {1}.", state.Term, settings.NodeName);
-        if (state.Partitions != settings.Partitions)
+        if (state.PartitionCount != settings.PartitionCount)
             log.Warning(
                 "This cluster was created with {0} partitions; dcron.scheduler.partitions = {1} is ignored.",
-                state.Partitions,
-                settings.Partitions
+                state.PartitionCount,
+                settings.PartitionCount
             );
         dependencies.BeginTerm();
         slots.SubscribeToLimits(Context.System, Self);
-        partitions.Start(state.Partitions, StartPartition);
+        partitions.Start(state.PartitionCount, StartPartition);
         features.Start();
-        if (rollback.InitialPause is null)
+        if (rollbackRecovery.InitialPause is null)
             DeleteRollbackNotice();
         mediator.Tell(
             new Publish(
@@ -188,16 +189,16 @@ internal sealed class SchedulerActor : UntypedPersistentActor
         var term = state.Term;
         var ofTerm = options with
         {
-            Rollback = state.Terms[^1].Rollback,
-            StartsPaused = rollback.InitialPause is not null,
+            Rollback = state.RecentTerms[^1].Rollback,
+            StartsPaused = rollbackRecovery.InitialPause is not null,
             ReturnGraceLog = returnGraceLog,
-            ReportsSetbacks = () => features.Accepts(new JobsToEvaluate([])),
+            ShouldReportFailures = () => features.AnyFeatureAccepts(new JobsToEvaluate([])),
         };
-        var current = settings with { Limits = slots.Limits };
+        var current = settings with { ConcurrencyLimits = slots.Limits };
         var props = Props.Create(() =>
             new PartitionActor(index, term, current, ofTerm, self, history, mediator, clock)
         );
-        var partition = Context.ActorOf(props.Supervised(), $"partition-{index}");
+        var partition = Context.ActorOf(props.WithBackoffSupervisor(), $"partition-{index}");
         // The partition must know the drains before it learns of any node.
         partition.Tell(state.Drains);
         return partition;
@@ -205,16 +206,16 @@ internal sealed class SchedulerActor : UntypedPersistentActor
 
     private IActorRef StartFeature(SchedulerFeature feature) =>
         Context.ActorOf(
-            feature.Create(
+            feature.CreateProps(
                 new SchedulerTerm(
                     state.Term,
                     TermStartedAt,
                     Self,
-                    partitions.All,
+                    partitions.Partitions,
                     settings,
                     Context.System,
                     clock,
-                    options.Formats
+                    options.FormatGate
                 )
             ),
             feature.Name
@@ -225,7 +226,7 @@ internal sealed class SchedulerActor : UntypedPersistentActor
         if (isMembershipVerified)
             Dispatch(message);
         else if (message is MembershipVerified m)
-            BeginTerm(m.List);
+            BeginTerm(m.MembershipTable);
         else
             Stash.Stash();
     }
@@ -236,16 +237,16 @@ internal sealed class SchedulerActor : UntypedPersistentActor
         {
             // From clients, about jobs.
             case JobCommand.Put m:
-                commands.Put(m, Sender, mayWait: true);
+                commandRouter.HandlePut(m, Sender, mayWait: true);
                 break;
             case JobCommand.Delete m:
-                commands.SupersedeAndRoute(m, Sender);
+                commandRouter.SupersedeWaitingPutsAndRoute(m, Sender);
                 break;
-            case JobCommand.MarkSucceeded m when options.Formats is { } gate:
-                commands.AwaitFormat(m, Sender, gate);
+            case JobCommand.MarkSucceeded m when options.FormatGate is { } gate:
+                commandRouter.UpgradeStorageFormatForMark(m, Sender, gate);
                 break;
             case JobCommandRouter.MarkFormatDecided m:
-                commands.OnMarkFormatDecided(m);
+                commandRouter.OnMarkFormatDecided(m);
                 break;
             case JobCommand m:
                 partitions.Route(m.Job, new RoutedCommand(m, Sender));
@@ -260,7 +261,7 @@ internal sealed class SchedulerActor : UntypedPersistentActor
                 partitions.Route(m.Job, new PartitionQuery(m.Evaluate, Sender));
                 break;
             case ListJobs m:
-                ListAllPartitions(m);
+                ListJobsOfAllPartitions(m);
                 break;
             case ListCompleted m:
                 m.Asker.Tell(m.Answer);
@@ -272,7 +273,7 @@ internal sealed class SchedulerActor : UntypedPersistentActor
                 SubscribeProjection(m);
                 break;
             case ReadBackup { Part: BackupPart.Jobs or BackupPart.Trash } m:
-                partitions.All.ElementAtOrDefault(m.Partition)?.Tell(new PartitionQuery(m.BuildPage, Sender));
+                partitions.Partitions.ElementAtOrDefault(m.Partition)?.Tell(new PartitionQuery(m.BuildPage, Sender));
                 break;
 
             // From clients, about the cluster.
@@ -289,7 +290,7 @@ internal sealed class SchedulerActor : UntypedPersistentActor
                 Sender.Tell(new BackupPage { Drains = state.Drains.Nodes });
                 break;
             // Wait until the pauses are recovered, or the status would wrongly show none.
-            case ShowScheduler when features.AwaitsStatusOf(PauseActor.Feature):
+            case ShowScheduler when features.IsAwaitingStatusFrom(PauseActor.Feature):
                 Stash.Stash();
                 break;
             case ShowScheduler:
@@ -307,14 +308,14 @@ internal sealed class SchedulerActor : UntypedPersistentActor
                 OnPartitionDown(m);
                 break;
             case SubscribeToFacts:
-                features.Subscribe(Sender, Facts);
+                features.Subscribe(Sender, FactsForFeatures);
                 break;
             case StatusPart m:
                 features.UpdateStatus(m);
                 Stash.UnstashAll();
                 break;
             case JournalReported m:
-                journals[m.Index] = m.Journal;
+                journalsByPartition[m.PartitionIndex] = m.Journal;
                 break;
             case PauseAnswer:
                 DeleteRollbackNotice();
@@ -330,7 +331,7 @@ internal sealed class SchedulerActor : UntypedPersistentActor
                 partitions.Route(m.Parent, m);
                 break;
             case UpstreamProbe m:
-                partitions.Route(m.Next ?? m.Dependent, m);
+                partitions.Route(m.NextJobToCheck ?? m.Dependent, m);
                 break;
             case SlotsReported m:
                 slots.OnSlotsReported(m);
@@ -339,13 +340,13 @@ internal sealed class SchedulerActor : UntypedPersistentActor
                 slots.OnLimitsChanged(m);
                 break;
             case LoadsWanted:
-                loads.Enable(clock.Now());
+                nodeLoadPolling.Enable(clock.Now());
                 SetTimer();
                 break;
 
             // About nodes.
             case ClusterEvent.IMemberEvent m:
-                executors.OnMember(m);
+                executors.HandleMemberEvent(m);
                 break;
             case ClusterEvent.UnreachableMember m:
                 executors.SetReachable(m.Member, false);
@@ -354,12 +355,12 @@ internal sealed class SchedulerActor : UntypedPersistentActor
                 executors.SetReachable(m.Member, true);
                 break;
             case RegistryPersisted m:
-                executors.OnRegistry(m);
-                features.Publish(Facts);
+                executors.HandleRegistryPersisted(m);
+                features.Publish(FactsForFeatures);
                 SetTimer();
                 break;
             case LinkRouted m:
-                executors.OnRoute(m);
+                executors.HandleLinkRouted(m);
                 break;
             case NodeReady m:
                 OnNodeReady(m);
@@ -370,14 +371,14 @@ internal sealed class SchedulerActor : UntypedPersistentActor
                 break;
             case MemberList m:
                 executors.MembershipTable = m;
-                features.Publish(Facts);
+                features.Publish(FactsForFeatures);
                 break;
             case NodesShown m:
                 partitions.TellAll(new NodeLoads(m.Nodes));
                 break;
             case TermKnown m:
-                start.RecordEarlierTerm(m.Term);
-                Directory.Tell(new TermKnown(state.Term));
+                clusterStartDetector.RecordEarlierTerm(m.Term);
+                NodeDirectoryActor.Tell(new TermKnown(state.Term));
                 break;
 
             // Timers and journal events.
@@ -385,15 +386,15 @@ internal sealed class SchedulerActor : UntypedPersistentActor
                 OnWake();
                 break;
             case JobCommandRouter.FormatDecided:
-                commands.RetryPuts(mayWait: false);
+                commandRouter.RetryWaitingPuts(mayWait: false);
                 break;
             case HeartbeatPing m:
-                Sender.Tell(new HeartbeatPong(m.Index, m.Number, null));
+                Sender.Tell(new HeartbeatPong(m.TargetIndex, m.PingNumber, null));
                 slots.GrantSlots();
                 break;
             case SaveSnapshotSuccess m:
                 snapshotSequenceNr = m.Metadata.SequenceNr;
-                DeleteBefore(snapshotSequenceNr);
+                TrimJournalBefore(snapshotSequenceNr);
                 break;
             case SaveSnapshotFailure m:
                 log.Warning(m.Cause, "The scheduler's snapshot could not be saved.");
@@ -401,17 +402,17 @@ internal sealed class SchedulerActor : UntypedPersistentActor
             case DeleteMessagesSuccess or DeleteMessagesFailure or DeleteSnapshotsSuccess or DeleteSnapshotsFailure:
                 break;
             default:
-                if (!features.Forward(message))
+                if (!features.TryForward(message))
                     Unhandled(message);
                 break;
         }
     }
 
-    private ActorSelection Directory => Context.ActorSelection($"/user/{ClusterPeers.DirectoryName}");
+    private ActorSelection NodeDirectoryActor => Context.ActorSelection($"/user/{ClusterPeers.DirectoryName}");
 
-    private void ListAllPartitions(ListJobs query)
+    private void ListJobsOfAllPartitions(ListJobs query)
     {
-        var asks = partitions.All.Select(p =>
+        var asks = partitions.Partitions.Select(p =>
             p.Ask<JobsListed>(
                 reply => new PartitionQuery(query.Evaluate, reply),
                 settings.ClientTimeout,
@@ -422,22 +423,22 @@ internal sealed class SchedulerActor : UntypedPersistentActor
         _ = MergeAsync()
             .PipeTo(
                 Self,
-                success: jobs => new ListCompleted(AnswerLimit.FitForRecipient(asker, jobs, log), asker),
+                success: jobs => new ListCompleted(ResponseSizeLimiter.FitForRecipient(asker, jobs, log), asker),
                 failure: e => new ListFailed(e)
             );
 
-        async Task<JobsListed> MergeAsync() => ListedJobs.Merge(await Task.WhenAll(asks), query);
+        async Task<JobsListed> MergeAsync() => JobPageMerger.Merge(await Task.WhenAll(asks), query);
     }
 
     private void SubscribeProjection(FollowJobs follow)
     {
-        foreach (var (i, partition) in partitions.All.Index())
+        foreach (var (i, partition) in partitions.Partitions.Index())
             partition.Tell(new ProjectionSubscribed(Sender, partitions.Count, follow.Anew.Contains(i), follow.Mark));
     }
 
     private void PersistParentsAndRoute(ParentsNoted noted, RoutedCommand asked)
     {
-        if (state.Parents.Has(noted.Job, noted.Parents))
+        if (state.JobParents.ContainsAllParents(noted.Job, noted.Parents))
         {
             partitions.Route(noted.Job, asked);
             return;
@@ -447,22 +448,22 @@ internal sealed class SchedulerActor : UntypedPersistentActor
         {
             state.Apply(e);
             partitions.Route(noted.Job, asked);
-            if (state.Parents.IsSaveDue)
-                Save();
+            if (state.JobParents.IsSnapshotDue)
+                SaveStateSnapshot();
         });
     }
 
     private void DeleteRollbackNotice()
     {
-        rollback.ClearInitialPause();
-        features.Publish(Facts);
-        rollback.DeleteNotice();
+        rollbackRecovery.ClearInitialPause();
+        features.Publish(FactsForFeatures);
+        rollbackRecovery.DeleteNotice();
     }
 
     private void ApplyDrainDecision(DrainRules.Decision decision)
     {
         var asker = Sender;
-        if (decision.Next is not { } next)
+        if (decision.NewDrains is not { } next)
         {
             asker.Tell(decision.Answer);
             return;
@@ -480,7 +481,7 @@ internal sealed class SchedulerActor : UntypedPersistentActor
                     node
                 );
             partitions.TellAll(drains);
-            foreach (var directory in new ClusterPeers(Context.System).Directories())
+            foreach (var directory in new ClusterPeers(Context.System).GetNodeDirectories())
                 directory.Tell(drains, Self);
             asker.Tell(decision.Answer);
         });
@@ -488,26 +489,26 @@ internal sealed class SchedulerActor : UntypedPersistentActor
 
     private void OnPartitionUp(PartitionUp up)
     {
-        var partition = partitions.All[up.Index];
-        partitionsUp.Add(up.Index);
+        var partition = partitions.Partitions[up.Index];
+        runningPartitionIndexes.Add(up.Index);
         partition.Tell(new LimitsChanged(slots.Limits));
         partition.Tell(state.Drains);
         if (dependencies.HandlePartitionUp(up, partitions.Count))
-            Save();
+            SaveStateSnapshot();
         dependencies.PublishChanges(partitions);
-        if (dependencies.All is { } known)
+        if (dependencies.AllDependents is { } known)
             partition.Tell(known);
         if (dependencies.IsComplete)
-            commands.RetryPuts(mayWait: true);
+            commandRouter.RetryWaitingPuts(mayWait: true);
         executors.OnPartitionUp(up);
-        features.Forward(up);
+        features.TryForward(up);
         executors.SendNodesKnownIfDue(partition);
         CheckClusterStart();
     }
 
     private void OnPartitionDown(PartitionDown down)
     {
-        partitionsUp.Remove(down.Index);
+        runningPartitionIndexes.Remove(down.Index);
         log.Warning(
             "Partition {0} cannot write to the journal. "
                 + "Armed attempts still run, but its jobs are otherwise stalled until the journal is available.",
@@ -519,15 +520,18 @@ internal sealed class SchedulerActor : UntypedPersistentActor
     {
         // An executor that reconnects in this term reports this term, which proves no earlier one.
         if (ready.PreviousTerm < state.Term)
-            start.RecordEarlierTerm(ready.PreviousTerm);
-        executors.RecordReady(ready.Node.Incarnation);
-        start.RecordNodeUp();
+            clusterStartDetector.RecordEarlierTerm(ready.PreviousTerm);
+        executors.RecordExecutorReady(ready.Node.Incarnation);
+        clusterStartDetector.RecordNodeUp();
         CheckClusterStart();
     }
 
     private void CheckClusterStart()
     {
-        start.ScheduleIfReady(allPartitions: partitionsUp.Count == partitions.Count, clock.Now());
+        clusterStartDetector.ScheduleDecisionIfReady(
+            allPartitions: runningPartitionIndexes.Count == partitions.Count,
+            clock.Now()
+        );
         SetTimer();
     }
 
@@ -535,22 +539,25 @@ internal sealed class SchedulerActor : UntypedPersistentActor
     {
         var now = clock.Now();
         executors.ReportExpiredLeases(now);
-        if (start.TakeDue(now, awaitsJobs: !settings.FirstStartLoaded.IsCompleted))
+        if (clusterStartDetector.TryDetectClusterStart(now, awaitsJobs: !settings.FirstStartCrontabLoaded.IsCompleted))
             partitions.TellAll(new ClusterStarted());
-        if (loads.TakeDue(now))
-            Directory.Tell(new AskNodes());
+        if (nodeLoadPolling.TryBeginPoll(now))
+            NodeDirectoryActor.Tell(new AskNodes());
         SetTimer();
     }
 
-    private void SetTimer() => timer.WakeAt(Instants.Earliest(executors.NextLeaseExpiry, start.Next, loads.Next));
+    private void SetTimer() =>
+        timer.WakeAt(
+            Instants.Earliest(executors.NextLeaseExpiry, clusterStartDetector.DecideAt, nodeLoadPolling.NextPollAt)
+        );
 
-    private void Save()
+    private void SaveStateSnapshot()
     {
-        state.Parents.KeepOnly(dependencies.Parents);
+        state.JobParents.RemoveObsolete(dependencies.ParentsByJob);
         SaveSnapshot(state.Snapshot);
     }
 
-    private void DeleteBefore(long saved)
+    private void TrimJournalBefore(long saved)
     {
         DeleteMessages(saved - 1);
         DeleteSnapshots(new SnapshotSelectionCriteria(saved - 1));
@@ -559,17 +566,17 @@ internal sealed class SchedulerActor : UntypedPersistentActor
     private SchedulerShown BuildStatus()
     {
         var address = ClusterMembers.AddressOf(cluster.SelfAddress);
-        return features.AddStatus(
+        return features.AddFeatureStatuses(
             new SchedulerShown(
                 settings.NodeName,
                 address,
                 state.Term,
                 TermStartedAt,
                 partitions.Count,
-                partitions.Count - partitionsUp.Count
+                partitions.Count - runningPartitionIndexes.Count
             )
             {
-                Terms = state.Terms,
+                Terms = state.RecentTerms,
                 Members = executors.MembershipTable,
                 // Not null, which means a release without stall detection. Empty is correct until the monitor's first
                 // report: no stall can be old enough yet.
@@ -577,7 +584,7 @@ internal sealed class SchedulerActor : UntypedPersistentActor
                 Journals =
                 [
                     new JournalView(PersistenceId, LastSequenceNr, snapshotSequenceNr, termWriteDuration),
-                    .. journals.Values,
+                    .. journalsByPartition.Values,
                 ],
             }
         );

@@ -13,17 +13,17 @@ namespace Dcron.Actors.Scheduler;
 /// </summary>
 internal sealed class SchedulerHeartbeat : UntypedActor
 {
-    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(1);
 
     private readonly long term;
     private readonly string node;
-    private readonly IReadOnlyList<IActorRef> targets;
-    private readonly Func<IReadOnlyList<ICanTell>> watchdogs;
+    private readonly IReadOnlyList<IActorRef> pingTargets;
+    private readonly Func<IReadOnlyList<ICanTell>> getWatchdogs;
     private readonly TimeProvider clock;
-    private readonly ITimer everySecond;
-    private readonly long[] lastAnswered;
-    private readonly ExpectedDue?[] expected;
-    private long number;
+    private readonly ITimer heartbeatTimer;
+    private readonly long[] lastAnsweredPingByTarget;
+    private readonly ExpectedDue?[] nextDueTimeByTarget;
+    private long lastPingNumber;
 
     /// <param name="partitions">In order of their index.</param>
     public SchedulerHeartbeat(
@@ -37,18 +37,23 @@ internal sealed class SchedulerHeartbeat : UntypedActor
     {
         this.term = term;
         this.node = node;
-        this.watchdogs = watchdogs;
+        this.getWatchdogs = watchdogs;
         this.clock = clock;
-        targets = [.. partitions, scheduler];
-        lastAnswered = new long[targets.Count];
-        expected = new ExpectedDue?[targets.Count];
+        pingTargets = [.. partitions, scheduler];
+        lastAnsweredPingByTarget = new long[pingTargets.Count];
+        nextDueTimeByTarget = new ExpectedDue?[pingTargets.Count];
         var self = Self;
-        everySecond = clock.CreateTimer(_ => self.Tell(Beat.Instance, ActorRefs.NoSender), null, TimeSpan.Zero, Second);
+        heartbeatTimer = clock.CreateTimer(
+            _ => self.Tell(Beat.Instance, ActorRefs.NoSender),
+            null,
+            TimeSpan.Zero,
+            HeartbeatInterval
+        );
     }
 
     public static SchedulerFeature Feature { get; } = new("beats", term =>
         {
-            Func<IReadOnlyList<ICanTell>> watchdogs = new ClusterPeers(term.System).Watchdogs;
+            Func<IReadOnlyList<ICanTell>> watchdogs = new ClusterPeers(term.System).GetWatchdogs;
             return Props.Create(() =>
                 new SchedulerHeartbeat(
                     term.Number,
@@ -61,18 +66,21 @@ internal sealed class SchedulerHeartbeat : UntypedActor
             );
         });
 
-    protected override void PostStop() => everySecond.Dispose();
+    protected override void PostStop() => heartbeatTimer.Dispose();
 
     protected override void OnReceive(object message)
     {
         switch (message)
         {
             case Beat:
-                SendBeat();
+                SendHeartbeatAndPings();
                 break;
             case HeartbeatPong m:
-                lastAnswered[m.Index] = Math.Max(lastAnswered[m.Index], m.Number);
-                expected[m.Index] = m.Expected;
+                lastAnsweredPingByTarget[m.TargetIndex] = Math.Max(
+                    lastAnsweredPingByTarget[m.TargetIndex],
+                    m.PingNumber
+                );
+                nextDueTimeByTarget[m.TargetIndex] = m.NextDueTime;
                 break;
             default:
                 Unhandled(message);
@@ -80,23 +88,29 @@ internal sealed class SchedulerHeartbeat : UntypedActor
         }
     }
 
-    private void SendBeat()
+    private void SendHeartbeatAndPings()
     {
         var silent = Enumerable
-            .Range(0, targets.Count)
-            .Where(i => number - lastAnswered[i] > WatchdogActor.HeartbeatTimeout.TotalSeconds)
-            .Select(NameOf);
-        var beat = new SchedulerBeat(term, node, clock.Now(), [.. silent], [.. expected.OfType<ExpectedDue>()]);
+            .Range(0, pingTargets.Count)
+            .Where(i => lastPingNumber - lastAnsweredPingByTarget[i] > WatchdogActor.HeartbeatTimeout.TotalSeconds)
+            .Select(GetTargetName);
+        var beat = new SchedulerBeat(
+            term,
+            node,
+            clock.Now(),
+            [.. silent],
+            [.. nextDueTimeByTarget.OfType<ExpectedDue>()]
+        );
         // Send no heartbeat if the scheduler itself is stuck, or the watchdogs would consider it healthy.
-        if (!beat.Silent.Contains(NameOf(targets.Count - 1)))
-            foreach (var watchdog in watchdogs())
+        if (!beat.Silent.Contains(GetTargetName(pingTargets.Count - 1)))
+            foreach (var watchdog in getWatchdogs())
                 watchdog.Tell(beat, Self);
-        number++;
-        for (var i = 0; i < targets.Count; i++)
-            targets[i].Tell(new HeartbeatPing(i, number));
+        lastPingNumber++;
+        for (var i = 0; i < pingTargets.Count; i++)
+            pingTargets[i].Tell(new HeartbeatPing(i, lastPingNumber));
     }
 
-    private string NameOf(int index) => index == targets.Count - 1 ? "scheduler" : $"partition {index}";
+    private string GetTargetName(int index) => index == pingTargets.Count - 1 ? "scheduler" : $"partition {index}";
 
     private sealed class Beat : INotInfluenceReceiveTimeout
     {
@@ -106,7 +120,7 @@ internal sealed class SchedulerHeartbeat : UntypedActor
 
 /// <summary>The scheduler or a partition answers with <see cref="HeartbeatPong"/> only if it processes messages and its
 /// journal accepts writes.</summary>
-internal sealed record HeartbeatPing(int Index, long Number);
+internal sealed record HeartbeatPing(int TargetIndex, long PingNumber);
 
-/// <param name="Expected">Null unless the partition has a due time soon.</param>
-internal sealed record HeartbeatPong(int Index, long Number, ExpectedDue? Expected);
+/// <param name="NextDueTime">Null unless the partition has a due time soon.</param>
+internal sealed record HeartbeatPong(int TargetIndex, long PingNumber, ExpectedDue? NextDueTime);

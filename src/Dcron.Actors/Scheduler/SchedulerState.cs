@@ -6,33 +6,33 @@ namespace Dcron.Actors.Scheduler;
 internal sealed class SchedulerState
 {
     /// <summary>0 for a new cluster.</summary>
-    public int Partitions { get; private set; }
+    public int PartitionCount { get; private set; }
 
     /// <summary>Oldest first.</summary>
-    public ImmutableArray<TermBegan> Terms { get; private set; } = [];
+    public ImmutableArray<TermBegan> RecentTerms { get; private set; } = [];
 
     /// <summary>The latest term, or 0 if there has been none.</summary>
     public long Term { get; private set; }
 
     public Drains Drains { get; private set; } = Drains.None;
 
-    public NotedParents Parents { get; } = new();
+    public PersistedDependencies JobParents { get; } = new();
 
     public SchedulerSnapshot Snapshot =>
-        new(Partitions, Term, Terms[^1].Node, Terms[^1].At)
+        new(PartitionCount, Term, RecentTerms[^1].Node, RecentTerms[^1].At)
         {
-            Follows = Parents.All,
-            Terms = Terms,
+            Follows = JobParents.All,
+            Terms = RecentTerms,
             Drains = Drains,
         };
 
     public void Recover(SchedulerSnapshot snapshot)
     {
-        Partitions = snapshot.Partitions;
+        PartitionCount = snapshot.Partitions;
         Term = snapshot.Term;
-        Terms = snapshot.Terms;
+        RecentTerms = snapshot.Terms;
         Drains = snapshot.Drains;
-        Parents.Recover(snapshot.Follows);
+        JobParents.Recover(snapshot.Follows);
     }
 
     /// <summary>Applies a journal entry, during recovery or live. Returns false for an unknown type.</summary>
@@ -41,17 +41,17 @@ internal sealed class SchedulerState
         switch (entry)
         {
             case ClusterCreated e:
-                Partitions = e.Partitions;
+                PartitionCount = e.Partitions;
                 return true;
             case TermBegan e:
                 Term = e.Term;
-                Terms = [.. Terms.TakeLast(SchedulerSnapshot.MaxTerms - 1), e];
+                RecentTerms = [.. RecentTerms.TakeLast(SchedulerSnapshot.MaxTerms - 1), e];
                 return true;
             case Drains e:
                 Drains = e;
                 return true;
             case ParentsNoted e:
-                Parents.Add(e);
+                JobParents.Add(e);
                 return true;
             default:
                 return false;

@@ -15,18 +15,18 @@ internal sealed class SlotAllocator(
 {
     private readonly SlotMeters meters = new();
     private SlotGrants? grants;
-    private IDisposable? limitReloads;
+    private IDisposable? limitReloadSubscription;
 
     public SlotLimits Limits { get; private set; } = limits;
 
     // Created lazily, because the partition count is known only after recovery.
-    private SlotGrants Grants => grants ??= new SlotGrants(Limits, state.Partitions);
+    private SlotGrants Grants => grants ??= new SlotGrants(Limits, state.PartitionCount);
 
     public void SubscribeToLimits(ActorSystem system, IActorRef self)
     {
         var reloaded = ReloadedSettings.For(system).Limits;
         Limits = reloaded.Value ?? Limits;
-        limitReloads = reloaded.Subscribe(next =>
+        limitReloadSubscription = reloaded.Subscribe(next =>
         {
             if (next is not null)
                 self.Tell(new LimitsChanged(next), ActorRefs.NoSender);
@@ -56,7 +56,7 @@ internal sealed class SlotAllocator(
     public void GrantSlots()
     {
         foreach (var (partition, granted) in Grants.TakeGrants(clock.Now()))
-            partitions.All[partition].Tell(granted);
+            partitions.Partitions[partition].Tell(granted);
     }
 
     public QueueShown BuildQueueView(AskQueue asked) => Grants.BuildQueueView(asked, clock.Now());
@@ -64,6 +64,6 @@ internal sealed class SlotAllocator(
     public void Dispose()
     {
         meters.Dispose();
-        limitReloads?.Dispose();
+        limitReloadSubscription?.Dispose();
     }
 }

@@ -7,22 +7,22 @@ namespace Dcron.Actors.Scheduler;
 /// Grants concurrency slots across all partitions. The queue is rebuilt from the partitions' reports, and a grant is
 /// held until its partition has applied it.
 /// </summary>
-internal sealed class SlotGrants(SlotLimits limits, int partitions)
+internal sealed class SlotGrants(SlotLimits limits, int partitionCount)
 {
-    private readonly SlotQueue queue = new(limits, partitions);
-    private readonly Dictionary<int, long> partitionStarts = [];
+    private readonly SlotQueue queue = new(limits, partitionCount);
+    private readonly Dictionary<int, long> startSequenceNrByPartition = [];
 
     public ImmutableArray<LimitView> Limits => queue.Limits;
 
     public void ApplyReport(SlotsReported report)
     {
-        if (report.Began is { } entry)
+        if (report.StartSequenceNr is { } entry)
         {
-            partitionStarts[report.Index] = entry;
-            queue.ResetPartition(report.Index);
+            startSequenceNrByPartition[report.PartitionIndex] = entry;
+            queue.ResetPartition(report.PartitionIndex);
         }
 
-        queue.ApplyReport(report.Index, report.LastAppliedGrant, report.Jobs);
+        queue.ApplyReport(report.PartitionIndex, report.LastAppliedGrant, report.Jobs);
     }
 
     /// <summary>
@@ -30,14 +30,14 @@ internal sealed class SlotGrants(SlotLimits limits, int partitions)
     /// several is held only for a limited time.
     /// </summary>
     public IEnumerable<(int Partition, SlotsGranted Grants)> TakeGrants(DateTimeOffset now) =>
-        from grant in queue.GrantNext(now)
+        from grant in queue.GrantFreeSlots(now)
         group grant by grant.Partition into part
         select (
             part.Key,
             new SlotsGranted(
-                partitionStarts[part.Key],
+                startSequenceNrByPartition[part.Key],
                 part.Max(g => g.Number),
-                [.. part.Select(g => g.Place.Request.Attempt)]
+                [.. part.Select(g => g.Entry.Request.Attempt)]
             )
         );
 
@@ -46,6 +46,13 @@ internal sealed class SlotGrants(SlotLimits limits, int partitions)
     {
         var shown = new QueueShown(queue.Limits, []);
         var room = MessageSize.MaxBytes - MessageSize.OfMessage(shown);
-        return shown with { Waiting = MessageBudget.Take(queue.Queued(now).Take(asked.Limit), MessageSize.Of, room) };
+        return shown with
+        {
+            Waiting = MessageBudget.TakeWhileFits(
+                queue.GetQueuedExecutions(now).Take(asked.Limit),
+                MessageSize.Of,
+                room
+            ),
+        };
     }
 }

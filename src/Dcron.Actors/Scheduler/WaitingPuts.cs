@@ -9,7 +9,7 @@ internal sealed class WaitingPuts(TimeSpan timeout)
 
     public void Add(JobCommand.Put put, IActorRef asker, DateTimeOffset now)
     {
-        ForgetStale(now);
+        RemoveTimedOutRequests(now);
         puts.Add((put, asker, now));
     }
 
@@ -27,11 +27,11 @@ internal sealed class WaitingPuts(TimeSpan timeout)
 
     public IReadOnlyList<(JobCommand.Put Put, IActorRef Asker)> TakeAll(DateTimeOffset now)
     {
-        ForgetStale(now);
+        RemoveTimedOutRequests(now);
         var all = puts.Select(p => (p.Put, p.Asker)).ToList();
         puts.Clear();
         return all;
     }
 
-    private void ForgetStale(DateTimeOffset now) => puts.RemoveAll(p => now - p.At >= timeout);
+    private void RemoveTimedOutRequests(DateTimeOffset now) => puts.RemoveAll(p => now - p.At >= timeout);
 }

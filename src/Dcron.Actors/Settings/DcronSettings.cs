@@ -8,62 +8,63 @@ public sealed record DcronSettings
 {
     public required string NodeName { get; init; }
     public required TimeSpan DrainTimeout { get; init; }
-    public required int Partitions { get; init; }
+    public required int PartitionCount { get; init; }
     public required TimeSpan ArmAhead { get; init; }
-    public required TimeSpan NoNodeGrace { get; init; }
+    public required TimeSpan NoEligibleNodeGrace { get; init; }
     public required TimeSpan RevocationTimeout { get; init; }
     public required int SnapshotAfterEvents { get; init; }
-    public required TimeSpan Lease { get; init; }
-    public required int MaxRunning { get; init; }
-    public required int OutputLimit { get; init; }
+    public required TimeSpan LeaseDuration { get; init; }
+    public required int MaxRunningAttempts { get; init; }
+    public required int OutputLimitBytes { get; init; }
     public required TimeSpan HistoryMaxAge { get; init; }
-    public int HistoryPackAbove { get; init; }
+    public int HistoryCompressionThreshold { get; init; }
     public TimeSpan TrashMaxAge { get; init; } = TimeSpan.FromDays(30);
     public required TimeSpan ClientTimeout { get; init; }
     public required bool FastCrashDetection { get; init; }
-    public required TimeSpan DoubtGrace { get; init; }
-    public TimeSpan StallAfter { get; init; } = TimeSpan.FromSeconds(30);
-    public required OrphanPolicy Orphans { get; init; }
-    public TimeSpan ReturnGrace { get; init; } = TimeSpan.FromMinutes(1);
+    public required TimeSpan UnconfirmedAttemptGrace { get; init; }
+    public TimeSpan StallThreshold { get; init; } = TimeSpan.FromSeconds(30);
+    public required OrphanPolicy OrphanedCommandPolicy { get; init; }
+    public TimeSpan NodeReturnGrace { get; init; } = TimeSpan.FromMinutes(1);
 
     /// <summary>The command line that starts a shim. If empty, commands run as children of this process.</summary>
-    public ImmutableArray<string> ShimProgram { get; init; } = [];
+    public ImmutableArray<string> ShimCommandLine { get; init; } = [];
 
     /// <summary>The directory in which shims wait for the node's next process. Null without a data directory.</summary>
     public string? ShimFolder =>
-        StartsFile is null ? null : Path.GetFullPath(Path.ChangeExtension(StartsFile, "shims"));
+        StartLedgerPath is null ? null : Path.GetFullPath(Path.ChangeExtension(StartLedgerPath, "shims"));
 
     /// <summary>Holds the start ledger and shim socket while their disk is failing. Null if there is none.</summary>
-    public FallbackFolder? Fallback { get; init; }
+    public FallbackFolder? DiskFailureFallback { get; init; }
 
     /// <summary>Whether commands outlive this process, so that the scheduler must await them.</summary>
-    public bool IsAdoptionEnabled => Orphans == OrphanPolicy.Adopt && !ShimProgram.IsEmpty && StartsFile is not null;
+    public bool IsAdoptionEnabled =>
+        OrphanedCommandPolicy == OrphanPolicy.Adopt && !ShimCommandLine.IsEmpty && StartLedgerPath is not null;
 
     /// <summary>Whether the journal is on this node's disk. No job can then start elsewhere while the node is down, so
     /// its commands need no fencing.</summary>
     public bool IsOnlyScheduler { get; init; }
 
     /// <summary>Completes when this node has loaded <c>dcron.first-start.crontab</c>, or has decided not to.</summary>
-    public Task FirstStartLoaded { get; init; } = Task.CompletedTask;
+    public Task FirstStartCrontabLoaded { get; init; } = Task.CompletedTask;
 
     /// <summary>
-    /// If false, <see cref="MaxRunning"/> is the default, and work that needs no process has separate slots.
+    /// If false, <see cref="MaxRunningAttempts"/> is the default, and work that needs no process has separate slots.
     /// </summary>
     public bool MaxRunningIsConfigured { get; init; }
 
-    /// <summary>If null, a share of <see cref="MaxRunning"/> is reserved.</summary>
+    /// <summary>If null, a share of <see cref="MaxRunningAttempts"/> is reserved.</summary>
     public int? ReservedSlots { get; init; }
 
     /// <summary>The file in which the executor records started attempts. Null without a data directory.</summary>
-    public string? StartsFile { get; init; }
-    public SlotLimits Limits { get; init; } = SlotLimits.None;
-    public RunawayLimits Runaway { get; init; } = RunawayLimits.Off;
+    public string? StartLedgerPath { get; init; }
+    public SlotLimits ConcurrencyLimits { get; init; } = SlotLimits.None;
+    public RunawayLimits RunawayProtection { get; init; } = RunawayLimits.Disabled;
 
     /// <summary>Whether a membership table in the shared store lists the scheduler nodes. This node then runs the
     /// membership actor.</summary>
     public bool UsesMembershipTable { get; init; }
 
-    public bool AcceptsLinks { get; init; }
+    public bool AcceptsLinkedExecutors { get; init; }
 
     /// <summary>Records a store rollback until a scheduler has applied it. Null without a data directory.</summary>
     public RollbackFile? RollbackFile { get; init; }
@@ -75,57 +76,61 @@ public sealed record DcronSettings
     public bool HasNotifier { get; init; }
 
     /// <summary>The defaults: this assembly's commented reference.conf.</summary>
-    public static Config Reference { get; } =
+    public static Config ReferenceConfig { get; } =
         ConfigurationFactory.FromResource("Dcron.Actors.reference.conf", typeof(DcronSettings).Assembly);
 
-    /// <param name="config">The whole configuration, <see cref="Reference"/> included.</param>
-    public static DcronSettings From(Config config) =>
+    /// <param name="config">The whole configuration, <see cref="ReferenceConfig"/> included.</param>
+    public static DcronSettings FromConfig(Config config) =>
         new()
         {
             NodeName = config.GetString("dcron.node.name"),
             DrainTimeout = config.GetTimeSpan("dcron.node.drain-timeout"),
-            Partitions = config.GetInt("dcron.scheduler.partitions"),
+            PartitionCount = config.GetInt("dcron.scheduler.partitions"),
             ArmAhead = config.GetTimeSpan("dcron.scheduler.arm-ahead"),
-            NoNodeGrace = config.GetTimeSpan("dcron.scheduler.no-node-grace"),
+            NoEligibleNodeGrace = config.GetTimeSpan("dcron.scheduler.no-node-grace"),
             RevocationTimeout = config.GetTimeSpan("dcron.scheduler.revocation-timeout"),
             SnapshotAfterEvents = config.GetInt("dcron.scheduler.snapshot-after-events"),
-            Lease = config.GetTimeSpan("dcron.executor.warrant"),
-            MaxRunning = NumberOrAuto(config, "dcron.executor.max-running") ?? ExecutorCapacity.DefaultLimit,
-            MaxRunningIsConfigured = NumberOrAuto(config, "dcron.executor.max-running") is not null,
-            ReservedSlots = NumberOrAuto(config, "dcron.executor.reserved-slots"),
-            OutputLimit = (int)(config.GetByteSize("dcron.executor.output-limit") ?? 262_144),
+            LeaseDuration = config.GetTimeSpan("dcron.executor.warrant"),
+            MaxRunningAttempts = ReadIntOrNullIfAuto(config, "dcron.executor.max-running")
+                ?? ExecutorCapacity.DefaultSlotLimit,
+            MaxRunningIsConfigured = ReadIntOrNullIfAuto(config, "dcron.executor.max-running") is not null,
+            ReservedSlots = ReadIntOrNullIfAuto(config, "dcron.executor.reserved-slots"),
+            OutputLimitBytes = (int)(config.GetByteSize("dcron.executor.output-limit") ?? 262_144),
             HistoryMaxAge = config.GetTimeSpan("dcron.history.max-age"),
-            HistoryPackAbove = config.GetInt("dcron.history.pack-above"),
+            HistoryCompressionThreshold = config.GetInt("dcron.history.pack-above"),
             TrashMaxAge = config.GetTimeSpan("dcron.trash.max-age"),
             ClientTimeout = config.GetTimeSpan("dcron.client.timeout"),
-            Runaway = new RunawayLimits(
+            RunawayProtection = new RunawayLimits(
                 config.GetInt("dcron.scheduler.runaway.factor"),
                 config.GetInt("dcron.scheduler.runaway.floor")
             ),
-            Limits = new SlotLimits(config.GetInt("dcron.limits.cluster"), LabelLimits(config)),
+            ConcurrencyLimits = new SlotLimits(config.GetInt("dcron.limits.cluster"), ReadLabelLimits(config)),
             FastCrashDetection = config.GetBoolean("dcron.cluster.death-certificate"),
-            StallAfter = config.GetTimeSpan("dcron.scheduler.stall-after"),
-            DoubtGrace = config.GetTimeSpan("dcron.scheduler.doubt-grace"),
-            AcceptsLinks =
+            StallThreshold = config.GetTimeSpan("dcron.scheduler.stall-after"),
+            UnconfirmedAttemptGrace = config.GetTimeSpan("dcron.scheduler.doubt-grace"),
+            AcceptsLinkedExecutors =
                 config.GetStringList("akka.cluster.roles", []) is var roles
                 && roles.Contains(NodeRoles.Scheduler)
                 && NodeRoles.SupportsLinks(roles),
             ClusterName = config.GetString("dcron.cluster.name"),
-            Orphans = Enum.Parse<OrphanPolicy>(config.GetString("dcron.executor.orphans"), ignoreCase: true),
-            ReturnGrace = config.GetTimeSpan("dcron.executor.return-grace"),
+            OrphanedCommandPolicy = Enum.Parse<OrphanPolicy>(
+                config.GetString("dcron.executor.orphans"),
+                ignoreCase: true
+            ),
+            NodeReturnGrace = config.GetTimeSpan("dcron.executor.return-grace"),
             RollbackFile = RollbackFile.ForNode(
                 config.GetString("dcron.data-dir"),
                 config.GetString("dcron.node.name")
             ),
-            StartsFile = config.GetString("dcron.data-dir") is { Length: > 0 } folder
+            StartLedgerPath = config.GetString("dcron.data-dir") is { Length: > 0 } folder
                 ? Path.Combine(folder, $"{config.GetString("dcron.node.name")}.starts")
                 : null,
         };
 
-    private static int? NumberOrAuto(Config config, string key) =>
+    private static int? ReadIntOrNullIfAuto(Config config, string key) =>
         config.GetString(key) == "auto" ? null : config.GetInt(key);
 
-    private static ImmutableArray<(JobLabel, int)> LabelLimits(Config config)
+    private static ImmutableArray<(JobLabel, int)> ReadLabelLimits(Config config)
     {
         if (config.GetConfig("dcron.limits.labels") is not { IsEmpty: false } section)
             return [];

@@ -7,57 +7,57 @@ using System.Text;
 namespace Dcron.Actors.Telemetry;
 
 /// <summary>
-/// Emits one trace per execution on the activity source <see cref="Name"/>. The trace IDs and the sampling decision
+/// Emits one trace per execution on the activity source <see cref="ActivitySourceName"/>. The trace IDs and the sampling decision
 /// derive from the execution ID, so all nodes and terms agree on them without sending or storing anything. A span is
 /// created after it has ended.
 /// </summary>
-/// <param name="cluster">Separates the traces of clusters that have the same jobs.</param>
-/// <param name="ratio">The fraction of executions to sample, from 0 to 1.</param>
-public sealed class ExecutionTraces(string cluster, double ratio)
+/// <param name="clusterName">Separates the traces of clusters that have the same jobs.</param>
+/// <param name="samplingRatio">The fraction of executions to sample, from 0 to 1.</param>
+public sealed class ExecutionTraces(string clusterName, double samplingRatio)
 {
-    public const string Name = "Dcron";
+    public const string ActivitySourceName = "Dcron";
 
-    private const int TraceBytes = 16,
-        SpanBytes = 8,
-        SampledBits = 56;
+    private const int TraceIdBytes = 16,
+        SpanIdBytes = 8,
+        SamplingHashBits = 56;
 
-    private static readonly ActivitySource Source = new(Name);
+    private static readonly ActivitySource Source = new(ActivitySourceName);
 
     /// <summary>The W3C <c>traceparent</c> that nests the job's own spans under the attempt's <c>run</c>
     /// span.</summary>
-    internal string TraceParentOf(AttemptId attempt)
+    internal string GetTraceParent(AttemptId attempt)
     {
-        var hash = HashOf(attempt.Execution.ToString());
-        return $"00-{Convert.ToHexStringLower(hash, 0, TraceBytes)}-{GetRunSpanId(attempt)}-{(IsSampled(hash) ? "01" : "00")}";
+        var hash = ComputeIdHash(attempt.Execution.ToString());
+        return $"00-{Convert.ToHexStringLower(hash, 0, TraceIdBytes)}-{GetRunSpanId(attempt)}-{(IsSampled(hash) ? "01" : "00")}";
     }
 
     internal void EmitArmSpan(ArmedAttempt attempt, DateTimeOffset at) =>
         EmitIfSampled(attempt, new TraceSpan("arm", attempt.PlannedAt ?? at, at));
 
     internal void EmitStartSpan(ArmedAttempt attempt, DateTimeOffset at) =>
-        EmitIfSampled(attempt, new TraceSpan("start", attempt.ToStartAt, at));
+        EmitIfSampled(attempt, new TraceSpan("start", attempt.ExpectedStartAt, at));
 
     /// <summary>Null if the execution is not sampled.</summary>
-    internal SampledExecution? Sample(ExecutionId id)
+    internal SampledExecution? GetTraceIfSampled(ExecutionId id)
     {
-        var hash = HashOf(id.ToString());
+        var hash = ComputeIdHash(id.ToString());
         if (!IsSampled(hash))
             return null;
         return new(
             id,
-            ActivityTraceId.CreateFromBytes(hash.AsSpan(0, TraceBytes)),
-            ActivitySpanId.CreateFromBytes(hash.AsSpan(TraceBytes, SpanBytes))
+            ActivityTraceId.CreateFromBytes(hash.AsSpan(0, TraceIdBytes)),
+            ActivitySpanId.CreateFromBytes(hash.AsSpan(TraceIdBytes, SpanIdBytes))
         );
     }
 
     internal ActivitySpanId GetRunSpanId(AttemptId attempt) =>
-        ActivitySpanId.CreateFromBytes(HashOf(attempt.ToString()).AsSpan(0, SpanBytes));
+        ActivitySpanId.CreateFromBytes(ComputeIdHash(attempt.ToString()).AsSpan(0, SpanIdBytes));
 
     internal static void Emit(SampledExecution execution, TraceSpan span)
     {
         var parent = new ActivityContext(
-            execution.Trace,
-            span.Id == execution.Root ? default : execution.Root,
+            execution.TraceId,
+            span.Id == execution.RootSpanId ? default : execution.RootSpanId,
             ActivityTraceFlags.Recorded
         );
         // Otherwise the root span would become a child of the request that woke this thread.
@@ -67,14 +67,14 @@ public sealed class ExecutionTraces(string cluster, double ratio)
             span.Name,
             ActivityKind.Internal,
             parent,
-            startTime: span.From < span.To ? span.From : span.To
+            startTime: span.StartTime < span.EndTime ? span.StartTime : span.EndTime
         );
         if (activity is null)
             return;
         if (span.Id is { } id)
-            SpanIdOf(activity) = id.ToHexString();
+            GetSpanIdField(activity) = id.ToHexString();
         activity
-            .SetEndTime(span.To.UtcDateTime)
+            .SetEndTime(span.EndTime.UtcDateTime)
             .SetTag("dcron.job", execution.Id.Job.Value)
             .SetTag("dcron.execution", execution.Id.ToString())
             .SetTag("dcron.node", span.Attempt?.Node)
@@ -89,28 +89,28 @@ public sealed class ExecutionTraces(string cluster, double ratio)
 
     private void EmitIfSampled(ArmedAttempt attempt, TraceSpan span)
     {
-        if (Sample(attempt.Id.Execution) is { } sampled)
+        if (GetTraceIfSampled(attempt.Id.Execution) is { } sampled)
             Emit(sampled, span with { Attempt = attempt.Id });
     }
 
-    private byte[] HashOf(string id) => SHA256.HashData(Encoding.UTF8.GetBytes($"{cluster}/{id}"));
+    private byte[] ComputeIdHash(string id) => SHA256.HashData(Encoding.UTF8.GetBytes($"{clusterName}/{id}"));
 
     // Uses the low bits of the trace ID, like OpenTelemetry's consistent sampling, so a smaller ratio keeps a subset of
     // a larger one.
     private bool IsSampled(byte[] hash) =>
-        (BinaryPrimitives.ReadInt64BigEndian(hash.AsSpan(SpanBytes)) & ((1L << SampledBits) - 1))
-        >= (long)((1 - ratio) * (1L << SampledBits));
+        (BinaryPrimitives.ReadInt64BigEndian(hash.AsSpan(SpanIdBytes)) & ((1L << SamplingHashBits) - 1))
+        >= (long)((1 - samplingRatio) * (1L << SamplingHashBits));
 
     // .NET can set a trace ID but not a span ID. Ours must be predictable, because other spans refer to them as parents
     // in advance.
     [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_spanId")]
-    private static extern ref string? SpanIdOf(Activity activity);
+    private static extern ref string? GetSpanIdField(Activity activity);
 }
 
-internal sealed record SampledExecution(ExecutionId Id, ActivityTraceId Trace, ActivitySpanId Root);
+internal sealed record SampledExecution(ExecutionId Id, ActivityTraceId TraceId, ActivitySpanId RootSpanId);
 
 /// <summary>Deliberately omits the command, URL, output and reason, which may contain secrets.</summary>
-internal readonly record struct TraceSpan(string Name, DateTimeOffset From, DateTimeOffset To)
+internal readonly record struct TraceSpan(string Name, DateTimeOffset StartTime, DateTimeOffset EndTime)
 {
     /// <summary>Null for a random ID.</summary>
     public ActivitySpanId? Id { get; init; }

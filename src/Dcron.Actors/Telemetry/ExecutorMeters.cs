@@ -7,7 +7,7 @@ internal sealed class ExecutorMeters : IDisposable
 {
     public const string Name = "Dcron.Executor";
 
-    private static readonly double[] LatenessSeconds =
+    private static readonly double[] LatenessBucketsSeconds =
     [
         0.001,
         0.002,
@@ -26,7 +26,7 @@ internal sealed class ExecutorMeters : IDisposable
         60,
         300,
     ];
-    private static readonly double[] DurationSeconds =
+    private static readonly double[] DurationBucketsSeconds =
     [
         0.005,
         0.01,
@@ -47,9 +47,9 @@ internal sealed class ExecutorMeters : IDisposable
     private readonly Meter meter;
     private readonly Histogram<double> lateness;
     private readonly Histogram<double> duration;
-    private readonly Counter<long> ended;
-    private readonly Counter<long> succeeded;
-    private readonly Counter<long> failed;
+    private readonly Counter<long> endedAttempts;
+    private readonly Counter<long> succeededAttempts;
+    private readonly Counter<long> failedAttempts;
     private volatile GaugeValues gauges = new(0, 0, 0);
 
     private sealed record GaugeValues(int Armed, int Running, long Term);
@@ -62,26 +62,26 @@ internal sealed class ExecutorMeters : IDisposable
             "dcron.attempt.lateness",
             "s",
             "Delay between an attempt's planned and actual start.",
-            advice: new InstrumentAdvice<double> { HistogramBucketBoundaries = LatenessSeconds }
+            advice: new InstrumentAdvice<double> { HistogramBucketBoundaries = LatenessBucketsSeconds }
         );
         duration = meter.CreateHistogram(
             "dcron.attempt.duration",
             "s",
             "Duration of attempts, by outcome.",
-            advice: new InstrumentAdvice<double> { HistogramBucketBoundaries = DurationSeconds }
+            advice: new InstrumentAdvice<double> { HistogramBucketBoundaries = DurationBucketsSeconds }
         );
-        ended = meter.CreateCounter<long>(
+        endedAttempts = meter.CreateCounter<long>(
             "dcron.attempts.ended",
             unit: null,
             "Attempts that ended on this node, by outcome."
         );
         // These names follow Dkron's documentation.
-        succeeded = meter.CreateCounter<long>(
+        succeededAttempts = meter.CreateCounter<long>(
             "dkron.job.executions.succeeded",
             unit: null,
             "Attempts that succeeded on this node, by job_name."
         );
-        failed = meter.CreateCounter<long>(
+        failedAttempts = meter.CreateCounter<long>(
             "dkron.job.executions.failed",
             unit: null,
             "Attempts that failed on this node, by job_name."
@@ -110,16 +110,16 @@ internal sealed class ExecutorMeters : IDisposable
     public void RecordArmed(ArmedAttempt attempt)
     {
         var job = new KeyValuePair<string, object?>("job_name", attempt.Id.Execution.Job.Value);
-        succeeded.Add(0, job);
-        failed.Add(0, job);
+        succeededAttempts.Add(0, job);
+        failedAttempts.Add(0, job);
     }
 
     public void RecordStarted(ArmedAttempt attempt, DateTimeOffset at) =>
-        lateness.Record(Math.Max(0, (at - attempt.ToStartAt).TotalSeconds));
+        lateness.Record(Math.Max(0, (at - attempt.ExpectedStartAt).TotalSeconds));
 
     public void RecordEnded(ArmedAttempt attempt, AttemptResult result)
     {
-        ended.Add(1, new KeyValuePair<string, object?>("outcome", ToLabel(result.Outcome)));
+        endedAttempts.Add(1, new KeyValuePair<string, object?>("outcome", ToLabel(result.Outcome)));
         if (result.StartedAt is { } started)
             duration.Record(
                 Math.Max(0, (result.FinishedAt - started).TotalSeconds),
@@ -127,9 +127,9 @@ internal sealed class ExecutorMeters : IDisposable
             );
         var job = new KeyValuePair<string, object?>("job_name", attempt.Id.Execution.Job.Value);
         if (result.Outcome == Outcome.Succeeded)
-            succeeded.Add(1, job);
+            succeededAttempts.Add(1, job);
         else if (result.Outcome is Outcome.Failed or Outcome.TimedOut)
-            failed.Add(1, job);
+            failedAttempts.Add(1, job);
     }
 
     /// <summary>Call periodically.</summary>

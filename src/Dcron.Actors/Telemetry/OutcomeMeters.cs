@@ -9,8 +9,8 @@ namespace Dcron.Actors.Telemetry;
 internal static class OutcomeMeters
 {
     private static readonly Outcome[] Outcomes = Enum.GetValues<Outcome>();
-    private static readonly long[] Ended = new long[(int)Outcomes.Max() + 1];
-    private static long missed;
+    private static readonly long[] ExecutionCountByOutcome = new long[(int)Outcomes.Max() + 1];
+    private static long unintendedSkipCount;
 
     /// <summary>
     /// Call at the start of every scheduler node, because Prometheus sees no increase in a counter that first appears
@@ -22,7 +22,7 @@ internal static class OutcomeMeters
             "dcron.executions.ended",
             () =>
                 Outcomes.Select(o => new Measurement<long>(
-                    Volatile.Read(ref Ended[(int)o]),
+                    Volatile.Read(ref ExecutionCountByOutcome[(int)o]),
                     new KeyValuePair<string, object?>("outcome", o.ToString())
                 )),
             unit: null,
@@ -30,20 +30,20 @@ internal static class OutcomeMeters
         );
         meter.CreateObservableCounter(
             "dcron.skips.unintended",
-            () => Volatile.Read(ref missed),
+            () => Volatile.Read(ref unintendedSkipCount),
             unit: null,
             "Ranges of due times skipped because of an outage, no eligible node or an upstream job."
         );
     }
 
-    public static void Count(List<JobEvent> durable)
+    public static void CountOutcomes(List<JobEvent> durable)
     {
         foreach (var e in durable)
         {
             if (e is JobEvent.ExecutionEnded end)
-                Interlocked.Increment(ref Ended[(int)end.Outcome]);
+                Interlocked.Increment(ref ExecutionCountByOutcome[(int)end.Outcome]);
             if (RunFailure.FromEvent(e) is { Result.Outcome: Outcome.Skipped })
-                Interlocked.Increment(ref missed);
+                Interlocked.Increment(ref unintendedSkipCount);
         }
     }
 }

@@ -3,34 +3,34 @@ namespace Dcron.Actors.Telemetry;
 /// <summary>Collects the spans of a partition's round, and emits them once its events are durable.</summary>
 internal sealed class RoundSpans(ExecutionTraces traces)
 {
-    private readonly List<(SampledExecution Of, JobEvent Event, OpenExecution? Before)> pending = [];
+    private readonly List<(SampledExecution Of, JobEvent Event, OpenExecution? Before)> pendingEvents = [];
 
     /// <param name="before">The job before the event.</param>
     public void Add(JobState? before, JobEvent e)
     {
-        if (ExecutionOf(e) is { } id && traces.Sample(id) is { } sampled)
-            pending.Add((sampled, e, before?.Find(id)));
+        if (GetExecutionId(e) is { } id && traces.GetTraceIfSampled(id) is { } sampled)
+            pendingEvents.Add((sampled, e, before?.Find(id)));
     }
 
     public void Add(in SteadyEnd end)
     {
-        if (traces.Sample(end.Attempt.Execution) is not { } sampled)
+        if (traces.GetTraceIfSampled(end.Attempt.Execution) is not { } sampled)
             return;
         var (finished, ended) = end.ToEvents();
         var open = end.ToExecution();
-        pending.Add((sampled, finished, open));
-        pending.Add((sampled, ended, open));
+        pendingEvents.Add((sampled, finished, open));
+        pendingEvents.Add((sampled, ended, open));
     }
 
     /// <param name="writing">The duration of the journal write.</param>
     public void Emit(long term, TimeSpan writing, DateTimeOffset durable)
     {
-        foreach (var (of, e, before) in pending)
-        foreach (var span in SpansOf(of, e, before, durable - writing, durable))
+        foreach (var (of, e, before) in pendingEvents)
+        foreach (var span in BuildSpans(of, e, before, durable - writing, durable))
             ExecutionTraces.Emit(of, span with { Term = term });
     }
 
-    private static ExecutionId? ExecutionOf(JobEvent e) =>
+    private static ExecutionId? GetExecutionId(JobEvent e) =>
         e switch
         {
             JobEvent.ExecutionPlanned x => x.Execution,
@@ -42,7 +42,7 @@ internal sealed class RoundSpans(ExecutionTraces traces)
             _ => null,
         };
 
-    private TraceSpan[] SpansOf(
+    private TraceSpan[] BuildSpans(
         SampledExecution of,
         JobEvent e,
         OpenExecution? before,
@@ -58,7 +58,7 @@ internal sealed class RoundSpans(ExecutionTraces traces)
                 new("end", x.At, durable),
                 new($"job {x.Job}", before?.Attempts.Min(a => a.PlannedAt) ?? x.At, durable)
                 {
-                    Id = of.Root,
+                    Id = of.RootSpanId,
                     Trigger = before?.Trigger,
                     Outcome = x.Outcome,
                 },

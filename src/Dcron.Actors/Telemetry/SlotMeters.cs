@@ -16,19 +16,19 @@ internal sealed class SlotMeters : IDisposable
         meter = new Meter(Name, version: null, tags: null, scope);
         meter.CreateObservableGauge(
             "dcron.slots.most",
-            () => Measure(l => l.Max),
+            () => MeasureEachLimit(l => l.Max),
             unit: null,
             "Maximum concurrent attempts, by limit."
         );
         meter.CreateObservableGauge(
             "dcron.slots.taken",
-            () => Measure(l => l.Taken),
+            () => MeasureEachLimit(l => l.Taken),
             unit: null,
             "Attempts holding a slot, by limit."
         );
         meter.CreateObservableGauge(
             "dcron.slots.waiting",
-            () => Measure(l => l.Waiting),
+            () => MeasureEachLimit(l => l.Waiting),
             unit: null,
             "Attempts waiting for a slot, by limit."
         );
@@ -39,6 +39,6 @@ internal sealed class SlotMeters : IDisposable
 
     public void Dispose() => meter.Dispose();
 
-    private IEnumerable<Measurement<int>> Measure(Func<LimitView, int> count) =>
+    private IEnumerable<Measurement<int>> MeasureEachLimit(Func<LimitView, int> count) =>
         limits.Select(l => new Measurement<int>(count(l), new KeyValuePair<string, object?>("limit", l.Name)));
 }

@@ -8,30 +8,32 @@ internal sealed class StallMeters : IDisposable
     private readonly Meter meter = new("Dcron.Health");
 
     // A resolved stall stays at 0, because exporters may repeat a removed series' last value.
-    private volatile ImmutableDictionary<(string Node, string Cause), int> series;
+    private volatile ImmutableDictionary<(string Node, string Cause), int> stallFlagByNodeAndCause;
 
     /// <param name="ownNode">Its series exist from the start, so that a healthy cluster differs from one that is not
     /// monitored.</param>
     public StallMeters(string ownNode)
     {
-        series = StallCauses.All.ToImmutableDictionary(cause => (ownNode, cause), _ => 0);
+        stallFlagByNodeAndCause = StallCauses.All.ToImmutableDictionary(cause => (ownNode, cause), _ => 0);
         meter.CreateObservableGauge(
             "dcron.node.stalled",
-            Measure,
+            GetMeasurements,
             unit: null,
             "1 while a node is not starting due attempts or not reporting results, otherwise 0; by node and cause."
         );
     }
 
     public void UpdateGauges(ImmutableArray<Stall> stalls) =>
-        series = series
-            .SetItems(series.Where(one => one.Value > 0).Select(one => KeyValuePair.Create(one.Key, 0)))
+        stallFlagByNodeAndCause = stallFlagByNodeAndCause
+            .SetItems(
+                stallFlagByNodeAndCause.Where(one => one.Value > 0).Select(one => KeyValuePair.Create(one.Key, 0))
+            )
             .SetItems(stalls.Select(stall => KeyValuePair.Create((stall.Node, stall.Cause), 1)));
 
     public void Dispose() => meter.Dispose();
 
-    private IEnumerable<Measurement<int>> Measure() =>
-        series.Select(one => new Measurement<int>(
+    private IEnumerable<Measurement<int>> GetMeasurements() =>
+        stallFlagByNodeAndCause.Select(one => new Measurement<int>(
             one.Value,
             new KeyValuePair<string, object?>("node", one.Key.Node),
             new KeyValuePair<string, object?>("cause", one.Key.Cause)

@@ -11,7 +11,7 @@ internal sealed class WatchdogMeters : IDisposable
     private readonly Counter<long> alarms;
     private volatile GaugeValues gauges = new(TimeSpan.Zero, 0);
 
-    private sealed record GaugeValues(TimeSpan Silence, int SilentParts);
+    private sealed record GaugeValues(TimeSpan TimeWithoutHeartbeat, int UnresponsivePartitionCount);
 
     /// <param name="scope">Distinguishes meters with the same name in one process. Null if there is only one.</param>
     public WatchdogMeters(object? scope = null)
@@ -25,13 +25,13 @@ internal sealed class WatchdogMeters : IDisposable
         );
         meter.CreateObservableGauge(
             "dcron.scheduler.silence",
-            () => gauges.Silence.TotalSeconds,
+            () => gauges.TimeWithoutHeartbeat.TotalSeconds,
             "s",
             "How long the scheduler's heartbeat is overdue; 0 when healthy."
         );
         meter.CreateObservableGauge(
             "dcron.scheduler.silent_parts",
-            () => gauges.SilentParts,
+            () => gauges.UnresponsivePartitionCount,
             unit: null,
             "Scheduler partitions that are unresponsive or waiting for the journal."
         );

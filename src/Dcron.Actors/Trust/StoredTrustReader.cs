@@ -22,7 +22,7 @@ internal static class StoredTrust
 /// cluster.</summary>
 internal sealed class StoredTrustReader(TaskCompletionSource<ClusterTrust?> result) : UntypedPersistentActor
 {
-    private ClusterTrust? latest;
+    private ClusterTrust? latestTrust;
 
     public override string PersistenceId => TrustActor.JournalId;
 
@@ -31,13 +31,13 @@ internal sealed class StoredTrustReader(TaskCompletionSource<ClusterTrust?> resu
         switch (message)
         {
             case SnapshotOffer { Snapshot: ClusterStateSnapshot { State: TrustState saved } }:
-                latest = saved.Cluster;
+                latestTrust = saved.Cluster;
                 break;
             case TrustState state:
-                latest = state.Cluster;
+                latestTrust = state.Cluster;
                 break;
             case RecoveryCompleted:
-                result.TrySetResult(latest);
+                result.TrySetResult(latestTrust);
                 Context.Stop(Self);
                 break;
         }

@@ -14,27 +14,30 @@ namespace Dcron.Actors.Trust;
 /// knows its subscribers again.
 /// </summary>
 internal sealed class TrustActor(long term, IActorRef scheduler, NodeTrust trust, TimeProvider clock)
-    : ClusterStateActor(JournalId, term, clock, factsFrom: scheduler)
+    : ClusterStateActor(JournalId, term, clock, schedulerFactsSource: scheduler)
 {
     public const string JournalId = "trust";
 
-    private const int SnapshotEvery = 20;
-    private const int MaxTextLength = 300;
+    private const int EventsPerSnapshot = 20;
+    private const int MaxReportFieldLength = 300;
 
     private readonly Cluster cluster = Cluster.Get(Context.System);
-    private readonly Dictionary<string, (TrustReport Report, IActorRef Waiting)> reports = [];
+    private readonly Dictionary<string, (TrustReport Report, IActorRef Waiting)> lastReportByNode = [];
     private TrustState state = new(trust.Current.Cluster, [], []);
 
-    private IEnumerable<string> LinkedNames => Facts.Executors.Admitted.Keys;
+    private IEnumerable<string> LinkedExecutorNames => Facts.Executors.AdmittedByName.Keys;
 
-    public static SchedulerFeature Feature(NodeTrust trust) =>
+    public static SchedulerFeature CreateFeature(NodeTrust trust) =>
         new(
             "trust",
-            term => Props.Create(() => new TrustActor(term.Number, term.Scheduler, trust, term.Clock)).Supervised(),
+            term =>
+                Props
+                    .Create(() => new TrustActor(term.Number, term.Scheduler, trust, term.Clock))
+                    .WithBackoffSupervisor(),
             message => message is TrustCommand or TrustReport
         );
 
-    protected override bool Recover(object entry)
+    protected override bool TryApplyStoredEntry(object entry)
     {
         if (entry is not TrustState recorded)
             return false;
@@ -47,9 +50,9 @@ internal sealed class TrustActor(long term, IActorRef scheduler, NodeTrust trust
     {
         var own = trust.Current.Cluster;
         if (own.Id != state.Cluster.Id || own.Version > state.Cluster.Version)
-            PersistIfChanged(new TrustState(own, [], []), () => SaveState(state));
+            PersistIfChanged(new TrustState(own, [], []), () => SaveStateSnapshot(state));
         else
-            SaveState(state);
+            SaveStateSnapshot(state);
     }
 
     protected override bool TryHandleMessage(object message)
@@ -57,7 +60,7 @@ internal sealed class TrustActor(long term, IActorRef scheduler, NodeTrust trust
         switch (message)
         {
             case TrustCommand m:
-                Decide(m, Sender);
+                HandleTrustCommand(m, Sender);
                 return true;
             case TrustReport m:
                 HandleReport(m);
@@ -67,42 +70,42 @@ internal sealed class TrustActor(long term, IActorRef scheduler, NodeTrust trust
         }
     }
 
-    private void Decide(TrustCommand command, IActorRef asker)
+    private void HandleTrustCommand(TrustCommand command, IActorRef asker)
     {
-        var members = cluster.State.Members.Select(member => NodeRoles.NameOf(member.Roles)).OfType<string>();
+        var members = cluster.State.Members.Select(member => NodeRoles.DecodeName(member.Roles)).OfType<string>();
         var inFile = NodeRoles
-            .SettingsOf(cluster.SelfRoles)
+            .DecodeSettings(cluster.SelfRoles)
             .GetValueOrDefault("store", "")
             .StartsWith("SQLite", StringComparison.Ordinal);
-        var (next, refusal) = TrustRules.Decide(
+        var (next, refusal) = TrustRules.ApplyCommand(
             state,
             command,
-            new TrustContext(Clock.Now(), [.. members, .. LinkedNames], SharesStore: !inFile)
+            new TrustContext(Clock.Now(), [.. members, .. LinkedExecutorNames], IsStoreShareable: !inFile)
         );
         PersistIfChanged(next, () =>
             asker.Tell(
                 new TrustAnswer(
                     state,
                     refusal,
-                    [.. state.Cluster.Admitted().SelectMany(GetCertificateHolders).Where(IsBehind)]
+                    [.. state.Cluster.GetUnrevokedNodes().SelectMany(GetCertificateHolders).Where(HasOutdatedTrust)]
                 )
             )
         );
     }
 
     private IEnumerable<string> GetCertificateHolders(TrustedNode node) =>
-        node.ToIdentity(state.Cluster).SharedPrefix() is { } prefix
-            ? LinkedNames.Where(name => name.StartsWith(prefix, StringComparison.Ordinal))
+        node.ToIdentity(state.Cluster).GetSharedNamePrefix() is { } prefix
+            ? LinkedExecutorNames.Where(name => name.StartsWith(prefix, StringComparison.Ordinal))
             : [node.Name];
 
-    private bool IsBehind(string node) =>
-        !reports.TryGetValue(node, out var last) || last.Report.Version < state.Cluster.Version;
+    private bool HasOutdatedTrust(string node) =>
+        !lastReportByNode.TryGetValue(node, out var last) || last.Report.Version < state.Cluster.Version;
 
     private void HandleReport(TrustReport report)
     {
-        var isNew = reports.GetValueOrDefault(report.Node).Report != report;
-        reports[report.Node] = (report, Sender);
-        if (IsBehind(report.Node))
+        var isNew = lastReportByNode.GetValueOrDefault(report.Node).Report != report;
+        lastReportByNode[report.Node] = (report, Sender);
+        if (HasOutdatedTrust(report.Node))
             Sender.Tell(state.Cluster);
         else if (isNew)
             PersistIfChanged(ApplyReport(report));
@@ -114,11 +117,13 @@ internal sealed class TrustActor(long term, IActorRef scheduler, NodeTrust trust
         {
             if (
                 Pem.ReadCertificates(report.Certificate) is [var own, .. var between]
-                && (trust.Current with { Cluster = state.Cluster }).Check(own, between, host: null, now: null).Identity
+                && (trust.Current with { Cluster = state.Cluster })
+                    .ValidatePeer(own, between, host: null, now: null)
+                    .Identity
                     is { } identity
                 && identity.AllowsNodeName(report.Node)
                 && Array.TrueForAll([report.Trusts, report.Remoting, report.Https], text =>
-                    text.Length <= MaxTextLength
+                    text.Length <= MaxReportFieldLength
                 )
             )
             {
@@ -161,16 +166,16 @@ internal sealed class TrustActor(long term, IActorRef scheduler, NodeTrust trust
             then?.Invoke();
             if (next.Cluster.Version != before.Version)
                 PublishTrust(before);
-            if (LastSequenceNr % SnapshotEvery == 0)
-                SaveState(state);
+            if (LastSequenceNr % EventsPerSnapshot == 0)
+                SaveStateSnapshot(state);
         });
     }
 
     private void PublishTrust(ClusterTrust before)
     {
-        foreach (var (_, waiting) in reports.Values)
+        foreach (var (_, waiting) in lastReportByNode.Values)
             waiting.Tell(state.Cluster);
-        foreach (var node in state.Cluster.Admitted().ExceptBy(before.Nodes.Select(n => n.Key), n => n.Key))
+        foreach (var node in state.Cluster.GetUnrevokedNodes().ExceptBy(before.Nodes.Select(n => n.Key), n => n.Key))
             Log.Info(
                 "Node {0} at {1} was added to the cluster with roles {2}.",
                 node.Name,
@@ -180,7 +185,7 @@ internal sealed class TrustActor(long term, IActorRef scheduler, NodeTrust trust
         foreach (
             var node in state
                 .Cluster.Nodes.Where(n => n.RevokedAt is not null)
-                .IntersectBy(before.Admitted().Select(n => n.Key), n => n.Key)
+                .IntersectBy(before.GetUnrevokedNodes().Select(n => n.Key), n => n.Key)
         )
             Log.Warning("Node {0} was revoked.", node.Name);
         if (state.Cluster.Authority != before.Authority)

@@ -8,10 +8,10 @@ namespace Dcron.Actors.Trust;
 /// <summary>Client of the trust actor. It performs no authorization.</summary>
 public interface ITrustClient
 {
-    string Node { get; }
+    string NodeName { get; }
 
     /// <exception cref="SchedulerUnavailableException"/>
-    Task<TrustAnswer> AskAsync(TrustCommand command, CancellationToken cancel);
+    Task<TrustAnswer> SendCommandAsync(TrustCommand command, CancellationToken cancel);
 }
 
 public sealed class TrustClient(IReadOnlyActorRegistry registry, DcronSettings settings) : ITrustClient
@@ -19,16 +19,16 @@ public sealed class TrustClient(IReadOnlyActorRegistry registry, DcronSettings s
     /// <summary>Also the time that a new trust actor needs to learn of every node after a failover.</summary>
     public static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(3);
 
-    public string Node => settings.NodeName;
+    public string NodeName => settings.NodeName;
 
-    public async Task<TrustAnswer> AskAsync(TrustCommand command, CancellationToken cancel) =>
+    public async Task<TrustAnswer> SendCommandAsync(TrustCommand command, CancellationToken cancel) =>
         await TryAskAsync<TrustAnswer>(command, settings.ClientTimeout, cancel)
         ?? throw new SchedulerUnavailableException(
             $"No scheduler responded within {settings.ClientTimeout.TotalSeconds:0} s. The request may or may not have been applied; it is safe to retry."
         );
 
     /// <returns>Null if nothing changed within the report interval, or no scheduler answered.</returns>
-    public Task<ClusterTrust?> ReportAsync(TrustReport report, CancellationToken cancel) =>
+    public Task<ClusterTrust?> SendReportAsync(TrustReport report, CancellationToken cancel) =>
         TryAskAsync<ClusterTrust>(report, ReportInterval, cancel);
 
     private async Task<T?> TryAskAsync<T>(object message, TimeSpan within, CancellationToken cancel)

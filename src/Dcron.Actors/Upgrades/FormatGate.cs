@@ -17,8 +17,8 @@ public interface IFormatMark
 /// the format, and the store's format version is raised first. Otherwise a node of the older release would start, and
 /// fail only at a failover.</summary>
 public sealed class FormatGate(
-    IFormatMark mark,
-    Func<IEnumerable<IReadOnlySet<string>>> members,
+    IFormatMark storeFormatMarker,
+    Func<IEnumerable<IReadOnlySet<string>>> getMemberRoles,
     ILogger log,
     TimeProvider clock
 )
@@ -26,10 +26,10 @@ public sealed class FormatGate(
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(10);
 
     private readonly Lock gate = new();
-    private readonly Dictionary<StoreFormat, (Task<bool> Done, long Started)> markings = [];
+    private readonly Dictionary<StoreFormat, (Task<bool> Done, long Started)> upgradesByFormat = [];
 
     /// <summary>The members that run an earlier release, and scheduler nodes with <c>keep-way-back</c>.</summary>
-    public IReadOnlyList<string> GetBlockingNodes(StoreFormat format) => FindBlockingNodes(members(), format);
+    public IReadOnlyList<string> GetBlockingNodes(StoreFormat format) => FindBlockingNodes(getMemberRoles(), format);
 
     internal static IReadOnlyList<string> FindBlockingNodes(
         IEnumerable<IReadOnlySet<string>> members,
@@ -38,11 +38,11 @@ public sealed class FormatGate(
         [
             .. members
                 .Where(roles => !NodeRoles.AllowsFormat(roles, format))
-                .Select(roles => NodeRoles.NameOf(roles) ?? ""),
+                .Select(roles => NodeRoles.DecodeName(roles) ?? ""),
         ];
 
     /// <summary>False outside a cluster, where the members are unknown. Does not change the store.</summary>
-    public bool AllMembersAccept(StoreFormat format) => GetBlockingNodes(format).Count == 0 && members().Any();
+    public bool AllMembersAccept(StoreFormat format) => GetBlockingNodes(format).Count == 0 && getMemberRoles().Any();
 
     /// <summary>Whether the format may be written. Call it only when there is something to write, because enabling a
     /// format rules out a rollback. It never blocks: the first call starts the store upgrade, and the result is false
@@ -53,11 +53,11 @@ public sealed class FormatGate(
             return false;
         lock (gate)
         {
-            var (done, started) = markings.GetValueOrDefault(format);
+            var (done, started) = upgradesByFormat.GetValueOrDefault(format);
             if (done is { IsCompletedSuccessfully: true, Result: true })
                 return true;
             if (done is null || (done.IsCompleted && clock.GetElapsedTime(started) >= RetryDelay))
-                markings[format] = (Task.Run(() => MarkAsync(format)), clock.GetTimestamp());
+                upgradesByFormat[format] = (Task.Run(() => UpgradeStoreFormatAsync(format)), clock.GetTimestamp());
             return false;
         }
     }
@@ -70,30 +70,35 @@ public sealed class FormatGate(
         if (!AllMembersAccept(format))
             return Task.FromResult(false);
         lock (gate)
-            return markings.GetValueOrDefault(format).Done ?? Task.FromResult(false);
+            return upgradesByFormat.GetValueOrDefault(format).Done ?? Task.FromResult(false);
     }
 
     /// <summary>Why something that needs format 3 was not saved, and what to do about it.</summary>
     /// <param name="kind"><c>job</c> or <c>calendar</c>.</param>
-    internal string ExplainRefusal(string kind, string name, string feature) =>
-        ExplainRefusal(kind, name, feature, GetBlockingNodes(StoreFormat.V3));
+    internal string ExplainSaveRefusal(string kind, string name, string feature) =>
+        ExplainSaveRefusal(kind, name, feature, GetBlockingNodes(StoreFormat.V3));
 
-    internal static string ExplainRefusal(string kind, string name, string feature, IReadOnlyList<string> holders) =>
-        $"{kind} '{name}' uses {feature}, which needs storage format 3. {Remedy($"Saving the {kind}", holders)}";
+    internal static string ExplainSaveRefusal(
+        string kind,
+        string name,
+        string feature,
+        IReadOnlyList<string> holders
+    ) =>
+        $"{kind} '{name}' uses {feature}, which needs storage format 3. {DescribeRemedy($"Saving the {kind}", holders)}";
 
-    internal static string ExplainMarkRefusal(IReadOnlyList<string> holders) =>
-        $"marking a run as succeeded needs storage format 3. {Remedy("The first mark", holders)}";
+    internal static string ExplainMarkSucceededRefusal(IReadOnlyList<string> holders) =>
+        $"marking a run as succeeded needs storage format 3. {DescribeRemedy("The first mark", holders)}";
 
-    private static string Remedy(string action, IReadOnlyList<string> holders) =>
+    private static string DescribeRemedy(string action, IReadOnlyList<string> holders) =>
         holders.Count > 0
             ? $"That format is held back by {NameList.Summarize([.. holders.Order(StringComparer.Ordinal)])}. "
                 + $"Upgrade all nodes and turn dcron.cluster.keep-way-back off. {action} then rules out a rollback to 0.2.0"
             : "The store could not be upgraded to it. Check the active scheduler's log, and try again";
 
     /// <summary>Describes the store's format, the possible rollbacks, and the nodes blocking newer formats.</summary>
-    public async Task<string> DescribeAsync(CancellationToken cancel)
+    public async Task<string> DescribeStoreFormatAsync(CancellationToken cancel)
     {
-        var stored = await mark.ReadFormatAsync(cancel);
+        var stored = await storeFormatMarker.ReadFormatAsync(cancel);
         var rollback = stored switch
         {
             StoreFormat.V1 => "rollback to 0.1.0, 0.2.0 or 0.3.0 is possible",
@@ -110,13 +115,13 @@ public sealed class FormatGate(
         return $"Storage format {stored:D}: {rollback}{string.Concat(newer)}";
     }
 
-    private async Task<bool> MarkAsync(StoreFormat format)
+    private async Task<bool> UpgradeStoreFormatAsync(StoreFormat format)
     {
         try
         {
-            if (await mark.ReadFormatAsync(CancellationToken.None) >= format)
+            if (await storeFormatMarker.ReadFormatAsync(CancellationToken.None) >= format)
                 return true;
-            await mark.RaiseFormatAsync(format, CancellationToken.None);
+            await storeFormatMarker.RaiseFormatAsync(format, CancellationToken.None);
             log.LogInformation(
                 "Upgraded the store to format {Format}. Releases that do not know this format refuse to start on it.",
                 (int)format

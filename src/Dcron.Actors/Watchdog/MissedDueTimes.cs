@@ -15,16 +15,20 @@ internal static class MissedDueTimes
     public static ImmutableArray<(JobId Job, int DueTimes)> CountByJob(
         IEnumerable<ExpectedDue> expected,
         DateTimeOffset now
-    ) => [.. expected.Select(e => (e.Job, DueTimes: Count(e, now))).Where(x => x.DueTimes > 0)];
+    ) => [.. expected.Select(e => (e.Job, DueTimes: CountForJob(e, now))).Where(x => x.DueTimes > 0)];
 
-    private static int Count(ExpectedDue expected, DateTimeOffset now)
+    private static int CountForJob(ExpectedDue expected, DateTimeOffset now)
     {
         if (expected.Due > now)
             return 0;
         if (!ScheduleParser.TryParse(expected.Schedule, expected.TimeZone, expected.Job, out var schedule, out _))
             return 1;
         var count = 1;
-        for (var due = schedule.Next(expected.Due); due <= now && count < MaxPerJob; due = schedule.Next(due.Value))
+        for (
+            var due = schedule.GetNextDueTime(expected.Due);
+            due <= now && count < MaxPerJob;
+            due = schedule.GetNextDueTime(due.Value)
+        )
             count++;
         return count;
     }

@@ -18,35 +18,40 @@ internal sealed class WatchdogActor : UntypedActor
     /// <summary>Longer, because at startup the node may still be joining and the scheduler recovering.</summary>
     public static readonly TimeSpan FirstHeartbeatTimeout = TimeSpan.FromSeconds(60);
 
-    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan RemindAfter = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan AlarmRepeatInterval = TimeSpan.FromSeconds(30);
 
     private readonly TimeProvider clock;
-    private readonly Func<string, bool> isPublisher;
-    private readonly Action<Update> publish;
+    private readonly Func<string, bool> shouldPublishUpdates;
+    private readonly Action<Update> publishUpdate;
     private readonly WatchdogMeters meters = new();
     private readonly ILoggingAdapter log = Context.GetLogger();
-    private readonly ITimer everySecond;
-    private long lastBeatAt;
-    private SchedulerBeat? last;
-    private long? alarmedAt;
-    private ImmutableArray<string> silentParts = [];
+    private readonly ITimer checkTimer;
+    private long lastHeartbeatAt;
+    private SchedulerBeat? lastHeartbeat;
+    private long? lastAlarmAt;
+    private ImmutableArray<string> unresponsivePartitions = [];
 
     /// <param name="isPublisher">Given the scheduler's node, whether this is the one watchdog that publishes
     /// updates.</param>
     public WatchdogActor(TimeProvider clock, Func<string, bool> isPublisher, Action<Update> publish)
     {
         this.clock = clock;
-        this.isPublisher = isPublisher;
-        this.publish = publish;
-        lastBeatAt = clock.GetTimestamp();
+        this.shouldPublishUpdates = isPublisher;
+        this.publishUpdate = publish;
+        lastHeartbeatAt = clock.GetTimestamp();
         var self = Self;
-        everySecond = clock.CreateTimer(_ => self.Tell(CheckTick.Instance, ActorRefs.NoSender), null, Second, Second);
+        checkTimer = clock.CreateTimer(
+            _ => self.Tell(CheckTick.Instance, ActorRefs.NoSender),
+            null,
+            CheckInterval,
+            CheckInterval
+        );
     }
 
     protected override void PostStop()
     {
-        everySecond.Dispose();
+        checkTimer.Dispose();
         meters.Dispose();
     }
 
@@ -54,7 +59,7 @@ internal sealed class WatchdogActor : UntypedActor
     {
         switch (message)
         {
-            case SchedulerBeat m when last is null || m.Term >= last.Term:
+            case SchedulerBeat m when lastHeartbeat is null || m.Term >= lastHeartbeat.Term:
                 OnHeartbeat(m);
                 break;
             case SchedulerBeat:
@@ -70,23 +75,23 @@ internal sealed class WatchdogActor : UntypedActor
 
     private void OnHeartbeat(SchedulerBeat beat)
     {
-        if (alarmedAt is not null)
+        if (lastAlarmAt is not null)
             log.Info(
                 "The scheduler is responding again on node {0} (term {1}) after {2:0} s.",
                 beat.Node,
                 beat.Term,
-                clock.GetElapsedTime(lastBeatAt).TotalSeconds
+                clock.GetElapsedTime(lastHeartbeatAt).TotalSeconds
             );
-        lastBeatAt = clock.GetTimestamp();
-        last = beat;
-        alarmedAt = null;
+        lastHeartbeatAt = clock.GetTimestamp();
+        lastHeartbeat = beat;
+        lastAlarmAt = null;
         meters.UpdateGauges(TimeSpan.Zero, beat.Silent.Length);
-        if (beat.Silent.Except(silentParts).ToList() is { Count: > 0 } news)
-            ReportStalledParts(beat, news);
-        silentParts = beat.Silent;
+        if (beat.Silent.Except(unresponsivePartitions).ToList() is { Count: > 0 } news)
+            ReportStalledPartitions(beat, news);
+        unresponsivePartitions = beat.Silent;
     }
 
-    private void ReportStalledParts(SchedulerBeat beat, List<string> stalled)
+    private void ReportStalledPartitions(SchedulerBeat beat, List<string> stalled)
     {
         meters.CountAlarm();
         log.Error(
@@ -97,27 +102,27 @@ internal sealed class WatchdogActor : UntypedActor
             string.Join(", ", stalled),
             HeartbeatTimeout.TotalSeconds
         );
-        if (isPublisher(beat.Node))
-            publish(new Update.SchedulerSilent(clock.Now(), beat.Term, beat.Node, string.Join(", ", stalled), 0));
+        if (shouldPublishUpdates(beat.Node))
+            publishUpdate(new Update.SchedulerSilent(clock.Now(), beat.Term, beat.Node, string.Join(", ", stalled), 0));
     }
 
     private void CheckHeartbeat()
     {
-        var silence = clock.GetElapsedTime(lastBeatAt);
-        if (silence <= (last is null ? FirstHeartbeatTimeout : HeartbeatTimeout))
+        var silence = clock.GetElapsedTime(lastHeartbeatAt);
+        if (silence <= (lastHeartbeat is null ? FirstHeartbeatTimeout : HeartbeatTimeout))
             return;
-        meters.UpdateGauges(silence, silentParts.Length);
-        if (alarmedAt is { } told && clock.GetElapsedTime(told) < RemindAfter)
+        meters.UpdateGauges(silence, unresponsivePartitions.Length);
+        if (lastAlarmAt is { } told && clock.GetElapsedTime(told) < AlarmRepeatInterval)
             return;
-        if (alarmedAt is null)
+        if (lastAlarmAt is null)
             meters.CountAlarm();
-        ReportMissingHeartbeat(silence, isFirstAlarm: alarmedAt is null);
-        alarmedAt = clock.GetTimestamp();
+        ReportMissingHeartbeat(silence, isFirstAlarm: lastAlarmAt is null);
+        lastAlarmAt = clock.GetTimestamp();
     }
 
     private void ReportMissingHeartbeat(TimeSpan silence, bool isFirstAlarm)
     {
-        if (last is null)
+        if (lastHeartbeat is null)
         {
             log.Error(
                 "No scheduler heartbeat since this node started {0:0} s ago: nothing is being scheduled. "
@@ -127,18 +132,24 @@ internal sealed class WatchdogActor : UntypedActor
             return;
         }
 
-        var due = MissedDueTimes.CountByJob(last.Expected, clock.Now());
+        var due = MissedDueTimes.CountByJob(lastHeartbeat.Expected, clock.Now());
         log.Error(
             "The scheduler on node {0} (term {1}) has sent no heartbeat for {2:0} s, and no standby has taken over. Since then {3}. "
                 + "Armed attempts still start; nothing new is scheduled.",
-            last.Node,
-            last.Term,
+            lastHeartbeat.Node,
+            lastHeartbeat.Term,
             silence.TotalSeconds,
             DescribeMissedDueTimes(due)
         );
-        if (isFirstAlarm && isPublisher(last.Node))
-            publish(
-                new Update.SchedulerSilent(clock.Now(), last.Term, last.Node, "scheduler", due.Sum(d => d.DueTimes))
+        if (isFirstAlarm && shouldPublishUpdates(lastHeartbeat.Node))
+            publishUpdate(
+                new Update.SchedulerSilent(
+                    clock.Now(),
+                    lastHeartbeat.Term,
+                    lastHeartbeat.Node,
+                    "scheduler",
+                    due.Sum(d => d.DueTimes)
+                )
             );
     }
 

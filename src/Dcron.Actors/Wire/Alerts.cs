@@ -42,19 +42,19 @@ internal static partial class WireMapper
 
     public static AcknowledgeAlerts ToCore(Proto.AcknowledgeAlerts asked) =>
         new(
-            asked.Labels.Read(label => label.ToCore()),
+            asked.Labels.ToCoreItems(label => label.ToCore()),
             asked.Subject,
             asked.IsNode,
             asked.Acknowledgement is { } given ? ToCore(given) : null
         );
 
     public static Watch ToCore(this Proto.AlertWatch watch) =>
-        new(watch.Key, Instant(watch.Seen), watch.Open.Read(alert => ToCore(alert)))
+        new(watch.Key, ToInstant(watch.Seen), watch.Open.ToCoreItems(alert => ToCore(alert)))
         {
-            Notices = watch.Notices?.Items.Read(notice => new Notice(
+            Notices = watch.Notices?.Items.ToCoreItems(notice => new Notice(
                 notice.Channel,
                 RequireDefined((AlertKind)notice.Kind),
-                Instant(notice.At)
+                ToInstant(notice.At)
             )),
         };
 
@@ -62,7 +62,7 @@ internal static partial class WireMapper
         new()
         {
             Key = watch.Key,
-            Seen = Millis(watch.Seen),
+            Seen = ToMillis(watch.Seen),
             Open = { watch.Open.Select(alert => alert.ToProto()) },
             Notices = watch.Notices is { } notices
                 ? new() { Items = { notices.Select(notice => ToProto(notice)) } }
@@ -74,15 +74,15 @@ internal static partial class WireMapper
         {
             Channel = notice.Channel,
             Kind = (int)notice.Kind,
-            At = Millis(notice.At),
+            At = ToMillis(notice.At),
         };
 
     public static Proto.AlertSilence ToProto(this Silence silence) =>
         new()
         {
             Id = silence.Id,
-            CreatedAt = Millis(silence.CreatedAt),
-            Until = Millis(silence.Until),
+            CreatedAt = ToMillis(silence.CreatedAt),
+            Until = ToMillis(silence.Until),
             By = silence.By,
             Reason = silence.Reason,
             Subject = silence.Subject,
@@ -93,46 +93,47 @@ internal static partial class WireMapper
         };
 
     public static Silence ToCore(this Proto.AlertSilence silence) =>
-        new(silence.Id, Instant(silence.CreatedAt), Instant(silence.Until), silence.By, silence.Reason)
+        new(silence.Id, ToInstant(silence.CreatedAt), ToInstant(silence.Until), silence.By, silence.Reason)
         {
             Subject = silence.Subject,
             Jobs = [.. silence.Jobs],
-            Labels = silence.Labels.Read(label => label.ToCore()),
+            Labels = silence.Labels.ToCoreItems(label => label.ToCore()),
             Nodes = [.. silence.Nodes],
-            Kinds = silence.Kinds.Read(kind => RequireDefined((AlertKind)kind)),
+            Kinds = silence.Kinds.ToCoreItems(kind => RequireDefined((AlertKind)kind)),
         };
 
     public static partial Proto.AlertEntry ToProto(this AlertEntry model);
 
     public static AlertEntry ToCore(this Proto.AlertEntry entry) =>
-        Plain(entry) with
+        MapFieldsByName(entry) with
         {
-            Floor = Instant(entry.HasFloor, entry.Floor),
+            Floor = ToInstant(entry.HasFloor, entry.Floor),
         };
 
     [UserMapping(Default = false)]
-    private static partial AlertEntry Plain(Proto.AlertEntry proto);
+    private static partial AlertEntry MapFieldsByName(Proto.AlertEntry proto);
 
     public static partial Proto.TestAlert ToProto(this TestAlert model);
 
     public static TestAlert ToCore(Proto.TestAlert test) =>
-        new(test.Channel, test.Job, test.Labels.Read(), new Owner(test.OwnerName, test.OwnerEmail))
+        new(test.Channel, test.Job, test.Labels.ToCoreItems(), new Owner(test.OwnerName, test.OwnerEmail))
         {
             ShortName = test.ShortName,
         };
 
     public static Proto.Alert ToProto(this Alert alert)
     {
-        var proto = Plain(alert);
+        var proto = MapFieldsByName(alert);
         if (alert.Troubles.Any(kind => kind > AlertKind.Test))
             proto.ExactKinds.Add(alert.Was.Prepend(alert.Kind).Select(kind => (int)kind));
         return proto;
     }
 
     [UserMapping(Default = false), MapperIgnoreTarget(nameof(Proto.Alert.ExactKinds))]
-    private static partial Proto.Alert Plain(Alert model);
+    private static partial Proto.Alert MapFieldsByName(Alert model);
 
-    private static string CodeOf(MissReason reason) => reason == MissReason.Unclassified ? "" : reason.Code();
+    private static string ToMissReasonCode(MissReason reason) =>
+        reason == MissReason.Unclassified ? "" : reason.ToCode();
 
     private static int ToLegacyKindNumber(AlertKind kind) =>
         (int)(
@@ -148,7 +149,7 @@ internal static partial class WireMapper
         new(
             RequireDefined((AlertKind)alert.ExactKinds.FirstOrDefault(alert.Kind)),
             alert.Subject,
-            Instant(alert.At),
+            ToInstant(alert.At),
             alert.Cause
         )
         {
@@ -159,7 +160,7 @@ internal static partial class WireMapper
                     RequireDefined((AlertKind)kind)
                 ),
             ],
-            Labels = alert.Labels.Read(),
+            Labels = alert.Labels.ToCoreItems(),
             Owner = new Owner(alert.OwnerName, alert.OwnerEmail),
             Execution = alert.Execution,
             Node = alert.Node,
@@ -172,23 +173,23 @@ internal static partial class WireMapper
             Runbook = alert.Runbook,
             IsClosed = alert.IsClosed,
             Acknowledged = alert.Acknowledged is { } given ? ToCore(given) : null,
-            ClearedAt = Instant(alert.HasClearedAt, alert.ClearedAt),
-            SilencedUntil = Instant(alert.HasSilencedUntil, alert.SilencedUntil),
+            ClearedAt = ToInstant(alert.HasClearedAt, alert.ClearedAt),
+            SilencedUntil = ToInstant(alert.HasSilencedUntil, alert.SilencedUntil),
         };
 
     public static partial Proto.AlertDelivery ToProto(this Delivery model);
 
     private static Delivery ToCore(Proto.AlertDelivery delivery) =>
-        Plain(delivery) with
+        MapFieldsByName(delivery) with
         {
-            FirstTriedAt = Instant(delivery.HasFirstTriedAt, delivery.FirstTriedAt),
-            RetryAt = Instant(delivery.HasRetryAt, delivery.RetryAt),
+            FirstTriedAt = ToInstant(delivery.HasFirstTriedAt, delivery.FirstTriedAt),
+            RetryAt = ToInstant(delivery.HasRetryAt, delivery.RetryAt),
         };
 
     [UserMapping(Default = false)]
-    private static partial Delivery Plain(Proto.AlertDelivery proto);
+    private static partial Delivery MapFieldsByName(Proto.AlertDelivery proto);
 
-    private static int Convert(DeliveryState word) => (int)word;
+    private static int ConvertEnum(DeliveryState word) => (int)word;
 
     private static DeliveryState ToDeliveryState(int number) => RequireDefined((DeliveryState)number);
 }

@@ -22,8 +22,8 @@ internal static partial class WireMapper
                 Action = NullIfEmpty(read.Action),
                 Thing = NullIfEmpty(read.Thing),
                 Outcome = NullIfEmpty(read.Outcome) is { } outcome ? Enum.Parse<AuditOutcome>(outcome) : null,
-                From = Instant(read.HasFrom, read.From),
-                To = Instant(read.HasTo, read.To),
+                From = ToInstant(read.HasFrom, read.From),
+                To = ToInstant(read.HasTo, read.To),
             },
             NullIfEmpty(read.Cursor),
             read.Limit
@@ -32,11 +32,15 @@ internal static partial class WireMapper
     public static partial Proto.AuditAnswer ToProto(this AuditAnswer model);
 
     public static AuditAnswer ToCore(Proto.AuditAnswer answer) =>
-        new(answer.Entries.Read(AuditJson.Read), NullIfEmpty(answer.Next), answer.HasFailure ? answer.Failure : null);
+        new(
+            answer.Entries.ToCoreItems(AuditJson.Read),
+            NullIfEmpty(answer.Next),
+            answer.HasFailure ? answer.Failure : null
+        );
 
-    private static string? ToJson(AuditEntry entry) => AuditJson.ToText(entry);
+    private static string? ToJson(AuditEntry entry) => AuditJson.Serialize(entry);
 
-    private static string Convert(AuditOutcome word) => word.ToString();
+    private static string ConvertEnum(AuditOutcome word) => word.ToString();
 
     [UserMapping(Ignore = true)]
     private static string? NullIfEmpty(string text) => text.Length > 0 ? text : null;

@@ -12,19 +12,19 @@ internal static partial class WireMapper
     public static TokenCommand.Restore ToTokenRestore(Proto.BackupPage page) => new(ToCore(page).Tokens);
 
     public static Proto.BackupPage ToProto(RestoreIncidents asked) =>
-        ToProto(new BackupPage { Troubles = asked.Troubles });
+        ToProto(new BackupPage { Troubles = asked.Incidents });
 
     public static RestoreIncidents ToIncidentRestore(Proto.BackupPage page) => new(ToCore(page).Troubles);
 
     /// <summary>Omits the definition, which the enclosing message carries.</summary>
-    public static Proto.JobState? ToSavedProto(JobState? job)
+    public static Proto.JobState? ToProtoWithoutDefinition(JobState? job)
     {
         var proto = job?.ToProto();
         proto?.Definition = null;
         return proto;
     }
 
-    public static JobState? FromSavedProto(Proto.JobState? job, Proto.JobDefinition definition)
+    public static JobState? ToCoreWithDefinition(Proto.JobState? job, Proto.JobDefinition definition)
     {
         job?.Definition = definition;
         return job?.ToCore();
@@ -35,7 +35,7 @@ internal static partial class WireMapper
         {
             Part = (int)asked.Part,
             Partition = asked.Partition,
-            After = asked.After?.Value ?? "",
+            After = asked.AfterJob?.Value ?? "",
         };
 
     public static ReadBackup ToCore(Proto.ReadBackup asked) =>
@@ -47,11 +47,11 @@ internal static partial class WireMapper
             Drains = Encode(new Drains(0, page.Drains)),
             Pauses = Encode(new PauseRules(0, page.Pauses)),
             Tokens = Encode(new TokenEntry(page.Tokens, [])),
-            Calendars = { page.Calendars.Write(calendar => calendar.ToProto().ToByteString()) },
+            Calendars = { page.Calendars.ToProtoItems(calendar => calendar.ToProto().ToByteString()) },
             Channels = Encode(new ChannelEntry(page.Channels, [])),
-            Jobs = { page.Jobs.Write(job => Encode(job)) },
+            Jobs = { page.Jobs.ToProtoItems(job => Encode(job)) },
             Troubles = Encode(new AlertEntry { Watches = page.Troubles }),
-            UnderWay = { page.UnderWay.Write(id => id.ToString()) },
+            UnderWay = { page.UnderWay.ToProtoItems(id => id.ToString()) },
             Next = page.Next?.Value ?? "",
         };
 
@@ -61,18 +61,18 @@ internal static partial class WireMapper
             Drains = Decode<Drains>(page.Drains).Nodes,
             Pauses = Decode<PauseRules>(page.Pauses).Rules,
             Tokens = Decode<TokenEntry>(page.Tokens).Kept,
-            Calendars = page.Calendars.Read(bytes => Proto.Calendar.Parser.ParseFrom(bytes).ToCore()),
+            Calendars = page.Calendars.ToCoreItems(bytes => Proto.Calendar.Parser.ParseFrom(bytes).ToCore()),
             Channels = Decode<ChannelEntry>(page.Channels).Saved,
-            Jobs = page.Jobs.Read(Decode<JobState>),
+            Jobs = page.Jobs.ToCoreItems(Decode<JobState>),
             Troubles = Decode<AlertEntry>(page.Troubles).Watches,
-            UnderWay = page.UnderWay.Read(id => ExecutionId.Parse(id)),
+            UnderWay = page.UnderWay.ToCoreItems(id => ExecutionId.Parse(id)),
             Next = ToJobIdOrNull(page.Next),
         };
 
     private static JobId? ToJobIdOrNull(string name) => name.Length == 0 ? null : ToJobId(name);
 
     private static ByteString Encode(object stored) =>
-        UnsafeByteOperations.UnsafeWrap(WireTable.ByType[stored.GetType()].Write(stored));
+        UnsafeByteOperations.UnsafeWrap(WireTable.ByType[stored.GetType()].Serialize(stored));
 
-    private static T Decode<T>(ByteString bytes) => (T)WireTable.ByType[typeof(T)].Read(bytes.ToByteArray());
+    private static T Decode<T>(ByteString bytes) => (T)WireTable.ByType[typeof(T)].Deserialize(bytes.ToByteArray());
 }

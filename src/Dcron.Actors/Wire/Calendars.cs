@@ -44,18 +44,18 @@ internal static partial class WireMapper
 
     public static CalendarDefinition ToCore(this Proto.Calendar? calendar)
     {
-        Require(calendar);
-        var name = CalendarName(calendar.Name);
+        RequireNotNull(calendar);
+        var name = ToCalendarId(calendar.Name);
         return new CalendarDefinition
         {
             Name = name,
             Description = calendar.Description,
             TimeZone = calendar.HasTimeZone ? calendar.TimeZone : null,
-            Dates = [.. calendar.Dates.Select(Day)],
+            Dates = [.. calendar.Dates.Select(ToDateOnly)],
             Yearly = [.. calendar.Yearly.Select(day => new YearlyDate(day / 100, day % 100))],
-            Weekly = [.. calendar.Weekly.Select(Weekday)],
-            Windows = calendar.Windows.Read(window => ToCore(window, name)),
-            Blackout = calendar.Blackout is { } blackout ? new Blackout(blackout.Labels.Read()) : null,
+            Weekly = [.. calendar.Weekly.Select(ToDayOfWeek)],
+            Windows = calendar.Windows.ToCoreItems(window => ToCore(window, name)),
+            Blackout = calendar.Blackout is { } blackout ? new Blackout(blackout.Labels.ToCoreItems()) : null,
         };
     }
 
@@ -73,39 +73,43 @@ internal static partial class WireMapper
     public static ListCalendars ToCore(this Proto.ListCalendars _) => new();
 
     private static CalendarSummary ToCore(Proto.CalendarSummary summary) =>
-        Plain(summary) with
+        MapFieldsByName(summary) with
         {
             TimeZone = summary.HasTimeZone ? summary.TimeZone : null,
         };
 
     [UserMapping(Default = false)]
-    private static partial CalendarSummary Plain(Proto.CalendarSummary proto);
+    private static partial CalendarSummary MapFieldsByName(Proto.CalendarSummary proto);
 
     [MapProperty(nameof(@CalendarWindow.Start.TimeZone), nameof(Proto.CalendarWindow.TimeZone))]
     private static partial Proto.CalendarWindow? ToProto(CalendarWindow model);
 
     private static CalendarWindow ToCore(Proto.CalendarWindow window, CalendarId calendar) =>
         new(
-            ScheduleParser.Parse(window.Start, window.HasTimeZone ? window.TimeZone : null, JobId.Of(calendar.Value)),
-            Duration(window.Duration)
+            ScheduleParser.Parse(
+                window.Start,
+                window.HasTimeZone ? window.TimeZone : null,
+                JobId.Parse(calendar.Value)
+            ),
+            ToDuration(window.Duration)
         );
 
-    private static string CalendarText(CalendarId name) => name.Value;
+    private static string ToCalendarName(CalendarId name) => name.Value;
 
-    private static CalendarId CalendarName(string text) =>
-        CalendarId.TryOf(text, out var name)
+    private static CalendarId ToCalendarId(string text) =>
+        CalendarId.TryParse(text, out var name)
             ? name
-            : throw new SerializationException($"'{text}' is not a calendar name: {CalendarId.Rule}.");
+            : throw new SerializationException($"'{text}' is not a calendar name: {CalendarId.NamingRuleText}.");
 
-    private static int DayNumber(DateOnly day) => day.DayNumber;
+    private static int ToDayNumber(DateOnly day) => day.DayNumber;
 
-    private static int DayNumber(YearlyDate day) => (day.Month * 100) + day.Day;
+    private static int ToDayNumber(YearlyDate day) => (day.Month * 100) + day.Day;
 
-    private static int DayNumber(DayOfWeek day) => (int)day;
+    private static int ToDayNumber(DayOfWeek day) => (int)day;
 
-    private static DayOfWeek Weekday(int number) => RequireDefined((DayOfWeek)number);
+    private static DayOfWeek ToDayOfWeek(int number) => RequireDefined((DayOfWeek)number);
 
-    private static DateOnly Day(int number) =>
+    private static DateOnly ToDateOnly(int number) =>
         number >= 0 && number <= DateOnly.MaxValue.DayNumber
             ? DateOnly.FromDayNumber(number)
             : throw new SerializationException($"Day {number} is out of range.");

@@ -41,7 +41,7 @@ internal static partial class WireMapper
             Expected = command.Expected?.ToCore(),
             Paused = command.Paused?.ToCore(),
             Restores = command.Restores?.ToCore(),
-            Saved = FromSavedProto(command.Saved, command.Definition),
+            Saved = ToCoreWithDefinition(command.Saved, command.Definition),
             CatchesUp = command.CatchesUp,
         };
 
@@ -82,23 +82,23 @@ internal static partial class WireMapper
     {
         var proto = new Proto.MarkSucceeded
         {
-            InPlaceOf = mark.InPlaceOf.ToProto(),
+            InPlaceOf = mark.ReplacedExecution.ToProto(),
             Suffix = mark.Suffix,
             Reason = mark.Reason,
-            By = mark.By,
+            By = mark.RequestedBy,
             BackfillId = mark.BackfillId,
         };
-        if (mark.CheckedThrough is { } through)
-            proto.CheckedThrough = Millis(through);
+        if (mark.LatestCheckedResultAt is { } through)
+            proto.CheckedThrough = ToMillis(through);
         return proto;
     }
 
     public static JobCommand.MarkSucceeded ToCore(this Proto.MarkSucceeded mark) =>
         new(mark.InPlaceOf.ToCore(), mark.Suffix, mark.Reason)
         {
-            By = mark.By,
+            RequestedBy = mark.By,
             BackfillId = mark.BackfillId,
-            CheckedThrough = mark.HasCheckedThrough ? Instant(mark.CheckedThrough) : null,
+            LatestCheckedResultAt = mark.HasCheckedThrough ? ToInstant(mark.CheckedThrough) : null,
         };
 
     public static partial Proto.KillExecution ToProto(this JobCommand.Kill model);
@@ -112,9 +112,9 @@ internal static partial class WireMapper
             Job = command.Job.Value,
             Id = command.Id,
             Revision = command.Revision,
-            From = Millis(command.From),
-            To = Millis(command.To),
-            Due = { command.Due.Write(ToDueSeconds) },
+            From = ToMillis(command.From),
+            To = ToMillis(command.To),
+            Due = { command.DueTimes.ToProtoItems(ToDueSeconds) },
             MaxParallel = command.MaxParallel,
         };
 
@@ -123,9 +123,9 @@ internal static partial class WireMapper
             ToJobId(command.Job),
             command.Id,
             command.Revision,
-            Instant(command.From),
-            Instant(command.To),
-            command.Due.Read(ToDueTime),
+            ToInstant(command.From),
+            ToInstant(command.To),
+            command.Due.ToCoreItems(ToDueTime),
             command.MaxParallel
         );
 
@@ -143,7 +143,7 @@ internal static partial class WireMapper
     public static RunOverrides? ToCore(this Proto.RunOverrides? overrides) =>
         overrides is null
             ? null
-            : new RunOverrides(overrides.Environment.Read(), [.. overrides.Arguments])
+            : new RunOverrides(overrides.Environment.ToCoreItems(), [.. overrides.Arguments])
             {
                 SecretInputs = [.. overrides.SecretInputs],
             };
@@ -182,14 +182,14 @@ internal static partial class WireMapper
     public static partial Proto.Pause ToProto(this Pause model);
 
     public static Pause ToCore(this Proto.Pause pause) =>
-        Plain(pause) with
+        MapFieldsByName(pause) with
         {
-            Until = Instant(pause.HasUntil, pause.Until),
+            Until = ToInstant(pause.HasUntil, pause.Until),
             Rule = pause.HasRule ? pause.Rule : null,
         };
 
     [UserMapping(Default = false)]
-    private static partial Pause Plain(Proto.Pause proto);
+    private static partial Pause MapFieldsByName(Proto.Pause proto);
 
     public static partial Proto.PauseJob ToProto(this JobCommand.Pause model);
 
@@ -197,12 +197,12 @@ internal static partial class WireMapper
         new(ToJobId(command.Job), command.Reason)
         {
             By = command.By,
-            Until = Instant(command.HasUntil, command.Until),
+            Until = ToInstant(command.HasUntil, command.Until),
             OnlyExtends = command.OnlyExtends,
         };
 
     public static PauseRule ToCore(this Proto.PauseRule rule) =>
-        new(rule.Label?.ToCore(), rule.Reason, rule.By, Instant(rule.At), Instant(rule.HasUntil, rule.Until))
+        new(rule.Label?.ToCore(), rule.Reason, rule.By, ToInstant(rule.At), ToInstant(rule.HasUntil, rule.Until))
         {
             ByAdministrator = rule.ByAdministrator,
         };
@@ -210,12 +210,12 @@ internal static partial class WireMapper
     public static partial Proto.SetPause ToProto(this SetPause model);
 
     public static SetPause ToCore(this Proto.SetPause command) =>
-        Plain(command) with
+        MapFieldsByName(command) with
         {
-            At = Instant(command.HasAt, command.At),
-            Until = Instant(command.HasUntil, command.Until),
+            At = ToInstant(command.HasAt, command.At),
+            Until = ToInstant(command.HasUntil, command.Until),
         };
 
     [UserMapping(Default = false)]
-    private static partial SetPause Plain(Proto.SetPause proto);
+    private static partial SetPause MapFieldsByName(Proto.SetPause proto);
 }

@@ -20,14 +20,14 @@ internal static partial class WireMapper
             ToIncarnation(report.From),
             report.Session,
             report.Number,
-            Instant(report.Clock),
-            Require(report.Results).ToCore()
+            ToInstant(report.Clock),
+            RequireNotNull(report.Results).ToCore()
         )
         {
             Declaration = report.Declaration is { } declared ? ToCore(declared) : null,
             IsClockSetBack = report.IsClockSetBack,
             IsComplete = report.IsComplete,
-            Paused = report.Paused.Read(ToJobId),
+            Paused = report.Paused.ToCoreItems(ToJobId),
         };
 
     public static CrontabOrders ToCore(this Proto.CrontabOrders orders) =>
@@ -35,52 +35,60 @@ internal static partial class WireMapper
         {
             IsRejected = orders.IsRejected,
             IsRecorded = orders.IsRecorded,
-            Pauses = orders.Pauses.Read(line => new LinePause(ToJobId(line.Job), Require(line.Pause).ToCore())),
-            Executions = orders.Executions.Read(WithJobName),
-            Duplicates = orders.Duplicates.Read(ToCore),
+            Pauses = orders.Pauses.ToCoreItems(line => new LinePause(
+                ToJobId(line.Job),
+                RequireNotNull(line.Pause).ToCore()
+            )),
+            Executions = orders.Executions.ToCoreItems(MapIncludingJobName),
+            Duplicates = orders.Duplicates.ToCoreItems(ToCore),
             ResetsClock = orders.ResetsClock,
             IsProvisional = orders.IsProvisional,
-            Problems = orders.Problems.Read(),
+            Problems = orders.Problems.ToCoreItems(),
         };
 
     public static LocalResults ToCore(this Proto.LocalResults results) =>
-        new(results.Runs.Read(ToCore), results.Skips.Read(ToCore), results.Records.Read(ToCore));
+        new(results.Runs.ToCoreItems(ToCore), results.Skips.ToCoreItems(ToCore), results.Records.ToCoreItems(ToCore));
 
     public static LocalState ToCore(this Proto.LocalState state) =>
         new(
-            Instant(state.Cursor),
+            ToInstant(state.Cursor),
             state.Boot,
-            state.Jobs.Read(ToCore),
-            state.Duplicates.Read(ToCore),
-            state.Removed.Read(ToCore)
+            state.Jobs.ToCoreItems(ToCore),
+            state.Duplicates.ToCoreItems(ToCore),
+            state.Removed.ToCoreItems(ToCore)
         )
         {
-            OnceLines = state.OnceLines.Read(ToCore),
+            OnceLines = state.OnceLines.ToCoreItems(ToCore),
         };
 
     private static CrontabDeclaration ToCore(Proto.CrontabDeclaration declared) =>
-        new(declared.Host, declared.Lines.Read(ToCore))
+        new(declared.Host, declared.Lines.ToCoreItems(ToCore))
         {
-            Inactive = declared.Inactive.Read(line => new InactiveLine(ToJobId(line.Job), line.Cause)),
+            Inactive = declared.Inactive.ToCoreItems(line => new InactiveLine(ToJobId(line.Job), line.Cause)),
         };
 
     private static DeclaredLine ToCore(Proto.DeclaredLine line) =>
-        new(line.Job.ToCore(), Instant(line.Since), line.Pause?.ToCore());
+        new(line.Job.ToCore(), ToInstant(line.Since), line.Pause?.ToCore());
 
     private static DuplicateLine ToCore(Proto.DuplicateLine line) => new(ToJobId(line.Job), ToJobId(line.Of));
 
-    private static Proto.OpenExecution WithJobName(OpenExecution execution) => ToProto(execution, default);
+    private static Proto.OpenExecution MapIncludingJobName(OpenExecution execution) => ToProto(execution, default);
 
-    private static OpenExecution WithJobName(Proto.OpenExecution execution) => ToCore(Require(execution), default);
+    private static OpenExecution MapIncludingJobName(Proto.OpenExecution execution) =>
+        ToCore(RequireNotNull(execution), default);
 
     private static Proto.LocalRun ToProto(LocalRun run)
     {
-        var proto = new Proto.LocalRun { Execution = WithJobName(run.Execution), End = run.End?.ToProto(default) };
+        var proto = new Proto.LocalRun
+        {
+            Execution = MapIncludingJobName(run.Execution),
+            End = run.FinalOutcome?.ToProto(default),
+        };
         if (run.StartedAt is { } at)
-            proto.StartedAt = Millis(at);
+            proto.StartedAt = ToMillis(at);
         return proto;
     }
 
     private static LocalRun ToCore(Proto.LocalRun run) =>
-        new(WithJobName(run.Execution), Instant(run.HasStartedAt, run.StartedAt), run.End?.ToCore(default));
+        new(MapIncludingJobName(run.Execution), ToInstant(run.HasStartedAt, run.StartedAt), run.End?.ToCore(default));
 }

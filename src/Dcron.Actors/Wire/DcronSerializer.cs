@@ -10,18 +10,18 @@ namespace Dcron.Actors.Wire;
 /// </summary>
 public sealed class DcronSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
-    public const int Number = 4707;
+    public const int SerializerId = 4707;
 
-    public override int Identifier => Number;
+    public override int Identifier => SerializerId;
 
-    public override string Manifest(object o) => RowOf(o).Manifest;
+    public override string Manifest(object o) => GetWireType(o).Manifest;
 
     public override byte[] ToBinary(object obj)
     {
-        var row = RowOf(obj);
+        var row = GetWireType(obj);
         try
         {
-            return row.Write(obj);
+            return row.Serialize(obj);
         }
         catch (Exception e) when (e is not SerializationException)
         {
@@ -37,7 +37,7 @@ public sealed class DcronSerializer(ExtendedActorSystem system) : SerializerWith
             );
         try
         {
-            return row.Read(bytes);
+            return row.Deserialize(bytes);
         }
         catch (Exception e)
         {
@@ -48,7 +48,7 @@ public sealed class DcronSerializer(ExtendedActorSystem system) : SerializerWith
         }
     }
 
-    private static WireType RowOf(object message) =>
+    private static WireType GetWireType(object message) =>
         WireTable.ByType.TryGetValue(message.GetType(), out var row)
             ? row
             : throw new SerializationException(

@@ -13,32 +13,32 @@ internal static partial class WireMapper
 
     public static JobDefinition ToCore(this Proto.JobDefinition? job)
     {
-        Require(Require(job).Owner);
-        Require(job.Misfire);
-        var read = Plain(job);
+        RequireNotNull(RequireNotNull(job).Owner);
+        RequireNotNull(job.Misfire);
+        var read = MapFieldsByName(job);
         return read with
         {
             Schedule = read.Crontab is null ? read.Schedule : read.Schedule.WithCronDaylightSaving(),
-            Owner = ShareDefault(read.Owner, Owner.None),
-            Target = ShareDefault(read.Target, Target.AnyOneNode),
-            Misfire = ShareDefault(read.Misfire, MisfirePolicy.Default),
-            Retry = ShareDefault(read.Retry, RetryPolicy.None),
+            Owner = ReuseDefaultIfEqual(read.Owner, Owner.None),
+            Target = ReuseDefaultIfEqual(read.Target, Target.AnyOneNode),
+            Misfire = ReuseDefaultIfEqual(read.Misfire, MisfirePolicy.Default),
+            Retry = ReuseDefaultIfEqual(read.Retry, RetryPolicy.None),
             Timeout = job.HasTimeout ? read.Timeout : null,
             StartsAt = job.HasStartsAt ? read.StartsAt : null,
             ExpiresAt = job.HasExpiresAt ? read.ExpiresAt : null,
-            History = ShareDefault(read.History, HistoryPolicy.Default),
+            History = ReuseDefaultIfEqual(read.History, HistoryPolicy.Default),
         };
     }
 
     [MapPropertyFromSource(nameof(JobDefinition.Schedule))]
     [UserMapping(Default = false)]
-    private static partial JobDefinition Plain(Proto.JobDefinition proto);
+    private static partial JobDefinition MapFieldsByName(Proto.JobDefinition proto);
 
     // Shares one instance of each default value, to save memory with 100,000 jobs.
-    private static T ShareDefault<T>(T read, T shared)
+    private static T ReuseDefaultIfEqual<T>(T read, T shared)
         where T : class => read.Equals(shared) ? shared : read;
 
-    private static string ScheduleText(Schedule schedule) => schedule is AfterSchedule ? "" : schedule.Text;
+    private static string ToScheduleText(Schedule schedule) => schedule is AfterSchedule ? "" : schedule.Text;
 
     private static Proto.After? ToAfterProto(Schedule schedule) => (schedule as AfterSchedule)?.ToProto();
 
@@ -46,7 +46,7 @@ internal static partial class WireMapper
     {
         if (job.After is { } after)
             return new AfterSchedule(
-                after.Jobs.Read(ToJobId),
+                after.Jobs.ToCoreItems(ToJobId),
                 RequireDefined((AfterOn)(int)after.On),
                 RequireDefined((AfterJoin)(int)after.Join)
             );
@@ -59,9 +59,9 @@ internal static partial class WireMapper
 
     public static partial RetryPolicy ToCore(this Proto.RetryPolicy proto);
 
-    private static RetryPolicy Required(Proto.RetryPolicy? policy) => Require(policy).ToCore();
+    private static RetryPolicy ToCoreOrThrow(Proto.RetryPolicy? policy) => RequireNotNull(policy).ToCore();
 
-    private static HistoryPolicy Required(Proto.HistoryPolicy? policy) => Require(policy).ToCore();
+    private static HistoryPolicy ToCoreOrThrow(Proto.HistoryPolicy? policy) => RequireNotNull(policy).ToCore();
 
     private static Proto.Expectations? ToProtoOrNull(Expectations expect) =>
         expect == Expectations.None ? null : expect.ToProto();
@@ -71,9 +71,9 @@ internal static partial class WireMapper
             ? Expectations.None
             : new()
             {
-                DoneBy = expect.HasDoneBy ? TimeOnly.FromTimeSpan(Duration(expect.DoneBy)) : null,
+                DoneBy = expect.HasDoneBy ? TimeOnly.FromTimeSpan(ToDuration(expect.DoneBy)) : null,
                 TimeZone = expect.HasTimeZone ? expect.TimeZone : null,
-                StartsWithin = expect.HasStartsWithin ? Duration(expect.StartsWithin) : null,
+                StartsWithin = expect.HasStartsWithin ? ToDuration(expect.StartsWithin) : null,
                 RunsAtMost = expect.HasRunsAtMost ? ToRunLength(expect.RunsAtMost) : null,
                 RunsAtLeast = expect.HasRunsAtLeast ? ToRunLength(expect.RunsAtLeast) : null,
             };
@@ -89,23 +89,23 @@ internal static partial class WireMapper
             : new()
             {
                 AfterFailures = alerts.HasAfterFailures ? alerts.AfterFailures : null,
-                KeepFiringFor = alerts.HasKeepFiringFor ? Duration(alerts.KeepFiringFor) : null,
+                KeepFiringFor = alerts.HasKeepFiringFor ? ToDuration(alerts.KeepFiringFor) : null,
             };
 
-    private static long SinceMidnight(TimeOnly time) => Millis(time.ToTimeSpan());
+    private static long ToMillisSinceMidnight(TimeOnly time) => ToMillis(time.ToTimeSpan());
 
-    private static long FixedOrZero(RunLength length) => Millis(length.Fixed ?? TimeSpan.Zero);
+    private static long ToFixedMillisOrZero(RunLength length) => ToMillis(length.Fixed ?? TimeSpan.Zero);
 
     private static RunLength ToRunLength(long millis) =>
-        millis == 0 ? RunLength.Usual : new RunLength(Duration(millis));
+        millis == 0 ? RunLength.HistoryBased : new RunLength(ToDuration(millis));
 
     private static Target ToCore(this Proto.Target? target)
     {
-        Require(target);
-        return new Target(target.Tags.Read(), target.HasNodes ? target.Nodes : null)
+        RequireNotNull(target);
+        return new Target(target.Tags.ToCoreItems(), target.HasNodes ? target.Nodes : null)
         {
             Place = RequireDefined((PlacementPolicy)(int)target.Place),
-            Wait = target.HasWait ? Duration(target.Wait) : null,
+            Wait = target.HasWait ? ToDuration(target.Wait) : null,
         };
     }
 
@@ -135,7 +135,7 @@ internal static partial class WireMapper
         };
 
     public static WorkSpec ToCore(this Proto.WorkSpec? work) =>
-        Require(work).KindCase switch
+        RequireNotNull(work).KindCase switch
         {
             Proto.WorkSpec.KindOneofCase.Shell => work.Shell.ToCore(),
             Proto.WorkSpec.KindOneofCase.Http => work.Http.ToCore(),
@@ -153,7 +153,7 @@ internal static partial class WireMapper
     private static partial ForeignWork ToCore(this Proto.ForeignWork proto);
 
     private static ShellWork ToCore(this Proto.ShellWork work) =>
-        Plain(work) with
+        MapFieldsByName(work) with
         {
             Command = work.HasCommand ? work.Command : null,
             Shell = work.HasShell ? work.Shell : null,
@@ -165,10 +165,10 @@ internal static partial class WireMapper
         };
 
     [UserMapping(Default = false)]
-    private static partial ShellWork Plain(Proto.ShellWork proto);
+    private static partial ShellWork MapFieldsByName(Proto.ShellWork proto);
 
     private static HttpWork ToCore(this Proto.HttpWork work) =>
-        Plain(work) with
+        MapFieldsByName(work) with
         {
             Body = work.HasBody ? work.Body : null,
             ExpectedBody = work.HasExpectedBody ? work.ExpectedBody : null,
@@ -176,40 +176,41 @@ internal static partial class WireMapper
         };
 
     [UserMapping(Default = false)]
-    private static partial HttpWork Plain(Proto.HttpWork proto);
+    private static partial HttpWork MapFieldsByName(Proto.HttpWork proto);
 
     private static HttpTls ToCore(Proto.HttpTls? tls)
     {
-        Require(tls);
+        RequireNotNull(tls);
         var caFile = tls.HasCaFile ? tls.CaFile : null;
         var certificateFile = tls.HasCertificateFile ? tls.CertificateFile : null;
         var keyFile = tls.HasKeyFile ? tls.KeyFile : null;
         return new(tls.SkipVerify, caFile, certificateFile, keyFile);
     }
 
-    private static Proto.OverlapPolicy Convert(OverlapPolicy word) => (Proto.OverlapPolicy)(int)RequireDefined(word);
+    private static Proto.OverlapPolicy ConvertEnum(OverlapPolicy word) =>
+        (Proto.OverlapPolicy)(int)RequireDefined(word);
 
-    private static OverlapPolicy Convert(Proto.OverlapPolicy word) => RequireDefined((OverlapPolicy)(int)word);
+    private static OverlapPolicy ConvertEnum(Proto.OverlapPolicy word) => RequireDefined((OverlapPolicy)(int)word);
 
-    private static Proto.CatchUp Convert(CatchUp word) => (Proto.CatchUp)(int)RequireDefined(word);
+    private static Proto.CatchUp ConvertEnum(CatchUp word) => (Proto.CatchUp)(int)RequireDefined(word);
 
-    private static CatchUp Convert(Proto.CatchUp word) => RequireDefined((CatchUp)(int)word);
+    private static CatchUp ConvertEnum(Proto.CatchUp word) => RequireDefined((CatchUp)(int)word);
 
-    private static Proto.OnLost Convert(OnLost word) => (Proto.OnLost)(int)RequireDefined(word);
+    private static Proto.OnLost ConvertEnum(OnLost word) => (Proto.OnLost)(int)RequireDefined(word);
 
-    private static OnLost Convert(Proto.OnLost word) => RequireDefined((OnLost)(int)word);
+    private static OnLost ConvertEnum(Proto.OnLost word) => RequireDefined((OnLost)(int)word);
 
-    private static Proto.OnExcluded Convert(OnExcluded word) => (Proto.OnExcluded)(int)RequireDefined(word);
+    private static Proto.OnExcluded ConvertEnum(OnExcluded word) => (Proto.OnExcluded)(int)RequireDefined(word);
 
-    private static OnExcluded Convert(Proto.OnExcluded word) => RequireDefined((OnExcluded)(int)word);
+    private static OnExcluded ConvertEnum(Proto.OnExcluded word) => RequireDefined((OnExcluded)(int)word);
 
-    private static Proto.OutputPlace Convert(OutputPlace word) => (Proto.OutputPlace)(int)RequireDefined(word);
+    private static Proto.OutputPlace ConvertEnum(OutputPlace word) => (Proto.OutputPlace)(int)RequireDefined(word);
 
-    private static Proto.Placement Convert(PlacementPolicy word) => (Proto.Placement)(int)RequireDefined(word);
+    private static Proto.Placement ConvertEnum(PlacementPolicy word) => (Proto.Placement)(int)RequireDefined(word);
 
-    private static Proto.InputKind Convert(InputKind word) => (Proto.InputKind)(int)RequireDefined(word);
+    private static Proto.InputKind ConvertEnum(InputKind word) => (Proto.InputKind)(int)RequireDefined(word);
 
-    private static Proto.AfterOn Convert(AfterOn word) => (Proto.AfterOn)(int)RequireDefined(word);
+    private static Proto.AfterOn ConvertEnum(AfterOn word) => (Proto.AfterOn)(int)RequireDefined(word);
 
-    private static Proto.AfterJoin Convert(AfterJoin word) => (Proto.AfterJoin)(int)RequireDefined(word);
+    private static Proto.AfterJoin ConvertEnum(AfterJoin word) => (Proto.AfterJoin)(int)RequireDefined(word);
 }

@@ -14,14 +14,14 @@ internal static partial class WireMapper
             return null;
         var proto = new Proto.Following
         {
-            Joins = { inbox.Joins.Write(ToProto) },
-            Missed = { inbox.Missed.Write(ToProto) },
-            Heard = { inbox.UpstreamOffsets.Write(ToProto) },
+            Joins = { inbox.Joins.ToProtoItems(ToProto) },
+            Missed = { inbox.Missed.ToProtoItems(ToProto) },
+            Heard = { inbox.UpstreamOffsets.ToProtoItems(ToProto) },
         };
         if (inbox.Floor != DateTimeOffset.MinValue)
-            proto.FloorAt = Millis(inbox.Floor);
+            proto.FloorAt = ToMillis(inbox.Floor);
         if (inbox.PlannedThrough != DateTimeOffset.MinValue)
-            proto.PlannedThroughAt = Millis(inbox.PlannedThrough);
+            proto.PlannedThroughAt = ToMillis(inbox.PlannedThrough);
         return proto;
     }
 
@@ -29,22 +29,28 @@ internal static partial class WireMapper
     {
         if (inbox is null)
             return DependencyInbox.None;
-        var floor = inbox.HasFloorAt ? Instant(inbox.FloorAt) : DateTimeOffset.MinValue;
-        var plannedThrough = inbox.HasPlannedThroughAt ? Instant(inbox.PlannedThroughAt) : DateTimeOffset.MinValue;
-        return new DependencyInbox(inbox.Joins.Read(ToCore), inbox.Heard.Read(ToCore), floor, plannedThrough)
+        var floor = inbox.HasFloorAt ? ToInstant(inbox.FloorAt) : DateTimeOffset.MinValue;
+        var plannedThrough = inbox.HasPlannedThroughAt ? ToInstant(inbox.PlannedThroughAt) : DateTimeOffset.MinValue;
+        return new DependencyInbox(
+            inbox.Joins.ToCoreItems(ToCore),
+            inbox.Heard.ToCoreItems(ToCore),
+            floor,
+            plannedThrough
+        )
         {
-            Missed = inbox.Missed.Read(ToCore),
+            Missed = inbox.Missed.ToCoreItems(ToCore),
         };
     }
 
     public static Proto.Telling? ToProto(this ParentOutbox outbox) =>
-        outbox == ParentOutbox.None ? null : Plain(outbox);
+        outbox == ParentOutbox.None ? null : MapFieldsByName(outbox);
 
-    public static ParentOutbox ToCore(this Proto.Telling? outbox) => outbox is null ? ParentOutbox.None : Plain(outbox);
+    public static ParentOutbox ToCore(this Proto.Telling? outbox) =>
+        outbox is null ? ParentOutbox.None : MapFieldsByName(outbox);
 
-    private static partial Proto.Telling Plain(ParentOutbox model);
+    private static partial Proto.Telling MapFieldsByName(ParentOutbox model);
 
-    private static partial ParentOutbox Plain(Proto.Telling proto);
+    private static partial ParentOutbox MapFieldsByName(Proto.Telling proto);
 
     public static partial Proto.Heard ToProto(this ParentOffset model);
 
@@ -52,23 +58,23 @@ internal static partial class WireMapper
 
     public static partial ParentEnd ToCore(this Proto.ParentEnd proto);
 
-    [MapProperty(nameof(Join.Due), nameof(Join.Due), Use = nameof(Seconds))]
+    [MapProperty(nameof(Join.Due), nameof(Join.Due), Use = nameof(ToUnixSeconds))]
     public static partial Proto.Join ToProto(this Join model);
 
-    [MapProperty(nameof(Join.Due), nameof(Join.Due), Use = nameof(FromSeconds))]
+    [MapProperty(nameof(Join.Due), nameof(Join.Due), Use = nameof(FromUnixSeconds))]
     public static partial Join ToCore(this Proto.Join proto);
 
-    [MapProperty(nameof(WaitingJoin.Due), nameof(WaitingJoin.Due), Use = nameof(Seconds))]
+    [MapProperty(nameof(WaitingJoin.Due), nameof(WaitingJoin.Due), Use = nameof(ToUnixSeconds))]
     public static partial Proto.WaitingJoin ToProto(this WaitingJoin model);
 
-    [MapProperty(nameof(WaitingJoin.Due), nameof(WaitingJoin.Due), Use = nameof(FromSeconds))]
+    [MapProperty(nameof(WaitingJoin.Due), nameof(WaitingJoin.Due), Use = nameof(FromUnixSeconds))]
     public static partial WaitingJoin ToCore(this Proto.WaitingJoin proto);
 
-    [MapProperty(nameof(UndeliveredEnd.Due), nameof(UndeliveredEnd.Due), Use = nameof(Seconds))]
+    [MapProperty(nameof(UndeliveredEnd.Due), nameof(UndeliveredEnd.Due), Use = nameof(ToUnixSeconds))]
     [MapProperty(nameof(UndeliveredEnd.Dependents), nameof(Proto.Untold.Followers))]
     private static partial Proto.Untold? ToProto(UndeliveredEnd model);
 
-    [MapProperty(nameof(UndeliveredEnd.Due), nameof(UndeliveredEnd.Due), Use = nameof(FromSeconds))]
+    [MapProperty(nameof(UndeliveredEnd.Due), nameof(UndeliveredEnd.Due), Use = nameof(FromUnixSeconds))]
     [MapProperty(nameof(Proto.Untold.Followers), nameof(UndeliveredEnd.Dependents))]
     public static partial UndeliveredEnd ToCore(this Proto.Untold proto);
 
@@ -76,19 +82,20 @@ internal static partial class WireMapper
     public static partial Proto.Backfill ToProto(this Backfill model);
 
     public static Backfill ToCore(this Proto.Backfill backfill) =>
-        Plain(backfill) with
+        MapFieldsByName(backfill) with
         {
-            EndedAt = Instant(backfill.HasEndedAt, backfill.EndedAt),
+            EndedAt = ToInstant(backfill.HasEndedAt, backfill.EndedAt),
         };
 
-    [MapProperty(nameof(Backfill.Left), nameof(Backfill.Left), Use = nameof(DueTimes))]
+    [MapProperty(nameof(Backfill.Left), nameof(Backfill.Left), Use = nameof(ReadDueTimes))]
     [UserMapping(Default = false)]
-    private static partial Backfill Plain(Proto.Backfill proto);
+    private static partial Backfill MapFieldsByName(Proto.Backfill proto);
 
     [UserMapping(Default = false)]
     private static void AddDueTimes(ImmutableArray<DateTimeOffset> times, RepeatedField<long>? seconds) =>
-        seconds!.AddRange(times.Write(ToDueSeconds));
+        seconds!.AddRange(times.ToProtoItems(ToDueSeconds));
 
     [UserMapping(Default = false)]
-    private static ImmutableArray<DateTimeOffset> DueTimes(RepeatedField<long> seconds) => seconds.Read(ToDueTime);
+    private static ImmutableArray<DateTimeOffset> ReadDueTimes(RepeatedField<long> seconds) =>
+        seconds.ToCoreItems(ToDueTime);
 }

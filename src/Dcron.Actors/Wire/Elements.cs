@@ -10,114 +10,144 @@ namespace Dcron.Actors.Wire;
 #nullable disable warnings
 internal static partial class WireMapper
 {
-    private static string? Element(JobId value) => value.Value;
+    private static string? ToProtoListItem(JobId value) => value.Value;
 
-    private static string? Element(CalendarId value) => value.Value;
+    private static string? ToProtoListItem(CalendarId value) => value.Value;
 
-    private static Proto.ExecutionId? Element(ExecutionId value) => ToProto(value);
+    private static Proto.ExecutionId? ToProtoListItem(ExecutionId value) => ToProto(value);
 
-    private static Proto.RecordedExecution? Element(RecordedExecution value) => ToProto(value);
+    private static Proto.RecordedExecution? ToProtoListItem(RecordedExecution value) => ToProto(value);
 
-    private static Proto.DeletedJob? Element(DeletedJob value) => ToProto(value);
+    private static Proto.DeletedJob? ToProtoListItem(DeletedJob value) => ToProto(value);
 
-    private static Proto.JobView? Element(JobView value) => ToProto(value);
+    private static Proto.JobView? ToProtoListItem(JobView value) => ToProto(value);
 
-    private static Proto.OpenExecutionView? Element(ExecutionView value) => ToOpenView(value);
+    private static Proto.OpenExecutionView? ToProtoListItem(ExecutionView value) => ToOpenExecutionView(value);
 
-    private static Proto.Alert? Element(Alert value) => ToProto(value);
+    private static Proto.Alert? ToProtoListItem(Alert value) => ToProto(value);
 
     // Map whole lists so that all empty ones share an instance: records compare lists by reference.
-    private static ImmutableArray<JobId> JobIds(RepeatedField<string?> items) => items.Read(ToJobId);
+    private static ImmutableArray<JobId> ReadJobIds(RepeatedField<string?> items) => items.ToCoreItems(ToJobId);
 
-    private static ImmutableArray<CalendarId> CalendarIds(RepeatedField<string?> items) => items.Read(CalendarName);
+    private static ImmutableArray<CalendarId> ReadCalendarIds(RepeatedField<string?> items) =>
+        items.ToCoreItems(ToCalendarId);
 
-    private static ImmutableArray<AuditEntry> AuditEntries(RepeatedField<string?> items) => items.Read(AuditJson.Read);
+    private static ImmutableArray<AuditEntry> ReadAuditEntries(RepeatedField<string?> items) =>
+        items.ToCoreItems(AuditJson.Read);
 
-    private static ImmutableArray<Incarnation> Incarnations(RepeatedField<long> items) => items.Read(ToIncarnation);
+    private static ImmutableArray<Incarnation> ReadIncarnations(RepeatedField<long> items) =>
+        items.ToCoreItems(ToIncarnation);
 
-    private static ImmutableArray<AccessToken> ReadList(RepeatedField<Proto.AccessToken?> items) => items.Read(ToCore);
+    private static ImmutableArray<AccessToken> ReadList(RepeatedField<Proto.AccessToken?> items) =>
+        items.ToCoreItems(ToCore);
 
-    private static ImmutableArray<Absence> ReadList(RepeatedField<Proto.LinkAbsence?> items) => items.Read(ToCore);
+    private static ImmutableArray<Absence> ReadList(RepeatedField<Proto.LinkAbsence?> items) =>
+        items.ToCoreItems(ToCore);
 
-    private static ImmutableArray<Alert> ReadList(RepeatedField<Proto.Alert?> items) => items.Read(ToCore);
+    private static ImmutableArray<Alert> ReadList(RepeatedField<Proto.Alert?> items) => items.ToCoreItems(ToCore);
 
-    private static ImmutableArray<AttemptView> ReadList(RepeatedField<Proto.NodeAttempt?> items) => items.Read(ToCore);
+    private static ImmutableArray<AttemptView> ReadList(RepeatedField<Proto.NodeAttempt?> items) =>
+        items.ToCoreItems(ToCore);
 
-    private static ImmutableArray<BarredExecutor> ReadList(RepeatedField<Proto.LinkBar?> items) => items.Read(ToCore);
+    private static ImmutableArray<BarredExecutor> ReadList(RepeatedField<Proto.LinkBar?> items) =>
+        items.ToCoreItems(ToCore);
 
     private static ImmutableArray<CalendarDefinition> ReadList(RepeatedField<Proto.Calendar?> items) =>
-        items.Read(ToCore);
+        items.ToCoreItems(ToCore);
 
     private static ImmutableArray<CalendarSummary> ReadList(RepeatedField<Proto.CalendarSummary?> items) =>
-        items.Read(ToCore);
+        items.ToCoreItems(ToCore);
 
-    private static ImmutableArray<ChannelView> ReadList(RepeatedField<Proto.AlertChannel?> items) => items.Read(ToCore);
+    private static ImmutableArray<ChannelView> ReadList(RepeatedField<Proto.AlertChannel?> items) =>
+        items.ToCoreItems(ToCore);
 
-    private static ImmutableArray<DeletedJob> ReadList(RepeatedField<Proto.DeletedJob?> items) => items.Read(ToCore);
+    private static ImmutableArray<DeletedJob> ReadList(RepeatedField<Proto.DeletedJob?> items) =>
+        items.ToCoreItems(ToCore);
 
-    private static ImmutableArray<Delivery> ReadList(RepeatedField<Proto.AlertDelivery?> items) => items.Read(ToCore);
+    private static ImmutableArray<Delivery> ReadList(RepeatedField<Proto.AlertDelivery?> items) =>
+        items.ToCoreItems(ToCore);
 
-    private static ImmutableArray<Drain> ReadList(RepeatedField<Proto.Drain?> items) => items.Read(ToCore);
+    private static ImmutableArray<Drain> ReadList(RepeatedField<Proto.Drain?> items) => items.ToCoreItems(ToCore);
 
     private static ImmutableArray<EarlierDefinition> ReadList(RepeatedField<Proto.EarlierDefinition?> items) =>
-        items.Read(ToCore);
+        items.ToCoreItems(ToCore);
 
-    private static ImmutableArray<ExecutionId> ReadList(RepeatedField<Proto.ExecutionId?> items) => items.Read(ToCore);
+    private static ImmutableArray<ExecutionId> ReadList(RepeatedField<Proto.ExecutionId?> items) =>
+        items.ToCoreItems(ToCore);
 
     private static ImmutableArray<ExecutionView> ReadList(RepeatedField<Proto.OpenExecutionView?> items) =>
-        items.Read(ToCore);
+        items.ToCoreItems(ToCore);
 
-    private static ImmutableArray<ExpectedDue> ReadList(RepeatedField<Proto.ExpectedDue?> items) => items.Read(ToCore);
+    private static ImmutableArray<ExpectedDue> ReadList(RepeatedField<Proto.ExpectedDue?> items) =>
+        items.ToCoreItems(ToCore);
 
-    private static ImmutableArray<Invitation> ReadList(RepeatedField<Proto.Invitation?> items) => items.Read(ToCore);
+    private static ImmutableArray<Invitation> ReadList(RepeatedField<Proto.Invitation?> items) =>
+        items.ToCoreItems(ToCore);
 
-    private static ImmutableArray<JobInput> ReadList(RepeatedField<Proto.JobInput?> items) => items.Read(ToCore);
+    private static ImmutableArray<JobInput> ReadList(RepeatedField<Proto.JobInput?> items) => items.ToCoreItems(ToCore);
 
-    private static ImmutableArray<JobLabel> ReadList(RepeatedField<Proto.AlertLabel?> items) => items.Read(ToCore);
+    private static ImmutableArray<JobLabel> ReadList(RepeatedField<Proto.AlertLabel?> items) =>
+        items.ToCoreItems(ToCore);
 
-    private static ImmutableArray<JobLabel> ReadList(RepeatedField<Proto.CallerLabel?> items) => items.Read(ToCore);
+    private static ImmutableArray<JobLabel> ReadList(RepeatedField<Proto.CallerLabel?> items) =>
+        items.ToCoreItems(ToCore);
 
-    private static ImmutableArray<JobView> ReadList(RepeatedField<Proto.JobView?> items) => items.Read(ToCore);
+    private static ImmutableArray<JobView> ReadList(RepeatedField<Proto.JobView?> items) => items.ToCoreItems(ToCore);
 
-    private static ImmutableArray<JournalView> ReadList(RepeatedField<Proto.JournalView?> items) => items.Read(ToCore);
+    private static ImmutableArray<JournalView> ReadList(RepeatedField<Proto.JournalView?> items) =>
+        items.ToCoreItems(ToCore);
 
-    private static ImmutableArray<LedgerEntry> ReadList(RepeatedField<Proto.LedgerEntry?> items) => items.Read(ToCore);
+    private static ImmutableArray<LedgerEntry> ReadList(RepeatedField<Proto.LedgerEntry?> items) =>
+        items.ToCoreItems(ToCore);
 
-    private static ImmutableArray<LimitView> ReadList(RepeatedField<Proto.LimitView?> items) => items.Read(ToCore);
+    private static ImmutableArray<LimitView> ReadList(RepeatedField<Proto.LimitView?> items) =>
+        items.ToCoreItems(ToCore);
 
-    private static ImmutableArray<LinkCall> ReadList(RepeatedField<Proto.LinkCall?> items) => items.Read(ToCore);
+    private static ImmutableArray<LinkCall> ReadList(RepeatedField<Proto.LinkCall?> items) => items.ToCoreItems(ToCore);
 
-    private static ImmutableArray<LinkedNode> ReadList(RepeatedField<Proto.LinkedNode?> items) => items.Read(ToCore);
+    private static ImmutableArray<LinkedNode> ReadList(RepeatedField<Proto.LinkedNode?> items) =>
+        items.ToCoreItems(ToCore);
 
-    private static ImmutableArray<ListChange> ReadList(RepeatedField<Proto.ListChange?> items) => items.Read(ToCore);
+    private static ImmutableArray<ListChange> ReadList(RepeatedField<Proto.ListChange?> items) =>
+        items.ToCoreItems(ToCore);
 
-    private static ImmutableArray<ListedNode> ReadList(RepeatedField<Proto.ListedNode?> items) => items.Read(ToCore);
+    private static ImmutableArray<ListedNode> ReadList(RepeatedField<Proto.ListedNode?> items) =>
+        items.ToCoreItems(ToCore);
 
     private static ImmutableArray<RejectedCandidate> ReadList(RepeatedField<Proto.NoCandidate?> items) =>
-        items.Read(ToCore);
+        items.ToCoreItems(ToCore);
 
-    private static ImmutableArray<NodeView> ReadList(RepeatedField<Proto.NodeView?> items) => items.Read(ToCore);
+    private static ImmutableArray<NodeView> ReadList(RepeatedField<Proto.NodeView?> items) => items.ToCoreItems(ToCore);
 
-    private static ImmutableArray<OutputCopy> ReadList(RepeatedField<Proto.OutputCopy?> items) => items.Read(ToCore);
+    private static ImmutableArray<OutputCopy> ReadList(RepeatedField<Proto.OutputCopy?> items) =>
+        items.ToCoreItems(ToCore);
 
-    private static ImmutableArray<ParentEnd> ReadList(RepeatedField<Proto.ParentEnd?> items) => items.Read(ToCore);
+    private static ImmutableArray<ParentEnd> ReadList(RepeatedField<Proto.ParentEnd?> items) =>
+        items.ToCoreItems(ToCore);
 
-    private static ImmutableArray<PauseRule> ReadList(RepeatedField<Proto.PauseRule?> items) => items.Read(ToCore);
+    private static ImmutableArray<PauseRule> ReadList(RepeatedField<Proto.PauseRule?> items) =>
+        items.ToCoreItems(ToCore);
 
-    private static ImmutableArray<QueuedView> ReadList(RepeatedField<Proto.QueuedView?> items) => items.Read(ToCore);
+    private static ImmutableArray<QueuedView> ReadList(RepeatedField<Proto.QueuedView?> items) =>
+        items.ToCoreItems(ToCore);
 
     private static ImmutableArray<SeenCertificate> ReadList(RepeatedField<Proto.SeenCertificate?> items) =>
-        items.Read(ToCore);
+        items.ToCoreItems(ToCore);
 
-    private static ImmutableArray<TermBegan> ReadList(RepeatedField<Proto.TermBegan?> items) => items.Read(ToCore);
+    private static ImmutableArray<TermBegan> ReadList(RepeatedField<Proto.TermBegan?> items) =>
+        items.ToCoreItems(ToCore);
 
-    private static ImmutableArray<TermView> TermViews(RepeatedField<Proto.TermBegan?> items) => items.Read(ToView);
+    private static ImmutableArray<TermView> ReadTermViews(RepeatedField<Proto.TermBegan?> items) =>
+        items.ToCoreItems(ToTermView);
 
-    private static ImmutableArray<TrustedNode> ReadList(RepeatedField<Proto.TrustedNode?> items) => items.Read(ToCore);
+    private static ImmutableArray<TrustedNode> ReadList(RepeatedField<Proto.TrustedNode?> items) =>
+        items.ToCoreItems(ToCore);
 
-    private static ImmutableArray<UndeliveredEnd> ReadList(RepeatedField<Proto.Untold?> items) => items.Read(ToCore);
+    private static ImmutableArray<UndeliveredEnd> ReadList(RepeatedField<Proto.Untold?> items) =>
+        items.ToCoreItems(ToCore);
 
-    private static ImmutableArray<Watch> ReadList(RepeatedField<Proto.AlertWatch?> items) => items.Read(ToCore);
+    private static ImmutableArray<Watch> ReadList(RepeatedField<Proto.AlertWatch?> items) => items.ToCoreItems(ToCore);
 
-    private static ImmutableArray<Silence> ReadList(RepeatedField<Proto.AlertSilence?> items) => items.Read(ToCore);
+    private static ImmutableArray<Silence> ReadList(RepeatedField<Proto.AlertSilence?> items) =>
+        items.ToCoreItems(ToCore);
 }

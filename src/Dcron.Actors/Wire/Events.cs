@@ -9,17 +9,17 @@ internal static partial class WireMapper
 {
     public static Proto.JobEvent ToProto(this JobEvent fact)
     {
-        var proto = new Proto.JobEvent { Job = fact.Job.Value, At = Millis(fact.At) };
-        Fill(proto, fact);
+        var proto = new Proto.JobEvent { Job = fact.Job.Value, At = ToMillis(fact.At) };
+        SetEventPayload(proto, fact);
         return proto;
     }
 
-    private static void Fill(Proto.JobEvent proto, JobEvent fact)
+    private static void SetEventPayload(Proto.JobEvent proto, JobEvent fact)
     {
         switch (fact)
         {
             case JobEvent.Put e:
-                proto.Put = Put(e);
+                proto.Put = MapPutEvent(e);
                 break;
             case JobEvent.CalendarsChanged:
                 proto.CalendarsChanged = new();
@@ -28,13 +28,13 @@ internal static partial class WireMapper
                 proto.Deleted = new();
                 break;
             case JobEvent.Paused e:
-                proto.Paused = Paused(e);
+                proto.Paused = MapPausedEvent(e);
                 break;
             case JobEvent.Resumed:
                 proto.Resumed = new();
                 break;
             case JobEvent.ExecutionPlanned e:
-                proto.ExecutionPlanned = Planned(e);
+                proto.ExecutionPlanned = MapExecutionPlanned(e);
                 break;
             case JobEvent.AttemptPlanned e:
                 proto.AttemptPlanned = new() { Execution = e.Execution.ToProto(e.Job), Attempt = ToProto(e.Attempt) };
@@ -43,12 +43,12 @@ internal static partial class WireMapper
                 proto.AttemptMoved = new() { From = e.From.ToProto(e.Job), To = e.To is null ? null : ToProto(e.To) };
                 break;
             case JobEvent.DueTimesSkipped e:
-                proto.DueTimesSkipped = Skipped(e);
+                proto.DueTimesSkipped = MapDueTimesSkipped(e);
                 break;
             case JobEvent.AttemptsRevoked e:
                 proto.AttemptsRevoked = new()
                 {
-                    Attempts = { e.Attempts.Write(a => a.ToProto(e.Job)) },
+                    Attempts = { e.Attempts.ToProtoItems(a => a.ToProto(e.Job)) },
                     Reason = e.Reason,
                 };
                 break;
@@ -65,19 +65,19 @@ internal static partial class WireMapper
                 proto.ExecutionKilled = new() { Execution = e.Execution.ToProto(e.Job), Reason = e.Reason };
                 break;
             case JobEvent.ExecutionEnded e:
-                proto.ExecutionEnded = Ended(e);
+                proto.ExecutionEnded = MapExecutionEnded(e);
                 break;
             case JobEvent.ParentEnded e:
-                proto.ParentEnded = ParentEnded(e);
+                proto.ParentEnded = MapParentEnded(e);
                 break;
             case JobEvent.DependentNotified e:
-                proto.FollowerTold = new() { Follower = e.Dependent.Value, Number = e.Number };
+                proto.FollowerTold = new() { Follower = e.Dependent.Value, Number = e.SequenceNumber };
                 break;
             case JobEvent.JoinSkipped e:
-                proto.JoinSkipped = JoinSkipped(e);
+                proto.JoinSkipped = MapJoinSkipped(e);
                 break;
             case JobEvent.MarkedSucceeded e:
-                proto.MarkedSucceeded = Marked(e);
+                proto.MarkedSucceeded = MapMarkedSucceeded(e);
                 break;
             case JobEvent.BackfillBegan e:
                 proto.BackfillChanged = new() { Began = e.Backfill.ToProto() };
@@ -96,21 +96,21 @@ internal static partial class WireMapper
     public static JobEvent ToCore(this Proto.JobEvent fact)
     {
         var job = ToJobId(fact.Job);
-        var at = Instant(fact.At);
+        var at = ToInstant(fact.At);
         switch (fact.KindCase)
         {
             case Kind.Put:
-                return Put(job, at, fact.Put);
+                return MapPutEvent(job, at, fact.Put);
             case Kind.CalendarsChanged:
                 return new JobEvent.CalendarsChanged(job, at);
             case Kind.Deleted:
                 return new JobEvent.Deleted(job, at);
             case Kind.Paused:
-                return Paused(job, at, fact.Paused);
+                return MapPausedEvent(job, at, fact.Paused);
             case Kind.Resumed:
                 return new JobEvent.Resumed(job, at);
             case Kind.ExecutionPlanned:
-                return Planned(job, at, fact.ExecutionPlanned);
+                return MapExecutionPlanned(job, at, fact.ExecutionPlanned);
             case Kind.AttemptPlanned:
                 return new JobEvent.AttemptPlanned(
                     job,
@@ -119,14 +119,14 @@ internal static partial class WireMapper
                     ToCore(fact.AttemptPlanned.Attempt)
                 );
             case Kind.AttemptMoved:
-                return Moved(job, at, fact.AttemptMoved);
+                return MapAttemptMoved(job, at, fact.AttemptMoved);
             case Kind.DueTimesSkipped:
-                return Skipped(job, at, fact.DueTimesSkipped);
+                return MapDueTimesSkipped(job, at, fact.DueTimesSkipped);
             case Kind.AttemptsRevoked:
                 return new JobEvent.AttemptsRevoked(
                     job,
                     at,
-                    fact.AttemptsRevoked.Attempts.Read(a => a.ToCore(job)),
+                    fact.AttemptsRevoked.Attempts.ToCoreItems(a => a.ToCore(job)),
                     fact.AttemptsRevoked.Reason
                 );
             case Kind.AttemptDisarmed:
@@ -141,7 +141,7 @@ internal static partial class WireMapper
                     fact.AttemptFinished.Result.ToCore()
                 );
             case Kind.ExecutionEnded:
-                return Ended(job, at, fact.ExecutionEnded);
+                return MapExecutionEnded(job, at, fact.ExecutionEnded);
             case Kind.ExecutionKilled:
                 return new JobEvent.ExecutionKilled(
                     job,
@@ -150,7 +150,7 @@ internal static partial class WireMapper
                     fact.ExecutionKilled.Reason
                 );
             case Kind.ParentEnded:
-                return ParentEnded(fact.ParentEnded, job, at);
+                return MapParentEnded(fact.ParentEnded, job, at);
             case Kind.FollowerTold:
                 return new JobEvent.DependentNotified(
                     job,
@@ -159,9 +159,9 @@ internal static partial class WireMapper
                     fact.FollowerTold.Number
                 );
             case Kind.JoinSkipped:
-                return JoinSkipped(fact.JoinSkipped, job, at);
+                return MapJoinSkipped(fact.JoinSkipped, job, at);
             case Kind.MarkedSucceeded:
-                return Marked(job, at, fact.MarkedSucceeded);
+                return MapMarkedSucceeded(job, at, fact.MarkedSucceeded);
             case Kind.BackfillChanged:
                 return fact.BackfillChanged.ToCore(job, at);
             case Kind.TallyRestarted:
@@ -171,130 +171,134 @@ internal static partial class WireMapper
         }
     }
 
-    private static Proto.JobPut Put(JobEvent.Put e) =>
+    private static Proto.JobPut MapPutEvent(JobEvent.Put e) =>
         new()
         {
             Definition = e.Definition.ToProto(),
             Revision = e.Revision,
-            Restored = e.Restored,
-            Earlier = { e.Earlier.Write(ToProto) },
-            Record = e.Record?.ToProto(e.Job),
-            Saved = ToSavedProto(e.Saved),
+            Restored = e.IsRestoredFromTrash,
+            Earlier = { e.EarlierDefinitions.ToProtoItems(ToProto) },
+            Record = e.RunStatistics?.ToProto(e.Job),
+            Saved = ToProtoWithoutDefinition(e.RestoredState),
         };
 
-    private static JobEvent.Put Put(JobId job, DateTimeOffset at, Proto.JobPut e) =>
+    private static JobEvent.Put MapPutEvent(JobId job, DateTimeOffset at, Proto.JobPut e) =>
         new(job, at, e.Definition.ToCore(), e.Revision)
         {
-            Restored = e.Restored,
-            Earlier = e.Earlier.Read(ToCore),
-            Record = e.Record?.ToCore(job),
-            Saved = FromSavedProto(e.Saved, e.Definition),
+            IsRestoredFromTrash = e.Restored,
+            EarlierDefinitions = e.Earlier.ToCoreItems(ToCore),
+            RunStatistics = e.Record?.ToCore(job),
+            RestoredState = ToCoreWithDefinition(e.Saved, e.Definition),
         };
 
-    private static partial Proto.JobPaused Paused(JobEvent.Paused e);
+    private static partial Proto.JobPaused MapPausedEvent(JobEvent.Paused e);
 
-    private static JobEvent.Paused Paused(JobId job, DateTimeOffset at, Proto.JobPaused e) =>
+    private static JobEvent.Paused MapPausedEvent(JobId job, DateTimeOffset at, Proto.JobPaused e) =>
         new(job, at, e.Reason)
         {
             By = e.By,
-            Until = Instant(e.HasUntil, e.Until),
+            Until = ToInstant(e.HasUntil, e.Until),
             Rule = e.HasRule ? e.Rule : null,
             ByAdministrator = e.ByAdministrator,
         };
 
-    private static Proto.ExecutionPlanned Planned(JobEvent.ExecutionPlanned e)
+    private static Proto.ExecutionPlanned MapExecutionPlanned(JobEvent.ExecutionPlanned e)
     {
         var proto = new Proto.ExecutionPlanned
         {
             Execution = e.Execution.ToProto(e.Job),
             Trigger = MapEnum(e.Trigger),
-            Attempts = { e.Attempts.Write(ToProto) },
-            Forced = e.Forced,
+            Attempts = { e.Attempts.ToProtoItems(ToProto) },
+            Forced = e.IgnoresOverlapPolicy,
             Overrides = e.Overrides.ToProto(),
-            By = e.By,
+            By = e.RequestedBy,
         };
-        if (e.InPlaceOf is { } place)
+        if (e.ReplacedSuffix is { } place)
             proto.InPlaceOf = place;
         return proto;
     }
 
-    private static JobEvent.ExecutionPlanned Planned(JobId job, DateTimeOffset at, Proto.ExecutionPlanned e) =>
-        new(job, at, e.Execution.ToCore(job), MapEnum(e.Trigger), e.Attempts.Read(ToCore))
+    private static JobEvent.ExecutionPlanned MapExecutionPlanned(
+        JobId job,
+        DateTimeOffset at,
+        Proto.ExecutionPlanned e
+    ) =>
+        new(job, at, e.Execution.ToCore(job), MapEnum(e.Trigger), e.Attempts.ToCoreItems(ToCore))
         {
-            Forced = e.Forced,
+            IgnoresOverlapPolicy = e.Forced,
             Overrides = e.Overrides.ToCore(),
-            By = e.By,
-            InPlaceOf = e.HasInPlaceOf ? e.InPlaceOf : null,
+            RequestedBy = e.By,
+            ReplacedSuffix = e.HasInPlaceOf ? e.InPlaceOf : null,
         };
 
-    private static JobEvent.AttemptMoved Moved(JobId job, DateTimeOffset at, Proto.AttemptMoved e) =>
+    private static JobEvent.AttemptMoved MapAttemptMoved(JobId job, DateTimeOffset at, Proto.AttemptMoved e) =>
         new(job, at, e.From.ToCore(job), e.To is null ? null : ToCore(e.To));
 
-    private static Proto.DueTimesSkipped Skipped(JobEvent.DueTimesSkipped e) =>
+    private static Proto.DueTimesSkipped MapDueTimesSkipped(JobEvent.DueTimesSkipped e) =>
         new()
         {
-            After = Millis(e.After),
-            Through = Millis(e.Through),
+            After = ToMillis(e.After),
+            Through = ToMillis(e.Through),
             Reason = e.Reason,
-            Followers = { e.Dependents.Write(f => f.Value) },
-            Told = { e.NotifiedDueTimes.Write(ToDueSeconds) },
-            Unintended = e.Unintended,
+            Followers = { e.Dependents.ToProtoItems(f => f.Value) },
+            Told = { e.NotifiedDueTimes.ToProtoItems(ToDueSeconds) },
+            Unintended = e.IsUnintended,
         };
 
-    private static JobEvent.DueTimesSkipped Skipped(JobId job, DateTimeOffset at, Proto.DueTimesSkipped e) =>
-        new(job, at, Instant(e.After), Instant(e.Through), e.Reason)
+    private static JobEvent.DueTimesSkipped MapDueTimesSkipped(JobId job, DateTimeOffset at, Proto.DueTimesSkipped e) =>
+        new(job, at, ToInstant(e.After), ToInstant(e.Through), e.Reason)
         {
-            Dependents = e.Followers.Read(f => ToJobId(f)),
-            NotifiedDueTimes = e.Told.Read(ToDueTime),
-            Unintended = e.Unintended,
+            Dependents = e.Followers.ToCoreItems(f => ToJobId(f)),
+            NotifiedDueTimes = e.Told.ToCoreItems(ToDueTime),
+            IsUnintended = e.Unintended,
         };
 
-    private static Proto.ExecutionEnded Ended(JobEvent.ExecutionEnded e) =>
+    private static Proto.ExecutionEnded MapExecutionEnded(JobEvent.ExecutionEnded e) =>
         new()
         {
             Execution = e.Execution.ToProto(e.Job),
             Outcome = MapEnum(e.Outcome),
             Reason = e.Reason,
-            Followers = { e.Dependents.Write(f => f.Value) },
+            Followers = { e.Dependents.ToProtoItems(f => f.Value) },
             IsOrphan = e.IsOrphan,
         };
 
-    private static JobEvent.ExecutionEnded Ended(JobId job, DateTimeOffset at, Proto.ExecutionEnded e) =>
+    private static JobEvent.ExecutionEnded MapExecutionEnded(JobId job, DateTimeOffset at, Proto.ExecutionEnded e) =>
         new(job, at, e.Execution.ToCore(job), MapEnum(e.Outcome), e.Reason)
         {
-            Dependents = e.Followers.Read(f => ToJobId(f)),
+            Dependents = e.Followers.ToCoreItems(f => ToJobId(f)),
             IsOrphan = e.IsOrphan,
         };
 
-    private static Proto.MarkedSucceeded Marked(JobEvent.MarkedSucceeded e) =>
+    private static Proto.MarkedSucceeded MapMarkedSucceeded(JobEvent.MarkedSucceeded e) =>
         new()
         {
             Execution = e.Execution.ToProto(e.Job),
-            InPlaceOf = e.InPlaceOf,
-            By = e.By,
+            InPlaceOf = e.ReplacedSuffix,
+            By = e.RequestedBy,
             Reason = e.Reason,
             BackfillId = e.BackfillId,
-            Followers = { e.Dependents.Write(f => f.Value) },
+            Followers = { e.Dependents.ToProtoItems(f => f.Value) },
         };
 
-    private static JobEvent.MarkedSucceeded Marked(JobId job, DateTimeOffset at, Proto.MarkedSucceeded e) =>
+    private static JobEvent.MarkedSucceeded MapMarkedSucceeded(JobId job, DateTimeOffset at, Proto.MarkedSucceeded e) =>
         new(job, at, e.Execution.ToCore(job), e.InPlaceOf, e.By, e.Reason)
         {
             BackfillId = e.BackfillId,
-            Dependents = e.Followers.Read(f => ToJobId(f)),
+            Dependents = e.Followers.ToCoreItems(f => ToJobId(f)),
         };
 
-    private static partial Proto.ParentEnded ParentEnded(JobEvent.ParentEnded e);
+    private static partial Proto.ParentEnded MapParentEnded(JobEvent.ParentEnded e);
 
-    private static partial JobEvent.ParentEnded ParentEnded(Proto.ParentEnded e, JobId job, DateTimeOffset at);
+    private static partial JobEvent.ParentEnded MapParentEnded(Proto.ParentEnded e, JobId job, DateTimeOffset at);
 
-    [MapProperty(nameof(Proto.JoinSkipped.Due), nameof(Proto.JoinSkipped.Due), Use = nameof(Seconds))]
+    [MapProperty(nameof(Proto.JoinSkipped.Due), nameof(Proto.JoinSkipped.Due), Use = nameof(ToUnixSeconds))]
     [MapProperty(nameof(JobEvent.JoinSkipped.Dependents), nameof(Proto.JoinSkipped.Followers))]
-    private static partial Proto.JoinSkipped JoinSkipped(JobEvent.JoinSkipped e);
+    private static partial Proto.JoinSkipped MapJoinSkipped(JobEvent.JoinSkipped e);
 
-    [MapProperty(nameof(Proto.JoinSkipped.Due), nameof(Proto.JoinSkipped.Due), Use = nameof(FromSeconds))]
+    [MapProperty(nameof(Proto.JoinSkipped.Due), nameof(Proto.JoinSkipped.Due), Use = nameof(FromUnixSeconds))]
     [MapProperty(nameof(Proto.JoinSkipped.Followers), nameof(JobEvent.JoinSkipped.Dependents))]
-    private static partial JobEvent.JoinSkipped JoinSkipped(Proto.JoinSkipped e, JobId job, DateTimeOffset at);
+    private static partial JobEvent.JoinSkipped MapJoinSkipped(Proto.JoinSkipped e, JobId job, DateTimeOffset at);
 
     public static JobEvent ToCore(this Proto.BackfillChanged e, JobId job, DateTimeOffset at) =>
         e.Began is null
@@ -304,5 +308,5 @@ internal static partial class WireMapper
     public static partial Proto.PlannedAttempt ToProto(this PlannedAttempt model);
 
     private static PlannedAttempt ToCore(Proto.PlannedAttempt? attempt) =>
-        new(Require(attempt).Node, ToIncarnation(attempt.On), attempt.Number, Instant(attempt.StartAt));
+        new(RequireNotNull(attempt).Node, ToIncarnation(attempt.On), attempt.Number, ToInstant(attempt.StartAt));
 }

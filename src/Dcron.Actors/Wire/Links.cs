@@ -47,12 +47,12 @@ internal static partial class WireMapper
     public static partial Proto.LinkCall ToProto(this LinkCall model);
 
     public static LinkCall ToCore(this Proto.LinkCall call) =>
-        new(Require(call.Node).ToCore(), call.Term, checked((ushort)call.Port));
+        new(RequireNotNull(call.Node).ToCore(), call.Term, checked((ushort)call.Port));
 
-    private static RegistryChange Required(Proto.RollChange? change) => Require(change).ToCore();
+    private static RegistryChange Required(Proto.RollChange? change) => RequireNotNull(change).ToCore();
 
     private static Absence ToCore(Proto.LinkAbsence absence) =>
-        new(ToIncarnation(absence.Process), Instant(absence.HasStoppedBy, absence.StoppedBy), absence.HasLeft);
+        new(ToIncarnation(absence.Process), ToInstant(absence.HasStoppedBy, absence.StoppedBy), absence.HasLeft);
 
     private static int Convert(LinkOffer word) => (int)word;
 
@@ -60,19 +60,20 @@ internal static partial class WireMapper
 
     public static Proto.AskLinked ToProto(AskLinked asked)
     {
-        var row = WireTable.ByType[asked.Question.GetType()];
+        var row = WireTable.ByType[asked.Request.GetType()];
         return new()
         {
             Node = asked.Node,
             Manifest = row.Manifest,
-            Question = ByteString.CopyFrom(row.Write(asked.Question)),
-            IsPassedOn = asked.IsPassedOn,
+            Question = ByteString.CopyFrom(row.Serialize(asked.Request)),
+            IsPassedOn = asked.IsForwarded,
         };
     }
 
     // Allow only the listed queries, never orders: the executor trusts the message as if a scheduler node had sent it.
     public static AskLinked ToCore(Proto.AskLinked asked) =>
-        WireTable.ByManifest.TryGetValue(asked.Manifest, out var row) && AskLinked.Questions.Contains(row.Type)
-            ? new(asked.Node, row.Read(asked.Question.ToByteArray()), asked.IsPassedOn)
+        WireTable.ByManifest.TryGetValue(asked.Manifest, out var row)
+        && AskLinked.SupportedRequestTypes.Contains(row.Type)
+            ? new(asked.Node, row.Deserialize(asked.Question.ToByteArray()), asked.IsPassedOn)
             : throw UnknownKindError("Question to a linked executor", asked.Manifest);
 }

@@ -4,21 +4,21 @@ namespace Dcron.Actors.Wire;
 /// Counts the encoded bytes of one message while it is filled. It accepts the first item of any size, so a sender
 /// always makes progress.
 /// </summary>
-internal sealed class MessageBudget(int maxBytes = MessageSize.BatchBytes)
+internal sealed class MessageBudget(int maxBytes = MessageSize.TargetBatchBytes)
 {
-    public int Bytes { get; private set; }
+    public int UsedBytes { get; private set; }
 
     /// <summary>Returns false if the item belongs in the next message.</summary>
     public bool TryAdd(int itemBytes)
     {
-        if (Bytes > 0 && Bytes + (long)itemBytes > maxBytes)
+        if (UsedBytes > 0 && UsedBytes + (long)itemBytes > maxBytes)
             return false;
-        Bytes += itemBytes;
+        UsedBytes += itemBytes;
         return true;
     }
 
     /// <summary>Returns the leading items that fit into one message.</summary>
-    public static ImmutableArray<T> Take<T>(IEnumerable<T> items, Func<T, int> sizeOf, int maxBytes)
+    public static ImmutableArray<T> TakeWhileFits<T>(IEnumerable<T> items, Func<T, int> sizeOf, int maxBytes)
     {
         var budget = new MessageBudget(maxBytes);
         return [.. items.TakeWhile(item => budget.TryAdd(sizeOf(item)))];
@@ -26,13 +26,13 @@ internal sealed class MessageBudget(int maxBytes = MessageSize.BatchBytes)
 
     /// <summary>
     /// All items, in order, as batches of at most <paramref name="maxCount"/> items and
-    /// <see cref="MessageSize.BatchBytes"/>.
+    /// <see cref="MessageSize.TargetBatchBytes"/>.
     /// </summary>
-    public static IEnumerable<ImmutableArray<T>> Split<T>(List<T> items, int maxCount, Func<T, int> sizeOf)
+    public static IEnumerable<ImmutableArray<T>> SplitIntoBatches<T>(List<T> items, int maxCount, Func<T, int> sizeOf)
     {
         for (var from = 0; from < items.Count; )
         {
-            var batch = Take(items.Skip(from).Take(maxCount), sizeOf, MessageSize.BatchBytes);
+            var batch = TakeWhileFits(items.Skip(from).Take(maxCount), sizeOf, MessageSize.TargetBatchBytes);
             from += batch.Length;
             yield return batch;
         }

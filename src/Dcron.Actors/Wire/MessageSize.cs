@@ -17,48 +17,48 @@ internal static class MessageSize
     public const int MaxBytes = 3_900_000;
 
     /// <summary>Kept small, because heartbeats share the connection and must not wait behind a full frame.</summary>
-    public const int BatchBytes = 512 * 1024;
+    public const int TargetBatchBytes = 512 * 1024;
 
-    private const int TagBytes = 2;
+    private const int MaxFieldTagBytes = 2;
 
     /// <summary>The size of a whole message, which must be a type of <see cref="WireTable"/>.</summary>
-    public static int OfMessage(object message) => WireTable.ByType[message.GetType()].Write(message).Length;
+    public static int OfMessage(object message) => WireTable.ByType[message.GetType()].Serialize(message).Length;
 
-    public static int Of(Order order) => OfItem(order.ToProto());
+    public static int Of(Order order) => OfListItem(order.ToProto());
 
-    public static int Of(Report report) => OfItem(report.ToProto());
+    public static int Of(Report report) => OfListItem(report.ToProto());
 
-    public static int Of(Update update) => OfItem(update.ToProto());
+    public static int Of(Update update) => OfListItem(update.ToProto());
 
-    public static int Of(JobView job) => OfItem(job.ToProto());
+    public static int Of(JobView job) => OfListItem(job.ToProto());
 
-    public static int Of(JobState job) => OfItem(job.ToProto());
+    public static int Of(JobState job) => OfListItem(job.ToProto());
 
-    public static int Of(DeletedJob job) => OfItem(job.ToProto());
+    public static int Of(DeletedJob job) => OfListItem(job.ToProto());
 
-    public static int Of(ExecutionView open) => OfItem(open.ToProto(default));
+    public static int Of(ExecutionView open) => OfListItem(open.ToProto(default));
 
-    public static int Of(ExecutionId id) => OfItem(id.ToProto());
+    public static int Of(ExecutionId id) => OfListItem(id.ToProto());
 
     public static int Of(RunOverrides overrides) => overrides.ToProto()?.CalculateSize() ?? 0;
 
-    public static int Of(AttemptRecord record) => TagBytes + RecordBatches.SizeOf(record);
+    public static int Of(AttemptRecord record) => MaxFieldTagBytes + RecordBatches.SizeOf(record);
 
-    public static int Of(SkipRecord skip) => OfItem(skip.ToProto());
+    public static int Of(SkipRecord skip) => OfListItem(skip.ToProto());
 
-    public static int Of(RecordedExecution execution) => OfItem(execution.ToProto());
+    public static int Of(RecordedExecution execution) => OfListItem(execution.ToProto());
 
-    public static int Of(JobSummary summary) => OfItem(summary.ToProto());
+    public static int Of(JobSummary summary) => OfListItem(summary.ToProto());
 
-    public static int Of(QueuedView queued) => OfItem(queued.ToProto());
+    public static int Of(QueuedView queued) => OfListItem(queued.ToProto());
 
-    public static int Of(Alert alert) => OfItem(alert.ToProto());
+    public static int Of(Alert alert) => OfListItem(alert.ToProto());
 
-    public static int Of(Silence silence) => OfItem(silence.ToProto());
+    public static int Of(Silence silence) => OfListItem(silence.ToProto());
 
-    public static int Of(Delivery delivery) => OfItem(delivery.ToProto());
+    public static int Of(Delivery delivery) => OfListItem(delivery.ToProto());
 
-    public static int Of(string text) => TagBytes + CodedOutputStream.ComputeStringSize(text);
+    public static int Of(string text) => MaxFieldTagBytes + CodedOutputStream.ComputeStringSize(text);
 
-    private static int OfItem(IMessage item) => TagBytes + CodedOutputStream.ComputeMessageSize(item);
+    private static int OfListItem(IMessage item) => MaxFieldTagBytes + CodedOutputStream.ComputeMessageSize(item);
 }

@@ -44,7 +44,7 @@ internal static partial class WireMapper
     public static partial Proto.MemberReloaded ToProto(this MemberReloaded model);
 
     public static MemberReloaded ToCore(this Proto.MemberReloaded proto) =>
-        new(ToIncarnation(proto.From), Require(proto.Profile).ToCore());
+        new(ToIncarnation(proto.From), RequireNotNull(proto.Profile).ToCore());
 
     public static partial Proto.SchedulerBeat ToProto(this SchedulerBeat model);
 
@@ -57,47 +57,47 @@ internal static partial class WireMapper
     public static partial Proto.NodeProfile ToProto(this NodeProfile model);
 
     public static NodeProfile ToCore(this Proto.NodeProfile profile) =>
-        Plain(profile) with
+        MapFieldsByName(profile) with
         {
             ReloadProblem = profile.HasReloadProblem ? profile.ReloadProblem : null,
             Exposure = profile.HasExposure ? profile.Exposure : null,
         };
 
     [UserMapping(Default = false)]
-    private static partial NodeProfile Plain(Proto.NodeProfile proto);
+    private static partial NodeProfile MapFieldsByName(Proto.NodeProfile proto);
 
     public static partial Proto.DrainNode ToProto(this DrainNode model);
 
     public static DrainNode ToCore(this Proto.DrainNode asked) =>
-        new(asked.Node, asked.Reason, asked.By) { At = Instant(asked.HasAt, asked.At) };
+        new(asked.Node, asked.Reason, asked.By) { At = ToInstant(asked.HasAt, asked.At) };
 
     public static partial Proto.AskAttempts ToProto(this AskAttempts model);
 
     public static AskAttempts ToCore(this Proto.AskAttempts asked) =>
-        new(asked.Max) { Job = asked.HasJob ? JobId.Of(asked.Job) : null };
+        new(asked.Max) { Job = asked.HasJob ? JobId.Parse(asked.Job) : null };
 
     public static partial Proto.NodeAttempts ToProto(this NodeAttempts model);
 
     public static NodeAttempts ToCore(this Proto.NodeAttempts attempts) =>
-        Plain(attempts) with
+        MapFieldsByName(attempts) with
         {
             WaitReason = attempts.HasWaitReason ? attempts.WaitReason : null,
         };
 
     [UserMapping(Default = false)]
-    private static partial NodeAttempts Plain(Proto.NodeAttempts proto);
+    private static partial NodeAttempts MapFieldsByName(Proto.NodeAttempts proto);
 
     private static Proto.NodeAttempt? ToNodeAttempt(AttemptView attempt)
     {
-        var startAt = attempt.StartAt ?? attempt.Id.Execution.Due;
+        var startAt = attempt.PlannedStartAt ?? attempt.Id.Execution.Due;
         var proto = new Proto.NodeAttempt
         {
             Id = attempt.Id.ToProto(),
             State = attempt.State.ToWireName(),
-            StartAt = Millis(startAt),
+            StartAt = ToMillis(startAt),
         };
         if (attempt.StartedAt is { } started)
-            proto.StartedAt = Millis(started);
+            proto.StartedAt = ToMillis(started);
         return proto;
     }
 
@@ -105,8 +105,8 @@ internal static partial class WireMapper
         new(
             attempt.Id.ToCore(),
             ToAttemptState(attempt.State),
-            Instant(attempt.StartAt),
-            Instant(attempt.HasStartedAt, attempt.StartedAt),
+            ToInstant(attempt.StartAt),
+            ToInstant(attempt.HasStartedAt, attempt.StartedAt),
             Result: null
         );
 
@@ -115,7 +115,7 @@ internal static partial class WireMapper
             journal.Id,
             journal.SequenceNr,
             journal.Snapshot,
-            journal.HasLastWrite ? Duration(journal.LastWrite) : null
+            journal.HasLastWrite ? ToDuration(journal.LastWrite) : null
         );
 
     private static Proto.TermBegan? ToProto(TermView term) =>
@@ -123,12 +123,12 @@ internal static partial class WireMapper
         {
             Term = term.Term,
             Node = term.Node,
-            At = Millis(term.Since),
+            At = ToMillis(term.StartedAt),
         };
 
-    public static TermView ToView(this Proto.TermBegan term) => new(term.Term, term.Node, Instant(term.At));
+    public static TermView ToTermView(this Proto.TermBegan term) => new(term.Term, term.Node, ToInstant(term.At));
 
-    [MapProperty(nameof(ExpectedDue.Due), nameof(ExpectedDue.Due), Use = nameof(Seconds))]
+    [MapProperty(nameof(ExpectedDue.Due), nameof(ExpectedDue.Due), Use = nameof(ToUnixSeconds))]
     private static partial Proto.ExpectedDue? ToProto(ExpectedDue model);
 
     private static ExpectedDue ToCore(Proto.ExpectedDue expected) =>
@@ -143,9 +143,9 @@ internal static partial class WireMapper
     {
         if (roster.Changes.IsEmpty)
             return null;
-        var proto = new Proto.Roster { Changes = { roster.Changes.Write(ToProto) } };
+        var proto = new Proto.Roster { Changes = { roster.Changes.ToProtoItems(ToProto) } };
         if (roster.KnownSince != DateTimeOffset.MinValue)
-            proto.KnownSinceAt = Millis(roster.KnownSince);
+            proto.KnownSinceAt = ToMillis(roster.KnownSince);
         return proto;
     }
 
@@ -154,8 +154,8 @@ internal static partial class WireMapper
         if (roster is null)
             return Roster.None;
         return new Roster(
-            roster.Changes.Read(ToCore),
-            roster.HasKnownSinceAt ? Instant(roster.KnownSinceAt) : DateTimeOffset.MinValue
+            roster.Changes.ToCoreItems(ToCore),
+            roster.HasKnownSinceAt ? ToInstant(roster.KnownSinceAt) : DateTimeOffset.MinValue
         );
     }
 
@@ -175,9 +175,10 @@ internal static partial class WireMapper
 
     private static ListChangeKind ToListChangeKind(int number) => RequireDefined((ListChangeKind)number);
 
-    private static Proto.Stalls ToProto(ImmutableArray<Stall> stalls) => new() { Items = { stalls.Write(ToProto) } };
+    private static Proto.Stalls ToProto(ImmutableArray<Stall> stalls) =>
+        new() { Items = { stalls.ToProtoItems(ToProto) } };
 
-    private static ImmutableArray<Stall> ToCore(Proto.Stalls stalls) => stalls.Items.Read(ToCore);
+    private static ImmutableArray<Stall> ToCore(Proto.Stalls stalls) => stalls.Items.ToCoreItems(ToCore);
 
     public static partial Proto.Stall ToProto(this Stall model);
 

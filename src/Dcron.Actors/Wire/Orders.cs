@@ -31,59 +31,59 @@ internal static partial class WireMapper
         new()
         {
             Term = batch.Term,
-            To = batch.To.Value,
-            Number = batch.Number,
-            Orders = { batch.Orders.Write(ToProto) },
+            To = batch.Recipient.Value,
+            Number = batch.SequenceNumber,
+            Orders = { batch.Orders.ToProtoItems(ToProto) },
         };
 
     public static OrderBatch ToCore(this Proto.OrderBatch batch) =>
-        new(batch.Term, ToIncarnation(batch.To), batch.Number, batch.Orders.Read(ToCore));
+        new(batch.Term, ToIncarnation(batch.To), batch.Number, batch.Orders.ToCoreItems(ToCore));
 
     public static Proto.ReportBatch ToProto(this ReportBatch batch) =>
         new()
         {
             Term = batch.Term,
-            From = batch.From.Value,
-            Reports = { batch.Reports.Write(ToProto) },
+            From = batch.Sender.Value,
+            Reports = { batch.Reports.ToProtoItems(ToProto) },
         };
 
     public static ReportBatch ToCore(this Proto.ReportBatch batch) =>
-        new(batch.Term, ToIncarnation(batch.From), batch.Reports.Read(ToCore));
+        new(batch.Term, ToIncarnation(batch.From), batch.Reports.ToCoreItems(ToCore));
 
     public static partial Proto.PulseRequest ToProto(this PulseRequest model);
 
     public static PulseRequest ToCore(this Proto.PulseRequest pulse) =>
-        Plain(pulse) with
+        MapFieldsByName(pulse) with
         {
-            RoundTrip = pulse.HasRoundTrip ? Duration(pulse.RoundTrip) : null,
+            RoundTrip = pulse.HasRoundTrip ? ToDuration(pulse.RoundTrip) : null,
             ShimProblem = pulse.HasShimProblem ? pulse.ShimProblem : null,
             CrontabProblem = pulse.HasCrontabProblem ? pulse.CrontabProblem : null,
         };
 
     [UserMapping(Default = false)]
-    private static partial PulseRequest Plain(Proto.PulseRequest proto);
+    private static partial PulseRequest MapFieldsByName(Proto.PulseRequest proto);
 
     public static partial Proto.DrainNotice ToProto(this DrainNotice model);
 
     public static DrainNotice ToCore(this Proto.DrainNotice notice) =>
-        new(notice.Term, ToIncarnation(notice.From)) { StoppedBy = Instant(notice.HasStoppedBy, notice.StoppedBy) };
+        new(notice.Term, ToIncarnation(notice.From)) { StoppedBy = ToInstant(notice.HasStoppedBy, notice.StoppedBy) };
 
     public static partial Proto.PortRefused ToProto(this PortRefused model);
 
     public static PortRefused ToCore(this Proto.PortRefused vote) =>
-        new(ToIncarnation(vote.Of), ToIncarnation(vote.By), Instant(vote.HasStoppedBy, vote.StoppedBy));
+        new(ToIncarnation(vote.Of), ToIncarnation(vote.By), ToInstant(vote.HasStoppedBy, vote.StoppedBy));
 
     public static Proto.Pulse ToProto(this Pulse pulse)
     {
         var proto = new Proto.Pulse
         {
             Term = pulse.Term,
-            To = pulse.To.Value,
-            Stamp = pulse.Stamp,
-            HasList = pulse.Verdict.HasList,
-            Spares = pulse.Verdict.KeepsExecutor,
+            To = pulse.Recipient.Value,
+            Stamp = pulse.RequestBootClockMs,
+            HasList = pulse.MembershipStatus.HasMembershipTable,
+            Spares = pulse.MembershipStatus.IsExecutorMember,
         };
-        if (pulse.Verdict.ObservationAge is { } age)
+        if (pulse.MembershipStatus.ObservationAge is { } age)
             proto.LookAgeMs = (long)Math.Ceiling(age.TotalMilliseconds);
         return proto;
     }
@@ -91,7 +91,7 @@ internal static partial class WireMapper
     public static Pulse ToCore(this Proto.Pulse pulse) =>
         new(pulse.Term, ToIncarnation(pulse.To), pulse.Stamp)
         {
-            Verdict = new MembershipVerdict(
+            MembershipStatus = new MembershipVerdict(
                 pulse.HasList,
                 pulse.Spares,
                 pulse.HasLookAgeMs ? TimeSpan.FromMilliseconds(pulse.LookAgeMs) : null
@@ -102,7 +102,7 @@ internal static partial class WireMapper
         new(
             entry.Id.ToCore(),
             RequireDefined((LedgerPhase)(int)entry.Phase),
-            Instant(entry.HasStartedAt, entry.StartedAt)
+            ToInstant(entry.HasStartedAt, entry.StartedAt)
         )
         {
             Adopted = entry.Adopted,
@@ -114,7 +114,7 @@ internal static partial class WireMapper
         order switch
         {
             Order.Arm arm => new() { Arm = ToProto(arm.Attempt) },
-            Order.Disarm disarm => new() { Disarm = disarm.Attempt.ToProto(), Revocation = disarm.Revocation },
+            Order.Disarm disarm => new() { Disarm = disarm.Attempt.ToProto(), Revocation = disarm.RevocationId },
             Order.Kill kill => new()
             {
                 Kill = new() { Attempt = kill.Attempt.ToProto(), Reason = kill.Reason },
@@ -142,25 +142,25 @@ internal static partial class WireMapper
     public static ArmedAttempt ToCore(Proto.ArmedAttempt attempt) =>
         new(
             attempt.Id.ToCore(),
-            Instant(attempt.StartAt),
+            ToInstant(attempt.StartAt),
             MapEnum(attempt.Trigger),
             attempt.Revision,
             attempt.Work.ToCore(),
-            attempt.HasTimeout ? Duration(attempt.Timeout) : null,
-            Duration(attempt.KillGrace),
+            attempt.HasTimeout ? ToDuration(attempt.Timeout) : null,
+            ToDuration(attempt.KillGrace),
             attempt.History.ToCore()
         )
         {
-            Overlap = Convert(attempt.Overlap),
+            Overlap = ConvertEnum(attempt.Overlap),
             Exclusive = attempt.Exclusive,
             RetryPossible = attempt.RetryPossible,
-            PlannedAt = Instant(attempt.HasPlannedAt, attempt.PlannedAt),
-            StartBy = Instant(attempt.HasStartBy, attempt.StartBy),
-            TurnAt = Instant(attempt.HasTurnAt, attempt.TurnAt),
+            PlannedAt = ToInstant(attempt.HasPlannedAt, attempt.PlannedAt),
+            StartBy = ToInstant(attempt.HasStartBy, attempt.StartBy),
+            TurnAt = ToInstant(attempt.HasTurnAt, attempt.TurnAt),
             Request = attempt.Request.ToCore(),
-            CopyOutput = attempt.CopyOutput.Read(ToCore),
+            CopyOutput = attempt.CopyOutput.ToCoreItems(ToCore),
             LineDigest = attempt.HasLineDigest ? attempt.LineDigest : null,
-            Labels = attempt.Labels.Read(),
+            Labels = attempt.Labels.ToCoreItems(),
         };
 
     public static Proto.Report ToProto(this Report report)
@@ -169,14 +169,14 @@ internal static partial class WireMapper
         switch (report)
         {
             case Report.Started started:
-                proto.Started = Millis(started.At);
+                proto.Started = ToMillis(started.At);
                 break;
             case Report.Finished finished:
                 proto.Finished = finished.Result.ToProto();
                 break;
             case Report.Disarmed disarmed:
                 proto.Disarmed = new();
-                proto.Revocation = disarmed.Revocation;
+                proto.Revocation = disarmed.RevocationId;
                 break;
             case Report.DisarmRefused:
                 proto.DisarmRefused = new();
@@ -192,7 +192,7 @@ internal static partial class WireMapper
         var attempt = report.Attempt.ToCore();
         return report.KindCase switch
         {
-            Proto.Report.KindOneofCase.Started => new Report.Started(attempt, Instant(report.Started)),
+            Proto.Report.KindOneofCase.Started => new Report.Started(attempt, ToInstant(report.Started)),
             Proto.Report.KindOneofCase.Finished => new Report.Finished(attempt, report.Finished.ToCore()),
             Proto.Report.KindOneofCase.Disarmed => new Report.Disarmed(attempt, report.Revocation),
             Proto.Report.KindOneofCase.DisarmRefused => new Report.DisarmRefused(attempt),

@@ -72,7 +72,7 @@ internal static partial class WireMapper
     public static partial Proto.JobPage ToProto(this Page<JobView> model);
 
     public static Page<JobView> ToCore(this Proto.JobPage page) =>
-        new(page.Items.Read(ToCore), page.HasNext ? page.Next : null);
+        new(page.Items.ToCoreItems(ToCore), page.HasNext ? page.Next : null);
 
     public static Proto.ShowScheduler ToProto(this ShowScheduler _) => new();
 

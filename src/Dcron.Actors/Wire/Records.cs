@@ -52,13 +52,13 @@ internal static partial class WireMapper
     public static Proto.RecordFromScheduler ToProto(this RecordFromScheduler record) =>
         new()
         {
-            Number = record.Number,
-            Attempts = { record.Attempts.Write(ToProto) },
-            Skips = { record.Skips.Write(ToProto) },
+            Number = record.BatchNumber,
+            Attempts = { record.Attempts.ToProtoItems(ToProto) },
+            Skips = { record.Skips.ToProtoItems(ToProto) },
         };
 
     public static RecordFromScheduler ToCore(this Proto.RecordFromScheduler record) =>
-        new(record.Number, record.Attempts.Read(ToCore), record.Skips.Read(ToCore));
+        new(record.Number, record.Attempts.ToCoreItems(ToCore), record.Skips.ToCoreItems(ToCore));
 
     public static Proto.AttemptRecord ToProto(this AttemptRecord record) => ToProto(record, default);
 
@@ -67,13 +67,13 @@ internal static partial class WireMapper
     public static partial Proto.SkipRecord ToProto(this SkipRecord model);
 
     public static SkipRecord ToCore(this Proto.SkipRecord skip) =>
-        Plain(skip) with
+        MapFieldsByName(skip) with
         {
             TimeZone = skip.HasTimeZone ? skip.TimeZone : null,
         };
 
     [UserMapping(Default = false)]
-    private static partial SkipRecord Plain(Proto.SkipRecord proto);
+    private static partial SkipRecord MapFieldsByName(Proto.SkipRecord proto);
 
     public static partial Proto.ListExecutions ToProto(this ListExecutions model);
 
@@ -84,7 +84,7 @@ internal static partial class WireMapper
     public static partial Proto.ExecutionsListed ToProto(this ExecutionsListed model);
 
     public static ExecutionsListed ToCore(this Proto.ExecutionsListed listed) =>
-        new(new Page<RecordedExecution>(listed.Items.Read(ToCore), listed.HasNext ? listed.Next : null));
+        new(new Page<RecordedExecution>(listed.Items.ToCoreItems(ToCore), listed.HasNext ? listed.Next : null));
 
     [MapNestedProperties(nameof(RangeRead.Range))]
     public static partial Proto.RangeRead ToProto(this RangeRead model);
@@ -92,39 +92,40 @@ internal static partial class WireMapper
     public static RangeRead ToCore(this Proto.RangeRead read) =>
         new(
             new RecordedRange(
-                read.Executions.Read(ToCore),
-                read.Skips.Read(ToCore),
-                Instant(read.HasTrimmedThrough, read.TrimmedThrough)
+                read.Executions.ToCoreItems(ToCore),
+                read.Skips.ToCoreItems(ToCore),
+                ToInstant(read.HasTrimmedThrough, read.TrimmedThrough)
             )
         );
 
     public static partial Proto.ReadSummary ToProto(this ReadSummary model);
 
     public static ReadSummary ToCore(this Proto.ReadSummary query) =>
-        new(Instant(query.After), Instant(query.Through), query.HasBehind ? ToJobId(query.Behind) : null);
+        new(ToInstant(query.After), ToInstant(query.Through), query.HasBehind ? ToJobId(query.Behind) : null);
 
     public static Proto.SummaryRead ToProto(this SummaryRead read)
     {
-        var proto = new Proto.SummaryRead { Jobs = { read.Jobs.Write(ToProto) } };
-        if (read.Next is { } next)
+        var proto = new Proto.SummaryRead { Jobs = { read.Jobs.ToProtoItems(ToProto) } };
+        if (read.NextCursor is { } next)
             proto.Next = next.Value;
         return proto;
     }
 
     public static SummaryRead ToCore(this Proto.SummaryRead read) =>
-        new(read.Jobs.Read(ToCore), read.HasNext ? ToJobId(read.Next) : null);
+        new(read.Jobs.ToCoreItems(ToCore), read.HasNext ? ToJobId(read.Next) : null);
 
     public static Proto.JobSummary ToProto(this JobSummary summary)
     {
-        var others = summary.Others == JobSummary.NoOthers ? null : new RangeRead(summary.Others).ToProto();
+        var others =
+            summary.OtherRecords == JobSummary.NoOtherRecords ? null : new RangeRead(summary.OtherRecords).ToProto();
         var proto = new Proto.JobSummary
         {
             Job = summary.Job.Value,
             Others = others,
             IsOmitted = summary.IsOmitted,
         };
-        foreach (var series in summary.Successes)
-            proto.Successes.AddRange([series.First, series.Step, series.Count]);
+        foreach (var series in summary.SuccessfulDueTimes)
+            proto.Successes.AddRange([series.First, series.StepSeconds, series.Count]);
         return proto;
     }
 
@@ -137,7 +138,7 @@ internal static partial class WireMapper
         return new JobSummary(
             ToJobId(summary.Job),
             [.. successes],
-            summary.Others?.ToCore().Range ?? JobSummary.NoOthers
+            summary.Others?.ToCore().Range ?? JobSummary.NoOtherRecords
         )
         {
             IsOmitted = summary.IsOmitted,
@@ -151,25 +152,29 @@ internal static partial class WireMapper
     public static partial Proto.HistoryHealth ToProto(this HistoryHealth model);
 
     public static HistoryHealth ToCore(this Proto.HistoryHealth health) =>
-        Plain(health) with
+        MapFieldsByName(health) with
         {
             Failing = health.HasFailing ? health.Failing : null,
-            Since = Instant(health.HasSince, health.Since),
+            Since = ToInstant(health.HasSince, health.Since),
         };
 
     [UserMapping(Default = false)]
-    private static partial HistoryHealth Plain(Proto.HistoryHealth proto);
+    private static partial HistoryHealth MapFieldsByName(Proto.HistoryHealth proto);
 
     public static Proto.RecordedExecution ToProto(this RecordedExecution execution)
     {
         var job = execution.Id.Job;
-        return new() { Id = execution.Id.ToProto(), Attempts = { execution.Attempts.Write(a => ToProto(a, job)) } };
+        return new()
+        {
+            Id = execution.Id.ToProto(),
+            Attempts = { execution.Attempts.ToProtoItems(a => ToProto(a, job)) },
+        };
     }
 
     private static RecordedExecution ToCore(Proto.RecordedExecution execution)
     {
         var id = execution.Id.ToCore();
-        return new RecordedExecution(id, execution.Attempts.Read(a => ToCore(a, id.Job)));
+        return new RecordedExecution(id, execution.Attempts.ToCoreItems(a => ToCore(a, id.Job)));
     }
 
     private static Proto.AttemptRecord ToProto(AttemptRecord record, JobId job)
@@ -181,14 +186,14 @@ internal static partial class WireMapper
             Revision = record.Revision,
             Result = record.Result.ToProto(),
             Output = record.Output,
-            OutputCut = record.OutputCut,
-            Keep = record.Keep.ToProto(),
+            OutputCut = record.TruncatedOutputBytes,
+            Keep = record.RetentionPolicy.ToProto(),
             Request = record.Request.ToProto(),
         };
         if (record.PlannedAt is { } planned)
-            proto.PlannedAt = Millis(planned);
-        if (record.ToStartAt is { } toStart)
-            proto.ToStartAt = Millis(toStart);
+            proto.PlannedAt = ToMillis(planned);
+        if (record.ExpectedStartAt is { } toStart)
+            proto.ToStartAt = ToMillis(toStart);
         return proto;
     }
 
@@ -203,8 +208,8 @@ internal static partial class WireMapper
             record.Keep.ToCore()
         )
         {
-            ToStartAt = Instant(record.HasToStartAt, record.ToStartAt),
-            PlannedAt = Instant(record.HasPlannedAt, record.PlannedAt),
+            ExpectedStartAt = ToInstant(record.HasToStartAt, record.ToStartAt),
+            PlannedAt = ToInstant(record.HasPlannedAt, record.PlannedAt),
             Request = record.Request.ToCore(),
         };
 
@@ -217,10 +222,10 @@ internal static partial class WireMapper
         {
             Job = search.HasJob ? ToJobId(search.Job) : null,
             Node = search.HasNode ? search.Node : null,
-            Outcomes = search.Outcomes.Read(MapEnum),
+            Outcomes = search.Outcomes.ToCoreItems(MapEnum),
             Trigger = search.Trigger == Proto.Trigger.Unspecified ? null : MapEnum(search.Trigger),
-            From = Instant(search.HasFrom, search.From),
-            To = Instant(search.HasTo, search.To),
+            From = ToInstant(search.HasFrom, search.From),
+            To = ToInstant(search.HasTo, search.To),
             Output = search.HasOutput ? search.Output : null,
         };
         return new SearchExecutions(query, search.HasCursor ? search.Cursor : null, search.Limit);
@@ -229,24 +234,33 @@ internal static partial class WireMapper
     public static partial Proto.ReadChart ToProto(this ReadChart model);
 
     public static ReadChart ToCore(this Proto.ReadChart query) =>
-        new(Instant(query.From), Instant(query.To), Duration(query.Step), query.HasJob ? ToJobId(query.Job) : null)
+        new(
+            ToInstant(query.From),
+            ToInstant(query.To),
+            ToDuration(query.Step),
+            query.HasJob ? ToJobId(query.Job) : null
+        )
         {
-            Except = query.Except.Read(ToCore),
+            Except = query.Except.ToCoreItems(ToCore),
         };
 
     public static Proto.ChartRead ToProto(this ChartRead read)
     {
         var chart = read.Chart;
-        var proto = new Proto.ChartRead { Step = Millis(chart.Step), Steps = { chart.Steps.Write(ToProto) } };
+        var proto = new Proto.ChartRead
+        {
+            Step = ToMillis(chart.StepLength),
+            Steps = { chart.Steps.ToProtoItems(ToProto) },
+        };
         if (!chart.Steps.IsEmpty)
-            proto.FromAt = Millis(chart.Steps[0].From);
+            proto.FromAt = ToMillis(chart.Steps[0].From);
         return proto;
     }
 
     public static ChartRead ToCore(this Proto.ChartRead read)
     {
-        var from = Instant(read.FromAt);
-        var step = Duration(read.Step);
+        var from = ToInstant(read.FromAt);
+        var step = ToDuration(read.Step);
         return new ChartRead(new HistoryChart(step, [.. read.Steps.Select((s, i) => ToCore(s, from + (step * i)))]));
     }
 

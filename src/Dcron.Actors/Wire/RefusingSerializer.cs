@@ -9,24 +9,24 @@ namespace Dcron.Actors.Wire;
 /// Replaces an Akka serializer that would instantiate any type that a payload names, under the same identifier. It
 /// refuses to write and to read, never inspects the payload, and never loads the named type.
 /// </summary>
-public abstract class RefusingSerializer(ExtendedActorSystem system, int identifier, string replaced)
+public abstract class RefusingSerializer(ExtendedActorSystem system, int identifier, string replacedSerializerName)
     : SerializerWithStringManifest(system)
 {
     public override int Identifier => identifier;
 
-    public override string Manifest(object o) => throw Refuse(o);
+    public override string Manifest(object o) => throw CreateWriteException(o);
 
-    public override byte[] ToBinary(object obj) => throw Refuse(obj);
+    public override byte[] ToBinary(object obj) => throw CreateWriteException(obj);
 
     // Remoting passes null for a payload without a manifest.
     public override object FromBinary(byte[] bytes, string? manifest) =>
         throw new SerializationException(
-            $"A payload{(manifest is [_, ..] ? $" that names the type '{manifest}'" : "")} was refused: {replaced} is turned off, only registered types are read."
+            $"A payload{(manifest is [_, ..] ? $" that names the type '{manifest}'" : "")} was refused: {replacedSerializerName} is turned off, only registered types are read."
         );
 
-    private SerializationException Refuse(object message) =>
+    private SerializationException CreateWriteException(object message) =>
         new(
-            $"{message.GetType()} may not cross nodes or enter the journal: it is not registered, and {replaced} is turned off."
+            $"{message.GetType()} may not cross nodes or enter the journal: it is not registered, and {replacedSerializerName} is turned off."
         );
 }
 

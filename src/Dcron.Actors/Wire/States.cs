@@ -39,64 +39,69 @@ internal static partial class WireMapper
 
     private static Drains ToCoreOrNone(Proto.Drains? drains) => drains?.ToCore() ?? Drains.None;
 
-    private static Proto.Follows ToProto(ImmutableArray<ParentsNoted> jobs) => new() { Jobs = { jobs.Write(ToProto) } };
+    private static Proto.Follows ToProto(ImmutableArray<ParentsNoted> jobs) =>
+        new() { Jobs = { jobs.ToProtoItems(ToProto) } };
 
-    private static ImmutableArray<ParentsNoted> ToCore(Proto.Follows follows) => follows.Jobs.Read(ToCore);
+    private static ImmutableArray<ParentsNoted> ToCore(Proto.Follows follows) => follows.Jobs.ToCoreItems(ToCore);
 
     public static Proto.PartitionEvents ToProto(this PartitionEvents entry) =>
         new()
         {
-            Events = { entry.Events.Write(ToProto) },
-            Roster = { entry.Roster.Write(ToProto) },
-            Adopting = { entry.Adopting.Write(ToProto) },
+            Events = { entry.Events.ToProtoItems(ToProto) },
+            Roster = { entry.RosterChanges.ToProtoItems(ToProto) },
+            Adopting = { entry.ReturnGraceChanges.ToProtoItems(ToProto) },
             OwesEnds = entry.NeedsNotification,
-            EndsTold = { entry.SettledNotifications.Select(id => id.ToProto()) },
+            EndsTold = { entry.CompletedNotifications.Select(id => id.ToProto()) },
         };
 
     public static PartitionEvents ToCore(this Proto.PartitionEvents entry) =>
-        new(entry.Events.Read(ToCore))
+        new(entry.Events.ToCoreItems(ToCore))
         {
-            Roster = entry.Roster.Read(ToCore),
-            Adopting = entry.Adopting.Read(ToCore),
+            RosterChanges = entry.Roster.ToCoreItems(ToCore),
+            ReturnGraceChanges = entry.Adopting.ToCoreItems(ToCore),
             NeedsNotification = entry.OwesEnds,
-            SettledNotifications = [.. entry.EndsTold.Select(id => id.ToCore())],
+            CompletedNotifications = [.. entry.EndsTold.Select(id => id.ToCore())],
         };
 
     public static Proto.PartitionSnapshot ToProto(this PartitionSnapshot snapshot) =>
         new()
         {
-            Jobs = { snapshot.Jobs.Write(ToProto) },
-            UnrecordedAttempts = { snapshot.UnrecordedAttempts.Write(ToProto) },
-            UnrecordedSkips = { snapshot.UnrecordedSkips.Write(ToProto) },
+            Jobs = { snapshot.Jobs.ToProtoItems(ToProto) },
+            UnrecordedAttempts = { snapshot.UnrecordedAttempts.ToProtoItems(ToProto) },
+            UnrecordedSkips = { snapshot.UnrecordedSkips.ToProtoItems(ToProto) },
             Calendars = snapshot.Calendars?.ToProto(),
             PauseRules = snapshot.PauseRules.Version == 0 ? null : snapshot.PauseRules.ToProto(),
             Roster = snapshot.Roster.ToProto(),
-            Adopting = { snapshot.Adopting.Write(ToProto) },
+            Adopting = { snapshot.ReturnGraces.ToProtoItems(ToProto) },
             Ended =
             {
-                snapshot.Ended.Write(e => new Proto.EndedExecution
+                snapshot.RecentlyEndedExecutions.ToProtoItems(e => new Proto.EndedExecution
                 {
                     Execution = ToProto(e.Execution, default),
-                    At = Millis(e.At),
+                    At = ToMillis(e.EndedAt),
                 }),
             },
-            Deleted = { snapshot.Deleted.Write(ToProto) },
+            Deleted = { snapshot.DeletedJobs.ToProtoItems(ToProto) },
             Term = snapshot.Term,
             OwedEnds = { snapshot.PendingNotifications.Select(end => end.ToProto()) },
         };
 
     public static PartitionSnapshot ToCore(this Proto.PartitionSnapshot snapshot) =>
-        new(snapshot.Jobs.Read(ToCore), snapshot.UnrecordedAttempts.Read(ToCore), snapshot.UnrecordedSkips.Read(ToCore))
+        new(
+            snapshot.Jobs.ToCoreItems(ToCore),
+            snapshot.UnrecordedAttempts.ToCoreItems(ToCore),
+            snapshot.UnrecordedSkips.ToCoreItems(ToCore)
+        )
         {
             Calendars = snapshot.Calendars?.ToCore(),
             PauseRules = snapshot.PauseRules?.ToCore() ?? PauseRules.None,
             Roster = snapshot.Roster.ToCore(),
-            Adopting = snapshot.Adopting.Read(ToCore),
-            Ended = snapshot.Ended.Read(ended => new EndedExecution(
+            ReturnGraces = snapshot.Adopting.ToCoreItems(ToCore),
+            RecentlyEndedExecutions = snapshot.Ended.ToCoreItems(ended => new EndedExecution(
                 ToCore(ended.Execution, default),
-                Instant(ended.At)
+                ToInstant(ended.At)
             )),
-            Deleted = snapshot.Deleted.Read(ToCore),
+            DeletedJobs = snapshot.Deleted.ToCoreItems(ToCore),
             Term = snapshot.Term,
             PendingNotifications = [.. snapshot.OwedEnds.Select(end => end.ToCore())],
         };
@@ -108,7 +113,7 @@ internal static partial class WireMapper
         {
             Term = snapshot.Term,
             Manifest = type.Manifest,
-            State = ByteString.CopyFrom(type.Write(snapshot.State)),
+            State = ByteString.CopyFrom(type.Serialize(snapshot.State)),
         };
     }
 
@@ -116,7 +121,7 @@ internal static partial class WireMapper
         new(
             snapshot.Term,
             WireTable.ByManifest.TryGetValue(snapshot.Manifest, out var type)
-                ? type.Read(snapshot.State.ToByteArray())
+                ? type.Deserialize(snapshot.State.ToByteArray())
                 : throw UnknownKindError("Kept state", snapshot.Manifest)
         );
 
@@ -127,32 +132,32 @@ internal static partial class WireMapper
         {
             Definition = state.Definition.ToProto(),
             Revision = state.Revision,
-            CreatedAt = Millis(state.CreatedAt),
-            UpdatedAt = Millis(state.UpdatedAt),
+            CreatedAt = ToMillis(state.CreatedAt),
+            UpdatedAt = ToMillis(state.UpdatedAt),
             Pause = state.Pause?.ToProto(),
             Deleted = state.Deleted,
-            CursorAt = Millis(state.Cursor),
-            Open = { state.Open.Write(e => ToProto(e, job)) },
-            Last = { state.Last.Write(o => o.ToProto(job)) },
+            CursorAt = ToMillis(state.Cursor),
+            Open = { state.Open.ToProtoItems(e => ToProto(e, job)) },
+            Last = { state.Last.ToProtoItems(o => o.ToProto(job)) },
             Tally = state.Counters.ToProto(),
-            RecentRuns = { state.RecentRuns.Write(r => ToProto(r, job)) },
+            RecentRuns = { state.RecentRuns.ToProtoItems(r => ToProto(r, job)) },
             LastNode = state.LastNode,
             Rate =
                 state.Rate == JobRate.None
                     ? null
-                    : new Proto.JobRate { SinceAt = Millis(state.Rate.Since), Count = state.Rate.Count },
+                    : new Proto.JobRate { SinceAt = ToMillis(state.Rate.Since), Count = state.Rate.Count },
             Following = state.DependentInbox.ToProto(),
             Telling = state.ParentOutbox.ToProto(),
             Backfill = state.Backfill?.ToProto(),
             Ended = state.Recent.Packed,
-            ConsecutiveFailures = WriteFailures(state.ConsecutiveFailures, state.Last, state.Recent),
-            Earlier = { state.EarlierDefinitions.Write(ToProto) },
+            ConsecutiveFailures = EncodeConsecutiveFailures(state.ConsecutiveFailures, state.Last, state.Recent),
+            Earlier = { state.EarlierDefinitions.ToProtoItems(ToProto) },
         };
-        proto.EndedAheadAt.AddRange(state.EndedAhead.Select(Millis));
+        proto.EndedAheadAt.AddRange(state.EndedAhead.Select(ToMillis));
         if (state.StartedThrough != DateTimeOffset.MinValue)
-            proto.StartedThroughAt = Millis(state.StartedThrough);
+            proto.StartedThroughAt = ToMillis(state.StartedThrough);
         if (state.LastRunEnd is { } end)
-            proto.LastRunEndAt = Millis(end);
+            proto.LastRunEndAt = ToMillis(end);
         return proto;
     }
 
@@ -160,32 +165,32 @@ internal static partial class WireMapper
     {
         var definition = state.Definition.ToCore();
         var job = definition.Name;
-        var last = state.Last.Read(o => o.ToCore(job));
+        var last = state.Last.ToCoreItems(o => o.ToCore(job));
         var recent = new RecentOutcomes(state.Ended);
         return new JobState
         {
             Definition = definition,
             Revision = state.Revision,
-            CreatedAt = Instant(state.CreatedAt),
-            UpdatedAt = Instant(state.UpdatedAt),
+            CreatedAt = ToInstant(state.CreatedAt),
+            UpdatedAt = ToInstant(state.UpdatedAt),
             Pause = state.Pause?.ToCore(),
             Deleted = state.Deleted,
-            Cursor = Instant(state.CursorAt),
-            StartedThrough = state.HasStartedThroughAt ? Instant(state.StartedThroughAt) : DateTimeOffset.MinValue,
-            EndedAhead = state.EndedAheadAt.Read(Instant),
-            LastRunEnd = Instant(state.HasLastRunEndAt, state.LastRunEndAt),
-            Open = state.Open.Read(e => ToCore(e, job)),
+            Cursor = ToInstant(state.CursorAt),
+            StartedThrough = state.HasStartedThroughAt ? ToInstant(state.StartedThroughAt) : DateTimeOffset.MinValue,
+            EndedAhead = state.EndedAheadAt.ToCoreItems(ToInstant),
+            LastRunEnd = ToInstant(state.HasLastRunEndAt, state.LastRunEndAt),
+            Open = state.Open.ToCoreItems(e => ToCore(e, job)),
             Last = last,
             Counters = state.Tally.ToCore(),
-            RecentRuns = state.RecentRuns.Read(r => ToCore(r, job)),
+            RecentRuns = state.RecentRuns.ToCoreItems(r => ToCore(r, job)),
             LastNode = state.LastNode,
-            Rate = state.Rate is { } rate ? new JobRate(Instant(rate.SinceAt), rate.Count) : JobRate.None,
+            Rate = state.Rate is { } rate ? new JobRate(ToInstant(rate.SinceAt), rate.Count) : JobRate.None,
             DependentInbox = state.Following.ToCore(),
             ParentOutbox = state.Telling.ToCore(),
             Backfill = state.Backfill?.ToCore(),
             Recent = recent,
-            ConsecutiveFailures = ReadFailures(state.ConsecutiveFailures, last, recent),
-            EarlierDefinitions = state.Earlier.Read(ToCore),
+            ConsecutiveFailures = DecodeConsecutiveFailures(state.ConsecutiveFailures, last, recent),
+            EarlierDefinitions = state.Earlier.ToCoreItems(ToCore),
         };
     }
 
@@ -194,55 +199,59 @@ internal static partial class WireMapper
         var proto = new Proto.DeletedJob
         {
             Job = job.Name.Value,
-            At = Millis(job.At),
+            At = ToMillis(job.DeletedAt),
             Pause = job.Pause?.ToProto(),
-            Definitions = { job.Definitions.Write(ToProto) },
-            Record = job.Record?.ToProto(job.Name),
-            Predecessors = { job.Predecessors.Write(one => one.ToProto()) },
+            Definitions = { job.Definitions.ToProtoItems(ToProto) },
+            Record = job.RunStatistics?.ToProto(job.Name),
+            Predecessors = { job.Predecessors.ToProtoItems(one => one.ToProto()) },
         };
-        if (job.KeptFor is { } kept)
+        if (job.RetentionPeriod is { } kept)
             proto.KeptMillis = (long)kept.TotalMilliseconds;
         return proto;
     }
 
     public static DeletedJob ToCore(this Proto.DeletedJob job) =>
-        new(ToJobId(job.Job), Instant(job.At), job.Pause?.ToCore(), job.Definitions.Read(ToCore))
+        new(ToJobId(job.Job), ToInstant(job.At), job.Pause?.ToCore(), job.Definitions.ToCoreItems(ToCore))
         {
-            Record = job.Record?.ToCore(ToJobId(job.Job)),
-            Predecessors = job.Predecessors.Read(one => one.ToCore()),
-            KeptFor = job.HasKeptMillis ? TimeSpan.FromMilliseconds(job.KeptMillis) : null,
+            RunStatistics = job.Record?.ToCore(ToJobId(job.Job)),
+            Predecessors = job.Predecessors.ToCoreItems(one => one.ToCore()),
+            RetentionPeriod = job.HasKeptMillis ? TimeSpan.FromMilliseconds(job.KeptMillis) : null,
         };
 
     public static Proto.TrackRecord ToProto(this TrackRecord record, JobId job) =>
         new()
         {
             Tally = record.Counters.ToProto(),
-            Last = { record.Last.Write(o => o.ToProto(job)) },
-            Ended = record.Recent.Packed,
-            ConsecutiveFailures = WriteFailures(record.ConsecutiveFailures, record.Last, record.Recent),
+            Last = { record.LastOutcomes.ToProtoItems(o => o.ToProto(job)) },
+            Ended = record.RecentOutcomes.Packed,
+            ConsecutiveFailures = EncodeConsecutiveFailures(
+                record.ConsecutiveFailures,
+                record.LastOutcomes,
+                record.RecentOutcomes
+            ),
         };
 
     public static TrackRecord ToCore(this Proto.TrackRecord record, JobId job)
     {
-        var last = record.Last.Read(o => o.ToCore(job));
+        var last = record.Last.ToCoreItems(o => o.ToCore(job));
         var recent = new RecentOutcomes(record.Ended);
         return new(record.Tally.ToCore(), last, recent)
         {
-            ConsecutiveFailures = ReadFailures(record.ConsecutiveFailures, last, recent),
+            ConsecutiveFailures = DecodeConsecutiveFailures(record.ConsecutiveFailures, last, recent),
         };
     }
 
     // 0 means that the count is derived from the stored outcomes, as in data of older releases. -1 means that
     // mark-succeeded or resume reset the count without adding an outcome.
-    private static int WriteFailures(int failures, ImmutableArray<LastOutcome> last, RecentOutcomes recent)
+    private static int EncodeConsecutiveFailures(int failures, ImmutableArray<LastOutcome> last, RecentOutcomes recent)
     {
-        if (failures == FailureStreak.FromOutcomes(last, recent))
+        if (failures == FailureStreak.CountFromOutcomes(last, recent))
             return 0;
         return failures > 0 ? failures : -1;
     }
 
-    private static int ReadFailures(int stored, ImmutableArray<LastOutcome> last, RecentOutcomes recent) =>
-        stored == 0 ? FailureStreak.FromOutcomes(last, recent) : Math.Max(stored, 0);
+    private static int DecodeConsecutiveFailures(int stored, ImmutableArray<LastOutcome> last, RecentOutcomes recent) =>
+        stored == 0 ? FailureStreak.CountFromOutcomes(last, recent) : Math.Max(stored, 0);
 
     // Empty counters are omitted, because most jobs of a large cluster may never have run.
     public static Proto.Tally? ToProto(this Counters counters)
@@ -258,9 +267,9 @@ internal static partial class WireMapper
             DurationSamples = samples,
         };
         if (counters.LastSuccess is { } success)
-            proto.LastSuccess = Millis(success);
+            proto.LastSuccess = ToMillis(success);
         if (counters.LastFailure is { } failure)
-            proto.LastFailure = Millis(failure);
+            proto.LastFailure = ToMillis(failure);
         if (last is { } length)
             proto.LastDuration = (long)length.TotalMilliseconds;
         return proto;
@@ -270,8 +279,8 @@ internal static partial class WireMapper
     {
         if (tally is null)
             return Counters.None;
-        var lastSuccess = Instant(tally.HasLastSuccess, tally.LastSuccess);
-        var lastFailure = Instant(tally.HasLastFailure, tally.LastFailure);
+        var lastSuccess = ToInstant(tally.HasLastSuccess, tally.LastSuccess);
+        var lastFailure = ToInstant(tally.HasLastFailure, tally.LastFailure);
         TimeSpan? lastDuration = tally.HasLastDuration ? TimeSpan.FromMilliseconds(tally.LastDuration) : null;
         return new Counters(tally.Succeeded, tally.Failed, lastSuccess, lastFailure)
         {
@@ -289,24 +298,24 @@ internal static partial class WireMapper
             Execution = last.Execution.ToProto(job),
             Outcome = MapEnum(last.Outcome),
             Reason = last.Reason,
-            At = Millis(last.At),
+            At = ToMillis(last.At),
         };
 
     public static LastOutcome ToCore(this Proto.LastOutcome last, JobId job) =>
-        new(last.Execution.ToCore(job), MapEnum(last.Outcome), last.Reason, Instant(last.At));
+        new(last.Execution.ToCore(job), MapEnum(last.Outcome), last.Reason, ToInstant(last.At));
 
     public static Proto.RecentRun ToProto(RecentRun run, JobId job)
     {
         var proto = new Proto.RecentRun { Execution = run.Execution.ToProto(job), Fingerprint = run.Fingerprint };
         if (run.At != run.Execution.Due)
-            proto.At = Millis(run.At);
+            proto.At = ToMillis(run.At);
         return proto;
     }
 
     public static RecentRun ToCore(Proto.RecentRun run, JobId job)
     {
         var read = new RecentRun(run.Execution.ToCore(job), run.Fingerprint);
-        return run.HasAt ? read with { At = Instant(run.At) } : read;
+        return run.HasAt ? read with { At = ToInstant(run.At) } : read;
     }
 
     private static Proto.OpenExecution ToProto(OpenExecution execution, JobId job)
@@ -321,7 +330,7 @@ internal static partial class WireMapper
             Overrides = execution.Overrides.ToProto(),
             ChainInputs = execution.ChainInputs.ToProto(),
             By = execution.By,
-            Attempts = { execution.Attempts.Write(a => ToProto(a, job)) },
+            Attempts = { execution.Attempts.ToProtoItems(a => ToProto(a, job)) },
         };
         if (execution.KillReason is { } reason)
             proto.KillReason = reason;
@@ -335,7 +344,7 @@ internal static partial class WireMapper
             execution.Id.ToCore(job),
             MapEnum(execution.Trigger),
             execution.Revision,
-            execution.Attempts.Read(a => ToCore(a, job))
+            execution.Attempts.ToCoreItems(a => ToCore(a, job))
         )
         {
             Withdrawn = execution.Withdrawn,
@@ -353,12 +362,12 @@ internal static partial class WireMapper
         {
             Id = attempt.Id.ToProto(job),
             On = attempt.On.Value,
-            StartAt = Millis(attempt.StartAt),
+            StartAt = ToMillis(attempt.StartAt),
             Phase = (Proto.AttemptPhase)(int)RequireDefined(attempt.Phase),
             Result = attempt.Result?.ToProto(),
         };
         if (attempt.PlannedAt is { } planned)
-            proto.PlannedAt = Millis(planned);
+            proto.PlannedAt = ToMillis(planned);
         return proto;
     }
 
@@ -366,11 +375,11 @@ internal static partial class WireMapper
         new(
             attempt.Id.ToCore(job),
             ToIncarnation(attempt.On),
-            Instant(attempt.StartAt),
+            ToInstant(attempt.StartAt),
             RequireDefined((AttemptPhase)(int)attempt.Phase),
             attempt.Result is null ? null : attempt.Result.ToCore()
         )
         {
-            PlannedAt = Instant(attempt.HasPlannedAt, attempt.PlannedAt),
+            PlannedAt = ToInstant(attempt.HasPlannedAt, attempt.PlannedAt),
         };
 }

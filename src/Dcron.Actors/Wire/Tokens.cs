@@ -48,13 +48,13 @@ internal static partial class WireMapper
         {
             Caller = asked.Caller.ToProto(),
             Manifest = type.Manifest,
-            Command = ByteString.CopyFrom(type.Write(asked.Command)),
+            Command = ByteString.CopyFrom(type.Serialize(asked.Command)),
         };
     }
 
     public static OnBehalf ToCore(Proto.OnBehalf asked) =>
         WireTable.ByManifest.TryGetValue(asked.Manifest, out var type) && type.Type.IsSubclassOf(typeof(JobCommand))
-            ? new OnBehalf(ToCore(asked.Caller), (JobCommand)type.Read(asked.Command.ToByteArray()))
+            ? new OnBehalf(ToCore(asked.Caller), (JobCommand)type.Deserialize(asked.Command.ToByteArray()))
             : throw UnknownKindError("Command", asked.Manifest);
 
     [MapNestedProperties(nameof(TokenCommand.Create.Wish))]
@@ -68,43 +68,43 @@ internal static partial class WireMapper
             new TokenRequest(
                 command.Name,
                 RequireDefined((Role)command.Role),
-                command.Labels.Read(ToCore),
-                command.HasLasts ? Duration(command.Lasts) : null
+                command.Labels.ToCoreItems(ToCore),
+                command.HasLasts ? ToDuration(command.Lasts) : null
             )
         );
 
     public static partial Proto.TokenAnswer ToProto(this TokenAnswer model);
 
     public static TokenAnswer ToCore(this Proto.TokenAnswer answer) =>
-        Plain(answer) with
+        MapFieldsByName(answer) with
         {
             Refusal = answer.HasRefusal ? answer.Refusal : null,
         };
 
     [UserMapping(Default = false)]
-    private static partial TokenAnswer Plain(Proto.TokenAnswer proto);
+    private static partial TokenAnswer MapFieldsByName(Proto.TokenAnswer proto);
 
     private static Caller ToCore(Proto.Caller? caller) =>
-        Plain(Require(caller)) with
+        MapFieldsByName(RequireNotNull(caller)) with
         {
             TokenId = caller.HasTokenId ? caller.TokenId : null,
-            ExpiresAt = Instant(caller.HasExpiresAt, caller.ExpiresAt),
+            ExpiresAt = ToInstant(caller.HasExpiresAt, caller.ExpiresAt),
         };
 
     [UserMapping(Default = false)]
-    private static partial Caller Plain(Proto.Caller proto);
+    private static partial Caller MapFieldsByName(Proto.Caller proto);
 
     private static AccessToken ToCore(Proto.AccessToken token) =>
-        Plain(token) with
+        MapFieldsByName(token) with
         {
-            ExpiresAt = Instant(token.HasExpiresAt, token.ExpiresAt),
+            ExpiresAt = ToInstant(token.HasExpiresAt, token.ExpiresAt),
             Parent = token.HasParent ? token.Parent : null,
-            LastUsedAt = Instant(token.HasLastUsedAt, token.LastUsedAt),
-            RevokedAt = Instant(token.HasRevokedAt, token.RevokedAt),
+            LastUsedAt = ToInstant(token.HasLastUsedAt, token.LastUsedAt),
+            RevokedAt = ToInstant(token.HasRevokedAt, token.RevokedAt),
         };
 
     [UserMapping(Default = false)]
-    private static partial AccessToken Plain(Proto.AccessToken proto);
+    private static partial AccessToken MapFieldsByName(Proto.AccessToken proto);
 
     private static int Convert(Role word) => (int)word;
 

@@ -49,22 +49,22 @@ internal static partial class WireMapper
     public static partial Proto.TrustAnswer ToProto(this TrustAnswer model);
 
     public static TrustAnswer ToCore(this Proto.TrustAnswer answer) =>
-        new(Require(answer.Book).ToCore(), NullIfEmpty(answer.Refusal), [.. answer.Behind]);
+        new(RequireNotNull(answer.Book).ToCore(), NullIfEmpty(answer.Refusal), [.. answer.Behind]);
 
-    private static ClusterTrust Required(Proto.ClusterTrust? cluster) => Require(cluster).ToCore();
+    private static ClusterTrust Required(Proto.ClusterTrust? cluster) => RequireNotNull(cluster).ToCore();
 
-    private static NextAuthority Required(Proto.NextAuthority? next) => Require(next).ToCore();
+    private static NextAuthority Required(Proto.NextAuthority? next) => RequireNotNull(next).ToCore();
 
     private static Invitation ToCore(Proto.Invitation one) =>
-        new(one.Id, one.Hash, [.. one.Roles], Instant(one.ExpiresAt), NullIfEmpty(one.SpentBy));
+        new(one.Id, one.Hash, [.. one.Roles], ToInstant(one.ExpiresAt), NullIfEmpty(one.SpentBy));
 
     private static TrustedNode ToCore(Proto.TrustedNode? node) =>
         new(
-            Require(node).Name,
+            RequireNotNull(node).Name,
             node.Key,
             [.. node.Roles],
             node.Remoting,
             node.Https,
-            Instant(node.HasRevokedAt, node.RevokedAt)
+            ToInstant(node.HasRevokedAt, node.RevokedAt)
         );
 }

@@ -7,13 +7,13 @@ namespace Dcron.Actors.Wire;
 internal static partial class WireMapper
 {
     public static Proto.UpdateBatch ToProto(this UpdateBatch batch) =>
-        new() { Updates = { batch.Updates.Write(ToProto) } };
+        new() { Updates = { batch.Updates.ToProtoItems(ToProto) } };
 
-    public static UpdateBatch ToCore(this Proto.UpdateBatch batch) => new(batch.Updates.Read(ToCore));
+    public static UpdateBatch ToCore(this Proto.UpdateBatch batch) => new(batch.Updates.ToCoreItems(ToCore));
 
     public static Proto.Update ToProto(this Update update)
     {
-        var proto = new Proto.Update { At = Millis(update.At) };
+        var proto = new Proto.Update { At = ToMillis(update.At) };
         switch (update)
         {
             case Update.JobChanged u:
@@ -34,7 +34,7 @@ internal static partial class WireMapper
                 proto.DueTimesSkipped = new()
                 {
                     Job = u.Job.Value,
-                    ThroughAt = Millis(u.Through),
+                    ThroughAt = ToMillis(u.Through),
                     Reason = u.Reason,
                 };
                 break;
@@ -52,8 +52,8 @@ internal static partial class WireMapper
                 {
                     Term = u.Term,
                     Node = u.Node,
-                    What = u.What,
-                    DueMeanwhile = u.DueMeanwhile,
+                    What = u.UnresponsiveComponent,
+                    DueMeanwhile = u.DueTimesSinceLastResponse,
                 };
                 break;
             default:
@@ -64,7 +64,7 @@ internal static partial class WireMapper
 
     private static Update ToCore(Proto.Update update)
     {
-        var at = Instant(update.At);
+        var at = ToInstant(update.At);
         return update.KindCase switch
         {
             Kind.JobChanged => new Update.JobChanged(
@@ -79,7 +79,7 @@ internal static partial class WireMapper
                 update.AttemptFinished.Attempt.ToCore(),
                 MapEnum(update.AttemptFinished.Outcome)
             ),
-            Kind.DueTimesSkipped => Skipped(at, update.DueTimesSkipped),
+            Kind.DueTimesSkipped => MapDueTimesSkipped(at, update.DueTimesSkipped),
             Kind.NodeUp => new Update.NodeUp(at, update.NodeUp.Node, update.NodeUp.Address),
             Kind.NodeGone => new Update.NodeGone(at, update.NodeGone.Node, update.NodeGone.Address),
             Kind.TermBegan => new Update.TermBegan(at, update.TermBegan.Term, update.TermBegan.Node),
@@ -94,6 +94,6 @@ internal static partial class WireMapper
         };
     }
 
-    private static Update.DueTimesSkipped Skipped(DateTimeOffset at, Proto.JobSkipped skipped) =>
-        new(at, ToJobId(skipped.Job), Instant(skipped.ThroughAt), skipped.Reason);
+    private static Update.DueTimesSkipped MapDueTimesSkipped(DateTimeOffset at, Proto.JobSkipped skipped) =>
+        new(at, ToJobId(skipped.Job), ToInstant(skipped.ThroughAt), skipped.Reason);
 }

@@ -10,15 +10,15 @@ namespace Dcron.Actors.Wire;
 /// <summary>Wire conversions for simple values: instants, durations, IDs and enums.</summary>
 internal static class Values
 {
-    public static long Millis(DateTimeOffset instant) => instant.ToUnixTimeMilliseconds();
+    public static long ToMillis(DateTimeOffset instant) => instant.ToUnixTimeMilliseconds();
 
-    public static DateTimeOffset Instant(long millis) => DateTimeOffset.FromUnixTimeMilliseconds(millis);
+    public static DateTimeOffset ToInstant(long millis) => DateTimeOffset.FromUnixTimeMilliseconds(millis);
 
-    public static DateTimeOffset? Instant(bool has, long millis) => has ? Instant(millis) : null;
+    public static DateTimeOffset? ToInstant(bool has, long millis) => has ? ToInstant(millis) : null;
 
-    public static long Millis(TimeSpan duration) => duration.Ticks / TimeSpan.TicksPerMillisecond;
+    public static long ToMillis(TimeSpan duration) => duration.Ticks / TimeSpan.TicksPerMillisecond;
 
-    public static TimeSpan Duration(long millis) => new(checked(millis * TimeSpan.TicksPerMillisecond));
+    public static TimeSpan ToDuration(long millis) => new(checked(millis * TimeSpan.TicksPerMillisecond));
 
     /// <summary>Rejects fractional seconds instead of truncating them, because a due time is part of an ID.</summary>
     [UserMapping(Ignore = true)]
@@ -38,18 +38,18 @@ internal static class Values
     {
         if (name.Length == 0 && within != default)
             return within;
-        return JobId.TryOf(name, out var job)
+        return JobId.TryParse(name, out var job)
             ? job
-            : throw new SerializationException($"'{name}' is not a job name: {JobId.Rule}.");
+            : throw new SerializationException($"'{name}' is not a job name: {JobId.NamingRule}.");
     }
 
     public static long ToInt64(Incarnation process) => process.Value;
 
     public static Incarnation ToIncarnation(long value) => new(value);
 
-    public static ByteString Bytes(ImmutableArray<byte> bytes) => ByteString.CopyFrom(bytes.AsSpan());
+    public static ByteString ConvertBytes(ImmutableArray<byte> bytes) => ByteString.CopyFrom(bytes.AsSpan());
 
-    public static ImmutableArray<byte> Bytes(ByteString bytes) => [.. bytes.Span];
+    public static ImmutableArray<byte> ConvertBytes(ByteString bytes) => [.. bytes.Span];
 
     public static Proto.Outcome MapEnum(Outcome word) => (Proto.Outcome)(int)RequireDefined(word);
 
@@ -77,10 +77,13 @@ internal static class Values
         new($"{what} of kind {kind} is not known to this version of Dcron.");
 
     /// <summary>Rejects a missing required message, which proto3 reads as null.</summary>
-    public static T Require<T>([NotNull] T? part)
+    public static T RequireNotNull<T>([NotNull] T? part)
         where T : class => part ?? throw new SerializationException($"A message lacks its {typeof(T).Name}.");
 
-    public static ImmutableArray<TCore> Read<TProto, TCore>(this RepeatedField<TProto> items, Func<TProto, TCore> read)
+    public static ImmutableArray<TCore> ToCoreItems<TProto, TCore>(
+        this RepeatedField<TProto> items,
+        Func<TProto, TCore> read
+    )
     {
         if (items.Count == 0)
             return [];
@@ -90,7 +93,7 @@ internal static class Values
         return ImmutableCollectionsMarshal.AsImmutableArray(array);
     }
 
-    public static TProto[] Write<TCore, TProto>(this ImmutableArray<TCore> items, Func<TCore, TProto> write)
+    public static TProto[] ToProtoItems<TCore, TProto>(this ImmutableArray<TCore> items, Func<TCore, TProto> write)
     {
         if (items.Length == 0)
             return [];
@@ -101,10 +104,11 @@ internal static class Values
     }
 
     // Nullable because Mapperly treats protoc's types as nullable and needs an exact signature.
-    public static ImmutableSortedDictionary<string, string> Read(this MapField<string?, string?> map) =>
+    public static ImmutableSortedDictionary<string, string> ToCoreItems(this MapField<string?, string?> map) =>
         map.Count == 0
             ? ImmutableSortedDictionary<string, string>.Empty
             : ImmutableSortedDictionary.CreateRange<string, string>(map!);
 
-    public static ImmutableArray<string> Read(this RepeatedField<string?> texts) => texts.Read(text => text!);
+    public static ImmutableArray<string> ToCoreItems(this RepeatedField<string?> texts) =>
+        texts.ToCoreItems(text => text!);
 }

@@ -22,30 +22,38 @@ internal static partial class WireMapper
         {
             Definition = view.Definition.ToProto(),
             Revision = view.Revision,
-            CreatedAt = Millis(view.CreatedAt),
-            UpdatedAt = Millis(view.UpdatedAt),
+            CreatedAt = ToMillis(view.CreatedAt),
+            UpdatedAt = ToMillis(view.UpdatedAt),
             Pause = view.Pause?.ToProto(),
-            CursorAt = Millis(view.Cursor),
-            Next = { view.Next.Write(ToDueSeconds) },
-            Open = { view.Open.Write(e => e.ToProto(job)) },
-            Last = { view.Last.Write(o => o.ToProto(job)) },
+            CursorAt = ToMillis(view.ScheduleCursor),
+            Next = { view.NextDueTimes.ToProtoItems(ToDueSeconds) },
+            Open = { view.OpenExecutions.ToProtoItems(e => e.ToProto(job)) },
+            Last = { view.LastOutcomes.ToProtoItems(o => o.ToProto(job)) },
             Tally = view.Counters.ToProto(),
             NextExcluded =
             {
-                view.NextExcluded.Write(e => new Proto.ExcludedDue { Due = ToDueSeconds(e.Due), Reason = e.Reason }),
+                view.NextExcludedDueTimes.ToProtoItems(e => new Proto.ExcludedDue
+                {
+                    Due = ToDueSeconds(e.Due),
+                    Reason = e.Reason,
+                }),
             },
-            Followers = { view.Dependents.Write(f => f.Value) },
-            Waiting = { view.Waiting.Write(ToProto) },
+            Followers = { view.Dependents.ToProtoItems(f => f.Value) },
+            Waiting = { view.WaitingJoins.ToProtoItems(ToProto) },
             Backfill = view.Backfill?.ToProto(),
-            Alerts = { view.Alerts.Write(ToProto) },
+            Alerts = { view.Alerts.ToProtoItems(ToProto) },
             Problem = view.Problem is { } problem ? ToProto(problem) : null,
-            Recent = view.Recent.Packed,
-            ConsecutiveFailures = WriteFailures(view.ConsecutiveFailures, view.Last, view.Recent),
+            Recent = view.RecentOutcomes.Packed,
+            ConsecutiveFailures = EncodeConsecutiveFailures(
+                view.ConsecutiveFailures,
+                view.LastOutcomes,
+                view.RecentOutcomes
+            ),
         };
-        if (view.Fault is { } fault)
+        if (view.QuarantineReason is { } fault)
             proto.Fault = fault;
         if (view.CooldownUntil is { } until)
-            proto.CooldownUntilAt = Millis(until);
+            proto.CooldownUntilAt = ToMillis(until);
         return proto;
     }
 
@@ -53,36 +61,39 @@ internal static partial class WireMapper
     {
         var definition = view.Definition.ToCore();
         var job = definition.Name;
-        var last = view.Last.Read(o => o.ToCore(job));
+        var last = view.Last.ToCoreItems(o => o.ToCore(job));
         var recent = new RecentOutcomes(view.Recent);
         return new JobView(
             definition,
             view.Revision,
-            Instant(view.CreatedAt),
-            Instant(view.UpdatedAt),
+            ToInstant(view.CreatedAt),
+            ToInstant(view.UpdatedAt),
             view.Pause?.ToCore(),
-            Instant(view.CursorAt),
-            view.Next.Read(ToDueTime),
-            view.Open.Read(e => e.ToCore(job)),
+            ToInstant(view.CursorAt),
+            view.Next.ToCoreItems(ToDueTime),
+            view.Open.ToCoreItems(e => e.ToCore(job)),
             last
         )
         {
             Counters = view.Tally.ToCore(),
-            NextExcluded = view.NextExcluded.Read(e => new ExcludedDue(ToDueTime(e.Due), e.Reason)),
-            Dependents = view.Followers.Read(f => ToJobId(f)),
-            Waiting = view.Waiting.Read(ToCore),
+            NextExcludedDueTimes = view.NextExcluded.ToCoreItems(e => new ExcludedDue(ToDueTime(e.Due), e.Reason)),
+            Dependents = view.Followers.ToCoreItems(f => ToJobId(f)),
+            WaitingJoins = view.Waiting.ToCoreItems(ToCore),
             Backfill = view.Backfill?.ToCore(),
-            Alerts = view.Alerts.Read(alert => new JobAlert(alert.Kind, Instant(alert.At), alert.Cause)
+            Alerts = view.Alerts.ToCoreItems(alert => new JobAlert(alert.Kind, ToInstant(alert.At), alert.Cause)
             {
                 Reason = MissReasons.FromCode(alert.Reason),
             }),
             Problem = view.Problem is { } found
-                ? new(MissReasons.FromCode(found.Reason), found.Cause) { Since = Instant(found.HasSince, found.Since) }
+                ? new(MissReasons.FromCode(found.Reason), found.Cause)
+                {
+                    Since = ToInstant(found.HasSince, found.Since),
+                }
                 : null,
-            Recent = recent,
-            ConsecutiveFailures = ReadFailures(view.ConsecutiveFailures, last, recent),
-            Fault = view.HasFault ? view.Fault : null,
-            CooldownUntil = Instant(view.HasCooldownUntilAt, view.CooldownUntilAt),
+            RecentOutcomes = recent,
+            ConsecutiveFailures = DecodeConsecutiveFailures(view.ConsecutiveFailures, last, recent),
+            QuarantineReason = view.HasFault ? view.Fault : null,
+            CooldownUntil = ToInstant(view.HasCooldownUntilAt, view.CooldownUntilAt),
         };
     }
 
@@ -99,7 +110,7 @@ internal static partial class WireMapper
             Id = view.Id.ToProto(within),
             Trigger = MapEnum(view.Trigger),
             Revision = view.Revision,
-            Attempts = { view.Attempts.Write(a => ToProto(a, job)) },
+            Attempts = { view.Attempts.ToProtoItems(a => ToProto(a, job)) },
             Forced = view.Request.Forced,
             Overrides = view.Request.Overrides.ToProto(),
             By = view.Request.By,
@@ -110,14 +121,19 @@ internal static partial class WireMapper
     public static ExecutionView ToCore(this Proto.OpenExecutionView view, JobId within)
     {
         var id = view.Id.ToCore(within);
-        return new ExecutionView(id, MapEnum(view.Trigger), view.Revision, view.Attempts.Read(a => ToCore(a, id.Job)))
+        return new ExecutionView(
+            id,
+            MapEnum(view.Trigger),
+            view.Revision,
+            view.Attempts.ToCoreItems(a => ToCore(a, id.Job))
+        )
         {
             Reason = view.KillReason,
             Request = new RunRequest(view.Forced, ToCoreOrNone(view.Overrides)) { By = view.By },
         };
     }
 
-    private static Proto.OpenExecutionView ToOpenView(ExecutionView view) => view.ToProto(default);
+    private static Proto.OpenExecutionView ToOpenExecutionView(ExecutionView view) => view.ToProto(default);
 
     private static ExecutionView ToCore(Proto.OpenExecutionView view) => view.ToCore(default);
 
@@ -127,7 +143,12 @@ internal static partial class WireMapper
     public static ExecutionView ToCore(this Proto.ExecutionView view)
     {
         var id = view.Id.ToCore();
-        return new ExecutionView(id, MapEnum(view.Trigger), view.Revision, view.Attempts.Read(a => ToCore(a, id)))
+        return new ExecutionView(
+            id,
+            MapEnum(view.Trigger),
+            view.Revision,
+            view.Attempts.ToCoreItems(a => ToCore(a, id))
+        )
         {
             Outcome = view.HasOutcome ? MapEnum(view.Outcome) : null,
             Reason = view.Reason,
@@ -141,7 +162,7 @@ internal static partial class WireMapper
 
     private static string MapOutcome(DueTimeOutcome outcome) => outcome.ToString();
 
-    [MapProperty(nameof(AccountingEntry.Due), nameof(AccountingEntry.Due), Use = nameof(Seconds))]
+    [MapProperty(nameof(AccountingEntry.Due), nameof(AccountingEntry.Due), Use = nameof(ToUnixSeconds))]
     public static partial Proto.AccountingEntry ToProto(this AccountingEntry model);
 
     public static AccountingEntry ToCore(this Proto.AccountingEntry entry) =>
@@ -153,9 +174,9 @@ internal static partial class WireMapper
             entry.Execution is null ? null : entry.Execution.ToCore()
         )
         {
-            StartedAt = Instant(entry.HasStartedAt, entry.StartedAt),
-            ToStartAt = Instant(entry.HasToStartAt, entry.ToStartAt),
-            DecidedAt = Instant(entry.HasDecidedAt, entry.DecidedAt),
+            StartedAt = ToInstant(entry.HasStartedAt, entry.StartedAt),
+            ToStartAt = ToInstant(entry.HasToStartAt, entry.ToStartAt),
+            DecidedAt = ToInstant(entry.HasDecidedAt, entry.DecidedAt),
             Candidates = entry.Candidates?.ToCore(),
             Suffix = entry.Suffix,
         };
@@ -167,19 +188,19 @@ internal static partial class WireMapper
     public static partial Proto.NodeView ToProto(this NodeView model);
 
     public static NodeView ToCore(this Proto.NodeView view) =>
-        Plain(view) with
+        MapFieldsByName(view) with
         {
             Armed = view.HasArmed ? view.Armed : null,
             Running = view.HasRunning ? view.Running : null,
             Queued = view.HasQueued ? view.Queued : null,
-            ClockOffset = view.HasClockOffset ? Duration(view.ClockOffset) : null,
+            ClockOffset = view.HasClockOffset ? ToDuration(view.ClockOffset) : null,
             MaxRunning = view.HasMaxRunning ? view.MaxRunning : null,
             Disagreement = view.HasDisagreement ? view.Disagreement : null,
             Version = view.HasVersion ? view.Version : null,
         };
 
     [UserMapping(Default = false)]
-    private static partial NodeView Plain(Proto.NodeView proto);
+    private static partial NodeView MapFieldsByName(Proto.NodeView proto);
 
     private static Proto.OpenAttemptView ToProto(AttemptView view, JobId job)
     {
@@ -187,16 +208,16 @@ internal static partial class WireMapper
         {
             Id = view.Id.ToProto(job),
             State = view.State.ToWireName(),
-            StartAt = Millis(view.StartAt ?? view.Id.Execution.Due),
+            StartAt = ToMillis(view.PlannedStartAt ?? view.Id.Execution.Due),
             Result = view.Result?.ToProto(),
             Reason = view.Result is null ? view.Reason : "",
         };
         if (view.StartedAt is { } started)
-            proto.StartedAt = Millis(started);
+            proto.StartedAt = ToMillis(started);
         if (view.PlannedAt is { } planned)
-            proto.PlannedAt = Millis(planned);
-        if (view.AwaitedUntil is { } until)
-            proto.AwaitedUntil = Millis(until);
+            proto.PlannedAt = ToMillis(planned);
+        if (view.NodeRestartDeadline is { } until)
+            proto.AwaitedUntil = ToMillis(until);
         return proto;
     }
 
@@ -204,14 +225,14 @@ internal static partial class WireMapper
         new(
             view.Id.ToCore(job),
             ToAttemptState(view.State),
-            Instant(view.StartAt),
-            Instant(view.HasStartedAt, view.StartedAt),
+            ToInstant(view.StartAt),
+            ToInstant(view.HasStartedAt, view.StartedAt),
             view.Result is null ? null : view.Result.ToCore()
         )
         {
             Reason = view.Reason,
-            PlannedAt = Instant(view.HasPlannedAt, view.PlannedAt),
-            AwaitedUntil = Instant(view.HasAwaitedUntil, view.AwaitedUntil),
+            PlannedAt = ToInstant(view.HasPlannedAt, view.PlannedAt),
+            NodeRestartDeadline = ToInstant(view.HasAwaitedUntil, view.AwaitedUntil),
         };
 
     private static Proto.AttemptView? ToProto(AttemptView view)
@@ -222,16 +243,16 @@ internal static partial class WireMapper
             Number = view.Id.Number,
             State = view.State.ToWireName(),
             Reason = view.Reason,
-            OutputCut = view.OutputCut,
+            OutputCut = view.TruncatedOutputBytes,
         };
-        if (view.StartAt is { } start)
-            proto.StartAt = Millis(start);
+        if (view.PlannedStartAt is { } start)
+            proto.StartAt = ToMillis(start);
         if (view.StartedAt is { } started)
-            proto.StartedAt = Millis(started);
+            proto.StartedAt = ToMillis(started);
         if (view.Result is { } result)
         {
             proto.Outcome = MapEnum(result.Outcome);
-            proto.FinishedAt = Millis(result.FinishedAt);
+            proto.FinishedAt = ToMillis(result.FinishedAt);
         }
         if (view.Result?.Usage is { } usage)
             proto.Usage = usage.ToProto();
@@ -239,21 +260,21 @@ internal static partial class WireMapper
             proto.ExitCode = code;
         if (view.Output is { } output)
             proto.Output = output;
-        if (view.AwaitedUntil is { } until)
-            proto.AwaitedUntil = Millis(until);
+        if (view.NodeRestartDeadline is { } until)
+            proto.AwaitedUntil = ToMillis(until);
         return proto;
     }
 
     private static AttemptView ToCore(Proto.AttemptView view, ExecutionId execution)
     {
-        var started = Instant(view.HasStartedAt, view.StartedAt);
+        var started = ToInstant(view.HasStartedAt, view.StartedAt);
         var result = view.HasOutcome
             ? new AttemptResult(
                 MapEnum(view.Outcome),
                 view.HasExitCode ? view.ExitCode : null,
                 view.Reason,
                 started,
-                Instant(view.FinishedAt)
+                ToInstant(view.FinishedAt)
             )
             {
                 Usage = view.Usage?.ToCore(),
@@ -262,15 +283,15 @@ internal static partial class WireMapper
         return new AttemptView(
             new AttemptId(execution, view.Node, view.Number),
             ToAttemptState(view.State),
-            Instant(view.HasStartAt, view.StartAt),
+            ToInstant(view.HasStartAt, view.StartAt),
             started,
             result
         )
         {
             Reason = view.Reason,
             Output = view.HasOutput ? view.Output : null,
-            OutputCut = view.OutputCut,
-            AwaitedUntil = Instant(view.HasAwaitedUntil, view.AwaitedUntil),
+            TruncatedOutputBytes = view.OutputCut,
+            NodeRestartDeadline = ToInstant(view.HasAwaitedUntil, view.AwaitedUntil),
         };
     }
 }

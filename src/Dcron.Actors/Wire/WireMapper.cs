@@ -37,7 +37,7 @@ internal static partial class WireMapper
 
     public static ExecutionId ToCore(this Proto.ExecutionId? id, JobId within)
     {
-        Require(id);
+        RequireNotNull(id);
         return new ExecutionId(ToJobId(id.Job, within), ToDueTime(id.Due), id.Suffix);
     }
 
@@ -60,7 +60,7 @@ internal static partial class WireMapper
 
     public static AttemptId ToCore(this Proto.AttemptId? id, JobId within)
     {
-        Require(id);
+        RequireNotNull(id);
         return new AttemptId(
             new ExecutionId(ToJobId(id.Job, within), ToDueTime(id.Due), id.Suffix),
             id.Node,
@@ -72,13 +72,13 @@ internal static partial class WireMapper
 
     public static AttemptResult ToCore(this Proto.AttemptResult? result)
     {
-        Require(result);
+        RequireNotNull(result);
         return new AttemptResult(
             MapEnum(result.Outcome),
             result.HasExitCode ? result.ExitCode : null,
             result.Reason,
-            Instant(result.HasStartedAt, result.StartedAt),
-            Instant(result.FinishedAt)
+            ToInstant(result.HasStartedAt, result.StartedAt),
+            ToInstant(result.FinishedAt)
         )
         {
             Usage = result.Usage?.ToCore(),
@@ -94,13 +94,13 @@ internal static partial class WireMapper
 
     public static HistoryPolicy ToCore(this Proto.HistoryPolicy policy)
     {
-        Require(policy);
-        return new HistoryPolicy(policy.Keep, policy.HasMaxAge ? Duration(policy.MaxAge) : null);
+        RequireNotNull(policy);
+        return new HistoryPolicy(policy.Keep, policy.HasMaxAge ? ToDuration(policy.MaxAge) : null);
     }
 
     [UserMapping(Default = false)]
-    private static long Seconds(DateTimeOffset due) => ToDueSeconds(due);
+    private static long ToUnixSeconds(DateTimeOffset due) => ToDueSeconds(due);
 
     [UserMapping(Default = false)]
-    private static DateTimeOffset FromSeconds(long seconds) => ToDueTime(seconds);
+    private static DateTimeOffset FromUnixSeconds(long seconds) => ToDueTime(seconds);
 }

@@ -168,12 +168,12 @@ internal static class WireSenders
     ];
 
     /// <summary>A sender needs any one of the type's roles. Empty if the type is in no list.</summary>
-    public static readonly FrozenDictionary<Type, string[]> Roles = WireTable.Rows.ToFrozenDictionary(
+    public static readonly FrozenDictionary<Type, string[]> AllowedRolesByType = WireTable.Rows.ToFrozenDictionary(
         row => row.Type,
-        row => RolesOf(row.Type)
+        row => GetAllowedRoles(row.Type)
     );
 
-    private static string[] RolesOf(Type type)
+    private static string[] GetAllowedRoles(Type type)
     {
         if (SchedulerOnlyTypes.Any(type.IsAssignableTo))
             return [NodeRoles.Scheduler];

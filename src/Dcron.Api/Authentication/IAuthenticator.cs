@@ -1,7 +1,7 @@
 namespace Dcron.Api.Authentication;
 
 /// <summary>The result of checking a request's credentials: a caller, or the reason for rejection.</summary>
-public sealed record AuthenticationResult(Caller? Caller, string? Refusal)
+public sealed record AuthenticationResult(Caller? Caller, string? FailureReason)
 {
     public static AuthenticationResult Success(Caller caller) => new(caller, null);
 
@@ -18,5 +18,5 @@ public interface IAuthenticator
     /// May respond to an unauthenticated request, for example by redirecting to the sign-in page. Returns whether it
     /// did.
     /// </summary>
-    bool Challenge(HttpContext http) => false;
+    bool TryRedirectToSignIn(HttpContext http) => false;
 }

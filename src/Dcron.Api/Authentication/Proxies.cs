@@ -13,12 +13,12 @@ internal sealed class Proxies(AccessSettings settings) : IStartupFilter
         app =>
         {
             // Without any known proxy, the middleware would trust every client.
-            if (!settings.Proxies.IsEmpty)
-                app.UseForwardedHeaders(Options());
+            if (!settings.TrustedProxies.IsEmpty)
+                app.UseForwardedHeaders(CreateForwardedHeadersOptions());
             next(app);
         };
 
-    private ForwardedHeadersOptions Options()
+    private ForwardedHeadersOptions CreateForwardedHeadersOptions()
     {
         var options = new ForwardedHeadersOptions
         {
@@ -28,7 +28,7 @@ internal sealed class Proxies(AccessSettings settings) : IStartupFilter
         // The defaults trust loopback, from which any job could connect.
         options.KnownProxies.Clear();
         options.KnownIPNetworks.Clear();
-        foreach (var network in settings.Proxies)
+        foreach (var network in settings.TrustedProxies)
             options.KnownIPNetworks.Add(network);
         return options;
     }

@@ -7,28 +7,30 @@ using Dcron.Core.Trust;
 namespace Dcron.Api.Authentication;
 
 /// <summary>Authenticates requests.</summary>
-/// <param name="intake">Null if this node does not import tokens from files.</param>
+/// <param name="tokenImporter">Null if this node does not import tokens from files.</param>
 public sealed class RequestAuthentication(
     AccessSettings settings,
-    TokenCopy tokens,
+    TokenCopy tokenCache,
     ITokenClient tokenClient,
-    FailedAttempts failed,
+    AuthenticationFailures authenticationFailures,
     TimeProvider clock,
-    AdminTokenImporter? intake = null
+    AdminTokenImporter? tokenImporter = null
 )
 {
-    public static IPAddress AddressOf(HttpContext http) =>
+    public static IPAddress GetClientAddress(HttpContext http) =>
         http.Connection.RemoteIpAddress is { IsIPv4MappedToIPv6: true } mapped
             ? mapped.MapToIPv4()
             : http.Connection.RemoteIpAddress ?? IPAddress.None;
 
     /// <summary>Sets the caller in <see cref="CallerContext"/>. Returns null if the request has no credentials.
     /// <inheritdoc cref="CheckTokenAsync"/></summary>
-    public async ValueTask<AuthenticationResult?> IdentifyAsync(HttpContext http)
+    public async ValueTask<AuthenticationResult?> IdentifyCallerAsync(HttpContext http)
     {
-        var result = settings.Required ? await AuthenticateAsync(http) : AuthenticationResult.Success(Caller.Anonymous);
+        var result = settings.IsAuthenticationRequired
+            ? await AuthenticateAsync(http)
+            : AuthenticationResult.Success(Caller.Anonymous);
         http.RequestServices.GetRequiredService<CallerContext>()
-            .SetCaller(result?.Caller, AddressOf(http).ToString(), GetAuditInterface(http.Request.Path));
+            .SetCaller(result?.Caller, GetClientAddress(http).ToString(), GetAuditInterface(http.Request.Path));
         return result;
     }
 
@@ -38,35 +40,38 @@ public sealed class RequestAuthentication(
     {
         if (!Token.TryParse(text, out var presented, out var problem))
             return AuthenticationResult.Refused(problem);
-        if (presented.Kind == Token.Join)
+        if (presented.Kind == Token.JoinKind)
             return AuthenticationResult.Refused(
                 "This invitation is valid only for 'dcrond join'. Create an API token with 'dcron token create'."
             );
         // The token may be newer than this node's copy. Blocked addresses trigger no refresh, so that guessing cannot
         // overload the token actor.
-        if (!tokens.IsFresh || (tokens.Tokens.Find(presented.Id) is null && !failed.IsBlocked(http)))
+        if (
+            !tokenCache.IsFresh
+            || (tokenCache.Tokens.Find(presented.Id) is null && !authenticationFailures.IsBlocked(http))
+        )
         {
-            if (intake is not null)
-                await intake.ImportAsync(presented.Id, http.RequestAborted);
+            if (tokenImporter is not null)
+                await tokenImporter.ImportAsync(presented.Id, http.RequestAborted);
             await tokenClient.RefreshAsync(http.RequestAborted);
         }
 
         if (
-            tokens.Tokens.Find(presented.Id) is not { } known
-            || !presented.Matches(known.Hash)
-            || presented.Kind != TokenFactory.KindOf(known.Use)
+            tokenCache.Tokens.Find(presented.Id) is not { } known
+            || !presented.MatchesSecretHash(known.Hash)
+            || presented.Kind != TokenFactory.GetKindName(known.Use)
         )
             return AuthenticationResult.Refused(TokenState.UnknownTokenMessage);
-        if (known.WhyNotValid(clock.GetUtcNow()) is { } ended)
+        if (known.GetInvalidReason(clock.GetUtcNow()) is { } ended)
             return AuthenticationResult.Refused(ended);
-        tokens.RecordUse(known.Id);
+        tokenCache.RecordUse(known.Id);
         return AuthenticationResult.Success(known.Caller);
     }
 
     private async ValueTask<AuthenticationResult?> AuthenticateAsync(HttpContext http)
     {
         var credentials = RequestCredentials.FromHeaders(http.Request);
-        if (!RequestCredentials.IsToken(credentials))
+        if (!RequestCredentials.HasDcronTokenPrefix(credentials))
             foreach (var authenticator in http.RequestServices.GetServices<IAuthenticator>())
                 if (await authenticator.AuthenticateAsync(http) is { } proof)
                     return proof;

@@ -7,7 +7,7 @@ namespace Dcron.Api.Authentication;
 /// <summary>Reads the token from a request's headers. Never from the URL, which logs and browsers retain.</summary>
 internal static class RequestCredentials
 {
-    public const string DkronHeader = "X-Dkron-Token";
+    public const string DkronTokenHeader = "X-Dkron-Token";
 
     /// <summary>Null without credentials. Prefers a Dcron token: the other header may be meant for a proxy.</summary>
     public static string? FromHeaders(HttpRequest request)
@@ -15,12 +15,13 @@ internal static class RequestCredentials
         string?[] shown =
         [
             ParseAuthorizationHeader(request.Headers.Authorization.ToString()),
-            request.Headers[DkronHeader].ToString().Trim(),
+            request.Headers[DkronTokenHeader].ToString().Trim(),
         ];
-        return Array.Find(shown, IsToken) ?? Array.Find(shown, text => !string.IsNullOrEmpty(text));
+        return Array.Find(shown, HasDcronTokenPrefix) ?? Array.Find(shown, text => !string.IsNullOrEmpty(text));
     }
 
-    public static bool IsToken(string? text) => text?.StartsWith(Token.Prefix, StringComparison.Ordinal) == true;
+    public static bool HasDcronTokenPrefix(string? text) =>
+        text?.StartsWith(Token.Prefix, StringComparison.Ordinal) == true;
 
     private static string? ParseAuthorizationHeader(string header)
     {

@@ -26,17 +26,17 @@ internal static class RouteGuard
         }
 
         var services = http.RequestServices;
-        var authentication = await services.GetRequiredService<RequestAuthentication>().IdentifyAsync(http);
+        var authentication = await services.GetRequiredService<RequestAuthentication>().IdentifyCallerAsync(http);
         if (!HttpMethods.IsGet(http.Request.Method))
         {
             // The ops console uses one connection for unrelated commands, so do not group its changes.
-            var isConsole = services.GetRequiredService<CallerContext>().Interface == "ops";
+            var isConsole = services.GetRequiredService<CallerContext>().ClientInterface == "ops";
             services
                 .GetRequiredService<ChangeRecorder>()
-                .GroupBy(isConsole ? null : http.Request.Headers[ApiConnection.ChangeKeyHeader].ToString());
+                .GroupIntoOneChange(isConsole ? null : http.Request.Headers[ApiConnection.ChangeKeyHeader].ToString());
         }
 
-        if (!services.GetRequiredService<AccessSettings>().Required)
+        if (!services.GetRequiredService<AccessSettings>().IsAuthenticationRequired)
         {
             await next(http);
             return;
@@ -49,14 +49,14 @@ internal static class RouteGuard
         );
         if (authentication?.Caller is null)
         {
-            if (services.GetServices<IAuthenticator>().Any(way => way.Challenge(http)))
+            if (services.GetServices<IAuthenticator>().Any(way => way.TryRedirectToSignIn(http)))
                 return;
-            throw RefuseUnauthenticated(http, access, asked, authentication?.Refusal);
+            throw RefuseUnauthenticated(http, access, asked, authentication?.FailureReason);
         }
 
         var right = route.Metadata.GetMetadata<IAccessRequirement>()?.Right
             ?? throw access.RecordDenial(asked, "Access denied: this route declares no permission.");
-        access.Demand(right, asked);
+        access.RequirePermission(right, asked);
         // Routes without rate limiting are streams. Abort them when the credentials expire, so that the client does not
         // assume the data is complete.
         await using var abortOnAccessEnd = route.Metadata.GetMetadata<DisableRateLimitingAttribute>() is null
@@ -74,11 +74,11 @@ internal static class RouteGuard
     {
         if (refusal is null)
             return access.RecordDenial(asked, CallerContext.UnauthenticatedMessage, ProblemKind.Unauthenticated);
-        var failed = http.RequestServices.GetRequiredService<FailedAttempts>();
+        var failed = http.RequestServices.GetRequiredService<AuthenticationFailures>();
         if (failed.IsBlocked(http))
             return access.RecordDenial(
                 asked,
-                $"Too many failed authentication attempts from this address ({FailedAttempts.MaxFailures} in one minute). {refusal}",
+                $"Too many failed authentication attempts from this address ({AuthenticationFailures.MaxFailures} in one minute). {refusal}",
                 ProblemKind.TooManyAttempts
             );
         failed.RecordFailure(http);

@@ -11,18 +11,18 @@ namespace Dcron.Api.Description;
 /// </summary>
 internal static class ApiDocument
 {
-    private const string ProblemType = "application/problem+json";
+    private const string ProblemContentType = "application/problem+json";
 
-    private const string AboutTokens =
+    private const string TokenSchemeDescription =
         "An API token from `dcron token create`. Not required if authentication is disabled on the node.";
 
-    private const string About = """
+    private const string ApiOverviewText = """
         The native API of Dcron, a distributed cron. Unknown fields and parameters are rejected, and the error names them. Errors are problem details
         (RFC 9457) with a stable `type`. Later releases may add fields to responses, so clients should ignore fields that they do not recognize.
         """;
 
     /// <param name="prefix">The path prefix that a proxy adds. Empty if there is none.</param>
-    public static byte[] Write(IEnumerable<Endpoint> endpoints, string prefix)
+    public static byte[] GenerateJson(IEnumerable<Endpoint> endpoints, string prefix)
     {
         var paths = new JsonObject();
         foreach (var endpoint in endpoints.OfType<RouteEndpoint>())
@@ -51,7 +51,7 @@ internal static class ApiDocument
                 ["title"] = "Dcron",
                 ["version"] = typeof(ApiDocument).Assembly.GetName().Version!.ToString(fieldCount: 3),
                 ["description"] =
-                    $"{UnwrapLines(About)}\n\n## Errors\n\n| `type` | Status | Meaning |\n|---|---|---|\n{string.Join("\n", problems)}",
+                    $"{UnwrapLines(ApiOverviewText)}\n\n## Errors\n\n| `type` | Status | Meaning |\n|---|---|---|\n{string.Join("\n", problems)}",
                 ["license"] = new JsonObject { ["name"] = "Apache-2.0", ["identifier"] = "Apache-2.0" },
             },
             ["servers"] = new JsonArray(new JsonObject { ["url"] = prefix.Length > 0 ? prefix : "/" }),
@@ -59,14 +59,14 @@ internal static class ApiDocument
             ["components"] = new JsonObject
             {
                 ["schemas"] = ApiSchemas.All.DeepClone(),
-                ["examples"] = ProblemExamples(),
+                ["examples"] = BuildProblemExamples(),
                 ["securitySchemes"] = new JsonObject
                 {
                     ["token"] = new JsonObject
                     {
                         ["type"] = "http",
                         ["scheme"] = "bearer",
-                        ["description"] = AboutTokens,
+                        ["description"] = TokenSchemeDescription,
                     },
                 },
             },
@@ -81,11 +81,11 @@ internal static class ApiDocument
     {
         var operation = new JsonObject
         {
-            ["operationId"] = description.Id,
-            ["summary"] = ToSentenceCase(description.Id),
+            ["operationId"] = description.OperationId,
+            ["summary"] = ToSentenceCase(description.OperationId),
             ["description"] =
                 UnwrapLines(description.Text)
-                + (right is { } needed ? $"\n\nMinimum role: {Rights.Table[needed].RequiredRoleText}." : ""),
+                + (right is { } needed ? $"\n\nMinimum role: {Rights.RulesByRight[needed].RequiredRoleText}." : ""),
             ["security"] = right is null
                 ? new JsonArray()
                 : new JsonArray(new JsonObject { ["token"] = new JsonArray() }),
@@ -95,29 +95,29 @@ internal static class ApiDocument
             ),
         };
         if (
-            Parameter.FromPath(path).Concat(description.Parameters).Select(Write).ToArray() is
+            Parameter.FromRouteTemplate(path).Concat(description.Parameters).Select(BuildParameter).ToArray() is
             { Length: > 0 } parameters
         )
             operation["parameters"] = new JsonArray(parameters);
-        if (description.Bodies.Count > 0)
+        if (description.RequestBodies.Count > 0)
             operation["requestBody"] = new JsonObject
             {
-                ["required"] = description.NeedsBody,
-                ["content"] = BuildRequestBodies(description.Bodies),
+                ["required"] = description.IsBodyRequired,
+                ["content"] = BuildRequestBodies(description.RequestBodies),
             };
         operation["responses"] = BuildResponses(path, method, description);
         return operation;
     }
 
-    private static JsonNode Write(Parameter parameter)
+    private static JsonNode BuildParameter(Parameter parameter)
     {
         var written = new JsonObject
         {
             ["name"] = parameter.Name,
-            ["in"] = parameter.In,
+            ["in"] = parameter.Location,
             ["description"] = parameter.Description,
         };
-        if (parameter.Required)
+        if (parameter.IsRequired)
             written["required"] = true;
         written["schema"] = JsonNode.Parse(parameter.Schema);
         if (parameter.Example is { } example)
@@ -132,17 +132,17 @@ internal static class ApiDocument
         foreach (var body in bodies)
         {
             // Request bodies are validated strictly, whereas responses may gain fields.
-            var schema = ApiSchemas.ReferenceTo(body.Schema);
+            var schema = ApiSchemas.CreateReference(body.Schema);
             schema["unevaluatedProperties"] = false;
             var examples = new JsonObject();
-            foreach (var (i, example) in ApiSchemas.ExamplesOf(body.Schema).Index())
+            foreach (var (i, example) in ApiSchemas.GetExamples(body.Schema).Index())
                 examples[$"example{i + 1}"] = new JsonObject
                 {
-                    ["value"] = body.Many ? new JsonArray(example) : example,
+                    ["value"] = body.IsList ? new JsonArray(example) : example,
                 };
-            content[body.Type] = new JsonObject
+            content[body.MediaType] = new JsonObject
             {
-                ["schema"] = body.Many ? new JsonObject { ["type"] = "array", ["items"] = schema } : schema,
+                ["schema"] = body.IsList ? new JsonObject { ["type"] = "array", ["items"] = schema } : schema,
                 ["examples"] = examples,
             };
         }
@@ -153,25 +153,27 @@ internal static class ApiDocument
     private static JsonObject BuildResponses(string path, string method, EndpointDescription description)
     {
         var responses = new JsonObject();
-        foreach (var (status, when, answer) in description.Successes)
+        foreach (var (status, when, answer) in description.SuccessResponses)
         {
-            var example = ApiSchemas.ExamplesOf(answer.Schema).FirstOrDefault();
+            var example = ApiSchemas.GetExamples(answer.Schema).FirstOrDefault();
             var content = new JsonObject
             {
-                ["schema"] = answer.Many ? ApiSchemas.ListOf(answer.Schema) : ApiSchemas.ReferenceTo(answer.Schema),
+                ["schema"] = answer.IsList
+                    ? ApiSchemas.BuildPagedListSchema(answer.Schema)
+                    : ApiSchemas.CreateReference(answer.Schema),
             };
             if (example is not null)
-                content["example"] = answer.Many
+                content["example"] = answer.IsList
                     ? new JsonObject { ["items"] = new JsonArray(example), ["next"] = null }
                     : example;
             // One status may have several content types.
             if (responses[status.ToString()] is { } before)
-                before["content"]![answer.Type] = content;
+                before["content"]![answer.MediaType] = content;
             else
                 responses[status.ToString()] = new JsonObject
                 {
                     ["description"] = when ?? ReasonPhrases.GetReasonPhrase(status),
-                    ["content"] = new JsonObject { [answer.Type] = content },
+                    ["content"] = new JsonObject { [answer.MediaType] = content },
                 };
         }
 
@@ -179,7 +181,7 @@ internal static class ApiDocument
             responses[status.ToString()] = new JsonObject { ["description"] = when };
 
         foreach (
-            var problems in ProblemsOf(path, method, description)
+            var problems in GetPossibleProblems(path, method, description)
                 .GroupBy(kind => kind.Status)
                 .OrderBy(group => group.Key)
         )
@@ -189,9 +191,9 @@ internal static class ApiDocument
                 ["description"] = string.Join("\n", problems.Select(kind => $"- `{kind.Name}`: {kind.Meaning}")),
                 ["content"] = new JsonObject
                 {
-                    [ProblemType] = new JsonObject
+                    [ProblemContentType] = new JsonObject
                     {
-                        ["schema"] = ApiSchemas.ReferenceTo("Problem"),
+                        ["schema"] = ApiSchemas.CreateReference("Problem"),
                         ["examples"] = new JsonObject(
                             problems.Select(kind =>
                                 KeyValuePair.Create(
@@ -208,7 +210,11 @@ internal static class ApiDocument
         return responses;
     }
 
-    private static IEnumerable<ProblemKind> ProblemsOf(string path, string method, EndpointDescription description)
+    private static IEnumerable<ProblemKind> GetPossibleProblems(
+        string path,
+        string method,
+        EndpointDescription description
+    )
     {
         yield return ProblemKind.ForeignHost;
         yield return ProblemKind.CrossOrigin;
@@ -234,7 +240,7 @@ internal static class ApiDocument
         yield return ProblemKind.UnsupportedMediaType;
     }
 
-    private static JsonObject ProblemExamples() =>
+    private static JsonObject BuildProblemExamples() =>
         new(
             ProblemKind.All.Select(kind =>
                 KeyValuePair.Create(

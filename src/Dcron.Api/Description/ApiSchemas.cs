@@ -8,37 +8,37 @@ namespace Dcron.Api.Description;
 /// </summary>
 internal static class ApiSchemas
 {
-    private const string Folder = "Dcron.Api.Description.Schemas.";
+    private const string ResourceNamePrefix = "Dcron.Api.Description.Schemas.";
 
-    public static readonly JsonObject All = Read();
+    public static readonly JsonObject All = LoadAllSchemas();
 
-    public static JsonObject ReferenceTo(string schema) => new() { ["$ref"] = "#/components/schemas/" + schema };
+    public static JsonObject CreateReference(string schema) => new() { ["$ref"] = "#/components/schemas/" + schema };
 
-    public static JsonObject ListOf(string schema) =>
+    public static JsonObject BuildPagedListSchema(string schema) =>
         new()
         {
             ["type"] = "object",
             ["properties"] = new JsonObject
             {
-                ["items"] = new JsonObject { ["type"] = "array", ["items"] = ReferenceTo(schema) },
-                ["next"] = ReferenceTo("Next"),
+                ["items"] = new JsonObject { ["type"] = "array", ["items"] = CreateReference(schema) },
+                ["next"] = CreateReference("Next"),
             },
             ["required"] = new JsonArray("items", "next"),
         };
 
     /// <exception cref="InvalidOperationException">There is no such schema.</exception>
-    public static IEnumerable<JsonNode> ExamplesOf(string schema)
+    public static IEnumerable<JsonNode> GetExamples(string schema)
     {
         if (All[schema] is not { } found)
             throw new InvalidOperationException(
-                $"There is no record {schema}Response, and no file of {Folder} has a schema '{schema}'."
+                $"There is no record {schema}Response, and no file of {ResourceNamePrefix} has a schema '{schema}'."
             );
         return found["examples"] is JsonArray examples ? examples.Select(example => example!.DeepClone()) : [];
     }
 
     // Built from a copy of the job document's schema, because a schema that references another cannot relax its
     // required fields.
-    private static JsonObject PreviewRequest(JsonObject document)
+    private static JsonObject BuildPreviewRequestSchema(JsonObject document)
     {
         document["description"] = "A job document in which `name` and `work` are optional.";
         document.Remove("required");
@@ -53,14 +53,14 @@ internal static class ApiSchemas
         return document;
     }
 
-    private static JsonObject Read()
+    private static JsonObject LoadAllSchemas()
     {
         var all = ResponseSchemas.Generate();
         var assembly = typeof(ApiSchemas).Assembly;
         foreach (
             var name in assembly
                 .GetManifestResourceNames()
-                .Where(name => name.StartsWith(Folder, StringComparison.Ordinal))
+                .Where(name => name.StartsWith(ResourceNamePrefix, StringComparison.Ordinal))
                 .Order(StringComparer.Ordinal)
         )
         {
@@ -74,7 +74,7 @@ internal static class ApiSchemas
             }
         }
 
-        all.Add("PreviewRequest", PreviewRequest(all["JobDocument"]!.DeepClone().AsObject()));
+        all.Add("PreviewRequest", BuildPreviewRequestSchema(all["JobDocument"]!.DeepClone().AsObject()));
         return all;
     }
 }

@@ -11,7 +11,7 @@ internal static class DocumentApi
     {
         // Built on first request: by then every endpoint is mapped, and most nodes never need it.
         var document = new Lazy<byte[]>(() =>
-            ApiDocument.Write(
+            ApiDocument.GenerateJson(
                 app.ServiceProvider.GetRequiredService<EndpointDataSource>().Endpoints,
                 app.ServiceProvider.GetRequiredService<ApiSettings>().PublicUrl?.AbsolutePath.TrimEnd('/') ?? ""
             )

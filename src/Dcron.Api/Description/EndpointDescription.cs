@@ -5,17 +5,17 @@ namespace Dcron.Api.Description;
 /// <summary>The OpenAPI description of one endpoint, declared next to its mapping. <see cref="ApiDocument"/> adds the
 /// parts common to all endpoints: path parameters, and the errors for unknown parameters, an unavailable scheduler or
 /// an unreadable body.</summary>
-/// <param name="Id">Used by generated clients, such as <c>runJob</c>. Never change it.</param>
-internal sealed record EndpointDescription(string Id, string Text)
+/// <param name="OperationId">Used by generated clients, such as <c>runJob</c>. Never change it.</param>
+internal sealed record EndpointDescription(string OperationId, string Text)
 {
     public List<Parameter> Parameters { get; } = [];
 
     /// <summary>The request body, once per content type.</summary>
-    public List<Content> Bodies { get; } = [];
+    public List<Content> RequestBodies { get; } = [];
 
-    public bool NeedsBody { get; private set; }
+    public bool IsBodyRequired { get; private set; }
 
-    public List<(int Status, string? When, Content Content)> Successes { get; } = [];
+    public List<(int Status, string? When, Content Content)> SuccessResponses { get; } = [];
 
     public List<(int Status, string When)> EmptyResponses { get; } = [];
 
@@ -31,14 +31,14 @@ internal sealed record EndpointDescription(string Id, string Text)
     /// examples.</param>
     public EndpointDescription WithBody(string schema, string type = JsonReply.ContentType, bool many = false)
     {
-        Bodies.Add(new Content(type, schema, many));
-        NeedsBody = true;
+        RequestBodies.Add(new Content(type, schema, many));
+        IsBodyRequired = true;
         return this;
     }
 
     public EndpointDescription WithOptionalBody(string schema)
     {
-        Bodies.Add(new Content(JsonReply.ContentType, schema));
+        RequestBodies.Add(new Content(JsonReply.ContentType, schema));
         return this;
     }
 
@@ -50,7 +50,7 @@ internal sealed record EndpointDescription(string Id, string Text)
         string type = JsonReply.ContentType
     )
     {
-        Successes.Add((status, when, new Content(type, schema)));
+        SuccessResponses.Add((status, when, new Content(type, schema)));
         return this;
     }
 
@@ -64,7 +64,7 @@ internal sealed record EndpointDescription(string Id, string Text)
     /// <param name="schema">The schema of one item.</param>
     public EndpointDescription ReturnsList(string schema)
     {
-        Successes.Add((StatusCodes.Status200OK, null, new Content(JsonReply.ContentType, schema, Many: true)));
+        SuccessResponses.Add((StatusCodes.Status200OK, null, new Content(JsonReply.ContentType, schema, IsList: true)));
         return this;
     }
 
@@ -77,9 +77,9 @@ internal sealed record EndpointDescription(string Id, string Text)
 }
 
 /// <summary>The content type and schema of a body.</summary>
-/// <param name="Many">Whether the body is a list: a page with <c>next</c> in a response, or a plain array in a
+/// <param name="IsList">Whether the body is a list: a page with <c>next</c> in a response, or a plain array in a
 /// request.</param>
-internal sealed record Content(string Type, string Schema, bool Many = false);
+internal sealed record Content(string MediaType, string Schema, bool IsList = false);
 
 internal static class DescribedEndpoints
 {

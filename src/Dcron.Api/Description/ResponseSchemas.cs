@@ -13,7 +13,7 @@ namespace Dcron.Api.Description;
 /// </summary>
 internal static class ResponseSchemas
 {
-    private const string Suffix = "Response";
+    private const string ResponseTypeSuffix = "Response";
 
     public static JsonObject Generate()
     {
@@ -23,7 +23,7 @@ internal static class ResponseSchemas
         var exporter = new JsonSchemaExporterOptions
         {
             TreatNullObliviousAsNonNullable = true,
-            TransformSchemaNode = Transform,
+            TransformSchemaNode = TransformGeneratedSchema,
         };
         var all = new JsonObject
         {
@@ -38,35 +38,35 @@ internal static class ResponseSchemas
     private static string? GetSchemaName(Type type) =>
         !type.IsAbstract
         && type.Namespace == typeof(ApiJson).Namespace
-        && type.Name.EndsWith(Suffix, StringComparison.Ordinal)
-            ? type.Name[..^Suffix.Length]
+        && type.Name.EndsWith(ResponseTypeSuffix, StringComparison.Ordinal)
+            ? type.Name[..^ResponseTypeSuffix.Length]
             : null;
 
-    private static JsonNode Transform(JsonSchemaExporterContext context, JsonNode generated)
+    private static JsonNode TransformGeneratedSchema(JsonSchemaExporterContext context, JsonNode generated)
     {
         var member = context.PropertyInfo;
         var declared = member?.FindAttribute<SchemaAttribute>();
         // An optional member is omitted, not written as null. The "Next" schema already allows null.
         var nullable =
             member is { IsGetNullable: true }
-            && member.FindAttribute<OmitEmptyAttribute>() is null or { With: not null }
+            && member.FindAttribute<OmitEmptyAttribute>() is null or { WrittenWithMember: not null }
             && declared?.Name != "Next";
         var name =
-            declared is { OfItems: false } ? declared.Name
+            declared is { AppliesToItems: false } ? declared.Name
             : context.Path.IsEmpty ? null
             : GetSchemaName(context.TypeInfo.Type);
 
         var schema =
-            declared?.Json is { } text ? JsonNode.Parse(text)!.AsObject()
-            : name is null ? Inline(context.TypeInfo, generated, nullable)
+            declared?.InlineJson is { } text ? JsonNode.Parse(text)!.AsObject()
+            : name is null ? BuildInlineSchema(context.TypeInfo, generated, nullable)
             : nullable
                 ? new JsonObject
                 {
-                    ["anyOf"] = new JsonArray(ApiSchemas.ReferenceTo(name), new JsonObject { ["type"] = "null" }),
+                    ["anyOf"] = new JsonArray(ApiSchemas.CreateReference(name), new JsonObject { ["type"] = "null" }),
                 }
-            : ApiSchemas.ReferenceTo(name);
-        if (declared is { OfItems: true })
-            schema[schema.ContainsKey("items") ? "items" : "additionalProperties"] = ApiSchemas.ReferenceTo(
+            : ApiSchemas.CreateReference(name);
+        if (declared is { AppliesToItems: true })
+            schema[schema.ContainsKey("items") ? "items" : "additionalProperties"] = ApiSchemas.CreateReference(
                 declared.Name!
             );
         if (member?.FindAttribute<AllowedValuesAttribute>() is { } allowed)
@@ -76,7 +76,7 @@ internal static class ResponseSchemas
         return schema;
     }
 
-    private static JsonObject Inline(JsonTypeInfo type, JsonNode generated, bool nullable)
+    private static JsonObject BuildInlineSchema(JsonTypeInfo type, JsonNode generated, bool nullable)
     {
         // The exporter allows any value for a JsonElement, but responses use it only for objects.
         var schema = generated as JsonObject ?? new JsonObject { ["type"] = "object", ["additionalProperties"] = true };
@@ -96,7 +96,7 @@ internal static class ResponseSchemas
             type.Type.IsSubclassOf(typeof(DocumentResponse)) ? required.Prepend("name") : required
         );
         if (type.Type.GetCustomAttribute<SchemaAttribute>() is { } parent)
-            schema["allOf"] = new JsonArray(ApiSchemas.ReferenceTo(parent.Name!));
+            schema["allOf"] = new JsonArray(ApiSchemas.CreateReference(parent.Name!));
         if (type.Type.GetCustomAttribute<DescriptionAttribute>(inherit: false) is { } about)
             schema["description"] = about.Description;
         return schema;

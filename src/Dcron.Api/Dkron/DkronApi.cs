@@ -15,7 +15,7 @@ namespace Dcron.Api.Dkron;
 public static class DkronApi
 {
     // Liveness probes of /health often time out after 1 s, and must succeed during a failover.
-    private static readonly TimeSpan LeaderTimeout = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan LeaderCheckTimeout = TimeSpan.FromMilliseconds(250);
 
     public static IServiceCollection AddDkronApi(this IServiceCollection services, DkronSettings settings) =>
         services.AddSingleton(settings).AddSingleton<DkronSubmissions>().AddScoped<DkronLiveOutput>();
@@ -65,7 +65,7 @@ public static class DkronApi
 
     private static void Map(IEndpointRouteBuilder app)
     {
-        app.MapGet("/health", HealthAsync).ExcludeFromDescription().WithoutAuthentication();
+        app.MapGet("/health", GetHealthAsync).ExcludeFromDescription().WithoutAuthentication();
         app.MapGet("/debug/vars", GetDebugVarsAsync).ExcludeFromDescription().Needs(Right.See);
         // Redirects bookmarks of Dkron's web UI.
         app.MapGet("/ui/{**page}", () => Results.Redirect("~/")).ExcludeFromDescription().WithoutAuthentication();
@@ -86,9 +86,9 @@ public static class DkronApi
         return next(http);
     }
 
-    private static async Task<IResult> HealthAsync(
+    private static async Task<IResult> GetHealthAsync(
         HttpContext http,
-        [FromKeyedServices(Unguarded.Key)] IDcronClient client,
+        [FromKeyedServices(Unguarded.ServiceKey)] IDcronClient client,
         DkronSettings settings,
         TimeProvider clock
     )
@@ -110,11 +110,11 @@ public static class DkronApi
         CancellationToken cancel
     )
     {
-        using var timeout = new CancellationTokenSource(LeaderTimeout, clock);
+        using var timeout = new CancellationTokenSource(LeaderCheckTimeout, clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancel);
         try
         {
-            return (await client.ShowClusterAsync(either.Token)).SchedulerNode == node;
+            return (await client.GetClusterStatusAsync(either.Token)).SchedulerNode == node;
         }
         catch (Exception e) when (e is SchedulerUnavailableException or OperationCanceledException)
         {
@@ -133,7 +133,8 @@ public static class DkronApi
         var isActiveScheduler = false;
         try
         {
-            isActiveScheduler = (await client.ShowClusterAsync(http.RequestAborted)).SchedulerNode == settings.NodeName;
+            isActiveScheduler =
+                (await client.GetClusterStatusAsync(http.RequestAborted)).SchedulerNode == settings.NodeName;
             entries = (await jobs.ListViewsAsync(http.RequestAborted)).Count(view => view.Pause is null);
         }
         catch (SchedulerUnavailableException)

@@ -23,11 +23,11 @@ internal sealed partial class DkronErrors(ILogger<DkronErrors> log)
         }
         catch (Exception e) when (http.RequestAborted.IsCancellationRequested)
         {
-            ClientLeft(http.Request.Method, http.Request.Path, e.Message);
+            LogClientDisconnected(http.Request.Method, http.Request.Path, e.Message);
         }
         catch (Exception e) when (http.Response.HasStarted)
         {
-            Fault(e, http.Request.Method, http.Request.Path, http.TraceIdentifier);
+            LogInternalError(e, http.Request.Method, http.Request.Path, http.TraceIdentifier);
             http.Abort();
         }
         catch (Exception e)
@@ -58,7 +58,7 @@ internal sealed partial class DkronErrors(ILogger<DkronErrors> log)
                 return DkronReply.Text(bad.StatusCode, bad.Message);
             default:
                 var trace = Activity.Current?.TraceId.ToString() ?? http.TraceIdentifier;
-                Fault(e, http.Request.Method, http.Request.Path, trace);
+                LogInternalError(e, http.Request.Method, http.Request.Path, trace);
                 return DkronReply.Text(
                     StatusCodes.Status500InternalServerError,
                     $"A fault in Dcron, not in your request. The node's log tells more under trace id {trace}."
@@ -71,12 +71,12 @@ internal sealed partial class DkronErrors(ILogger<DkronErrors> log)
         Level = LogLevel.Error,
         Message = "{Method} {Path} failed with an internal error (trace id {TraceId})"
     )]
-    private partial void Fault(Exception e, string method, string path, string traceId);
+    private partial void LogInternalError(Exception e, string method, string path, string traceId);
 
     [LoggerMessage(
         EventId = 2,
         Level = LogLevel.Debug,
         Message = "{Method} {Path}: the client disconnected before the response ({Reason})"
     )]
-    private partial void ClientLeft(string method, string path, string reason);
+    private partial void LogClientDisconnected(string method, string path, string reason);
 }

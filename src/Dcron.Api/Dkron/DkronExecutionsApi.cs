@@ -13,14 +13,14 @@ internal static class DkronExecutionsApi
     /// <summary>Dkron keeps 100 executions per job, regardless of the number of nodes.</summary>
     private const int MaxListedExecutions = 100;
 
-    private const int MaxPages = 100;
+    private const int MaxHistoryPagesToSearch = 100;
 
     private const int MaxParallelReads = 8;
 
     /// <summary>Per execution in <c>/busy</c>. As in Dkron, the most recent output is kept.</summary>
-    private const int MaxBusyOutput = 4096;
+    private const int MaxRunningOutputBytes = 4096;
 
-    private const int MaxDays = 366;
+    private const int MaxStatsDays = 366;
 
     private static readonly string[] GetOrPost = [HttpMethods.Get, HttpMethods.Post];
 
@@ -78,8 +78,8 @@ internal static class DkronExecutionsApi
     )
     {
         if (
-            JobId.TryOf(job, out var name)
-            && await FindAsync(name, id, client, http.RequestAborted) is { } found
+            JobId.TryParse(job, out var name)
+            && await FindExecutionIdAsync(name, id, client, http.RequestAborted) is { } found
             && await client.FindExecutionAsync(found, http.RequestAborted) is { } view
             && ToDkronExecutions(view).FirstOrDefault(e => e.Id == id) is { } execution
         )
@@ -98,11 +98,15 @@ internal static class DkronExecutionsApi
 
     private static async Task<IResult> ListRunningAsync(HttpContext http, DkronJobs jobs, DkronLiveOutput live)
     {
-        var attempts = (await jobs.ListOpenAsync(http.RequestAborted))
+        var attempts = (await jobs.ListUnfinishedExecutionsAsync(http.RequestAborted))
             .SelectMany(open => open.Attempts)
             .Where(attempt => attempt.State == AttemptState.Running);
-        var running = attempts.Select(DkronExecution.From).OfType<DkronExecution>().OrderBy(e => e.Started).ToList();
-        var shown = await live.AddOutputAsync(running, MaxBusyOutput, http.RequestAborted);
+        var running = attempts
+            .Select(DkronExecution.FromAttempt)
+            .OfType<DkronExecution>()
+            .OrderBy(e => e.StartedAt)
+            .ToList();
+        var shown = await live.AddOutputAsync(running, MaxRunningOutputBytes, http.RequestAborted);
         return DkronReply.List(shown, (json, execution) => execution.Write(json, zone: null, inList: false));
     }
 
@@ -111,10 +115,10 @@ internal static class DkronExecutionsApi
         var days =
             int.TryParse(http.Request.Query["days"], NumberStyles.None, CultureInfo.InvariantCulture, out var asked)
             && asked > 0
-                ? Math.Min(asked, MaxDays)
+                ? Math.Min(asked, MaxStatsDays)
                 : 30;
         var tomorrow = new DateTimeOffset(clock.GetUtcNow().UtcDateTime.Date.AddDays(1), TimeSpan.Zero);
-        var chart = await client.ChartAsync(
+        var chart = await client.GetHistoryChartAsync(
             tomorrow.AddDays(-days),
             tomorrow,
             TimeSpan.FromDays(1),
@@ -145,7 +149,7 @@ internal static class DkronExecutionsApi
     }
 
     private static IEnumerable<DkronExecution> ToDkronExecutions(ExecutionView view) =>
-        view.Attempts.Select(DkronExecution.From).OfType<DkronExecution>();
+        view.Attempts.Select(DkronExecution.FromAttempt).OfType<DkronExecution>();
 
     // Skips armed executions, which are listed first but have no Dkron equivalent until they start.
     private static ValueTask<List<ExecutionView>> ListNewestAsync(
@@ -163,7 +167,10 @@ internal static class DkronExecutionsApi
         IDcronClient client,
         CancellationToken cancel
     ) =>
-        Paging.ReadItemsAsync(cursor => client.ListExecutionsAsync(job, cursor, MaxListedExecutions, cancel), MaxPages);
+        Paging.ReadItemsAsync(
+            cursor => client.ListExecutionsAsync(job, cursor, MaxListedExecutions, cancel),
+            MaxHistoryPagesToSearch
+        );
 
     // History lists omit output. Truncate each as it is read: together they may not fit in memory.
     private static async Task<List<DkronExecution>> LoadOutputAsync(
@@ -187,7 +194,7 @@ internal static class DkronExecutionsApi
         return [.. read.SelectMany(executions => executions)];
     }
 
-    private static async Task<ExecutionId?> FindAsync(
+    private static async Task<ExecutionId?> FindExecutionIdAsync(
         JobId job,
         string id,
         IDcronClient client,
@@ -205,15 +212,17 @@ internal static class DkronExecutionsApi
     {
         Comparison<DkronExecution>? order = query["_sort"].ToString() switch
         {
-            "" or "id" or "started_at" => (a, b) => a.Started.CompareTo(b.Started),
-            "finished_at" => (a, b) => Nullable.Compare(a.Finished, b.Finished),
+            "" or "id" or "started_at" => (a, b) => a.StartedAt.CompareTo(b.StartedAt),
+            "finished_at" => (a, b) => Nullable.Compare(a.FinishedAt, b.FinishedAt),
             "attempt" => (a, b) => a.Attempt.CompareTo(b.Attempt),
             _ => null,
         };
         if (order is null)
             return [];
         var sign = query["_order"].ToString() is "" or "DESC" ? -1 : 1;
-        executions.Sort((a, b) => sign * (order(a, b) is var first and not 0 ? first : a.Started.CompareTo(b.Started)));
+        executions.Sort(
+            (a, b) => sign * (order(a, b) is var first and not 0 ? first : a.StartedAt.CompareTo(b.StartedAt))
+        );
         return executions;
     }
 }

@@ -8,15 +8,15 @@ namespace Dcron.Api.Dkron;
 /// web page run commands. This allows only the node's own origin, those in <c>dcron.http.origins</c>, and loopback
 /// origins if the request is addressed to a loopback host.
 /// </summary>
-internal sealed class DkronGuard(ApiSettings api, DkronSettings settings)
+internal sealed class DkronGuard(ApiSettings apiSettings, DkronSettings settings)
 {
-    private readonly BrowserGuard hosts = new(api);
+    private readonly BrowserGuard browserGuard = new(apiSettings);
 
     public Task InvokeAsync(HttpContext http, RequestDelegate next)
     {
         var request = http.Request;
         var response = http.Response;
-        if (hosts.ValidateHost(request.Host) is { } foreign)
+        if (browserGuard.ValidateHost(request.Host) is { } foreign)
             return DkronReply.Text(StatusCodes.Status403Forbidden, foreign.Detail).ExecuteAsync(http);
 
         var origins = request.Headers.Origin;
@@ -45,15 +45,18 @@ internal sealed class DkronGuard(ApiSettings api, DkronSettings settings)
         DkronReply
             .Text(
                 StatusCodes.Status403Forbidden,
-                $"The request was made by a page of '{Excerpt.Shorten(origin)}', not of this node. Name that origin in dcron.http.origins to let its pages call /v1."
+                $"The request was made by a page of '{Excerpt.TruncateForErrorMessage(origin)}', not of this node. Name that origin in dcron.http.origins to let its pages call /v1."
             )
             .ExecuteAsync(http);
 
     private bool IsAllowedOrigin(string origin, HostString host)
     {
-        if (settings.Origins.Contains("*") || settings.Origins.Contains(origin, StringComparer.OrdinalIgnoreCase))
+        if (
+            settings.AllowedOrigins.Contains("*")
+            || settings.AllowedOrigins.Contains(origin, StringComparer.OrdinalIgnoreCase)
+        )
             return true;
-        if (BrowserGuard.IsSameHost(origin, host) || hosts.IsPublicOrigin(origin))
+        if (BrowserGuard.IsSameHost(origin, host) || browserGuard.IsPublicOrigin(origin))
             return true;
         if (!IsLoopback(host.Host))
             return false;

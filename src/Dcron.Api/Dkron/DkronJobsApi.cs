@@ -32,7 +32,7 @@ internal static class DkronJobsApi
         var query = http.Request.Query;
         var views = await jobs.ListViewsAsync(http.RequestAborted);
         var (page, total) = DkronListQuery.IsUnfilteredInNameOrder(query)
-            ? (DkronListQuery.Slice(views, query).ConvertAll(jobs.ToDkronJob), views.Count)
+            ? (DkronListQuery.GetPage(views, query).ConvertAll(jobs.ToDkronJob), views.Count)
             : DkronListQuery.Apply(views.Select(jobs.ToDkronJob), query);
         return DkronReply.List(page, DkronJobWriter.Write, total);
     }
@@ -42,7 +42,7 @@ internal static class DkronJobsApi
 
     private static async Task<IResult> SaveAsync(HttpContext http, DkronJobs jobs, DkronSubmissions submissions)
     {
-        if (submissions.Paused)
+        if (submissions.IsPaused)
             return DkronReply.Text(StatusCodes.Status503ServiceUnavailable, "New job submissions are currently paused");
         DkronJob sent;
         try
@@ -61,7 +61,7 @@ internal static class DkronJobsApi
             var (preview, differences) = await jobs.SaveAsync(sent, dryRun: true, http.RequestAborted);
             return DkronReply.Json(
                 StatusCodes.Status200OK,
-                json => DkronJobWriter.WriteSaved(json, preview, sent),
+                json => DkronJobWriter.WriteSaveResponse(json, preview, sent),
                 notes: differences
             );
         }
@@ -69,10 +69,10 @@ internal static class DkronJobsApi
         var (job, notes) = await jobs.SaveAsync(sent, dryRun: false, http.RequestAborted);
         // The value is ignored: "runoncreate=false" also runs the job.
         if (query.ContainsKey("runoncreate"))
-            notes = [.. notes, .. await RunNewAsync(jobs, job.Name, http.RequestAborted)];
+            notes = [.. notes, .. await RunOnCreateAsync(jobs, job.Name, http.RequestAborted)];
         return DkronReply.Json(
             StatusCodes.Status201Created,
-            json => DkronJobWriter.WriteSaved(json, job, sent),
+            json => DkronJobWriter.WriteSaveResponse(json, job, sent),
             location: http.Request.PathBase + "/v1/jobs/" + Uri.EscapeDataString(job.Name),
             notes: notes
         );
@@ -85,7 +85,7 @@ internal static class DkronJobsApi
         ToReply(await jobs.RunAsync(job, MaxRunWait, http.RequestAborted), http.Request.PathBase + http.Request.Path);
 
     private static async Task<IResult> ToggleAsync(HttpContext http, string job, DkronJobs jobs) =>
-        ToReply(await jobs.ToggleAsync(job, http.RequestAborted), http.Request.PathBase + http.Request.Path);
+        ToReply(await jobs.ToggleEnabledAsync(job, http.RequestAborted), http.Request.PathBase + http.Request.Path);
 
     private static async Task<IResult> RestoreAsync(HttpContext http, DkronImporter importer)
     {
@@ -114,7 +114,7 @@ internal static class DkronJobsApi
             );
 
     // The job is already saved, so a failure to run it does not fail the request.
-    private static async Task<string[]> RunNewAsync(DkronJobs jobs, string name, CancellationToken cancel)
+    private static async Task<string[]> RunOnCreateAsync(DkronJobs jobs, string name, CancellationToken cancel)
     {
         try
         {

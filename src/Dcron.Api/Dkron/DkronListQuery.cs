@@ -6,7 +6,7 @@ namespace Dcron.Api.Dkron;
 /// <summary>Filters, sorts and pages a job list according to the query string.</summary>
 internal static class DkronListQuery
 {
-    private static readonly Dictionary<string, Comparison<DkronJob>> Orders = new(StringComparer.Ordinal)
+    private static readonly Dictionary<string, Comparison<DkronJob>> ComparisonsBySortKey = new(StringComparer.Ordinal)
     {
         ["id"] = CompareByName,
         ["name"] = CompareByName,
@@ -20,9 +20,9 @@ internal static class DkronListQuery
         ["error_count"] = (a, b) => a.ErrorCount.CompareTo(b.ErrorCount),
         ["retries"] = (a, b) => a.Retries.CompareTo(b.Retries),
         ["disabled"] = (a, b) => a.Disabled.CompareTo(b.Disabled),
-        ["last_success"] = (a, b) => Nullable.Compare(a.LastSuccess, b.LastSuccess),
-        ["last_error"] = (a, b) => Nullable.Compare(a.LastError, b.LastError),
-        ["next"] = (a, b) => Nullable.Compare(a.Next, b.Next),
+        ["last_success"] = (a, b) => Nullable.Compare(a.LastSuccessAt, b.LastSuccessAt),
+        ["last_error"] = (a, b) => Nullable.Compare(a.LastErrorAt, b.LastErrorAt),
+        ["next"] = (a, b) => Nullable.Compare(a.NextRunAt, b.NextRunAt),
     };
 
     /// <summary>Returns the requested page and the total number of matching jobs.</summary>
@@ -31,16 +31,16 @@ internal static class DkronListQuery
     {
         var matching = jobs.Where(job => Matches(job, query)).ToList();
         Sort(matching, query);
-        return (Slice(matching, query), matching.Count);
+        return (GetPage(matching, query), matching.Count);
     }
 
     /// <summary>If true, the caller only needs to convert the jobs on the requested page.</summary>
     public static bool IsUnfilteredInNameOrder(IQueryCollection query) =>
         GetText(query, "_sort") is "" or "id" or "name"
         && GetText(query, "_order") != "DESC"
-        && !query.Keys.Any(key => key is "q" or "status" or "disabled" || MetadataName(key) is not null);
+        && !query.Keys.Any(key => key is "q" or "status" or "disabled" || ParseMetadataFilterName(key) is not null);
 
-    public static List<T> Slice<T>(IReadOnlyList<T> jobs, IQueryCollection query)
+    public static List<T> GetPage<T>(IReadOnlyList<T> jobs, IQueryCollection query)
     {
         var end = query.ContainsKey("_end") ? Math.Clamp(GetInt(query, "_end"), 0, jobs.Count) : jobs.Count;
         var start = Math.Clamp(GetInt(query, "_start"), 0, end);
@@ -56,7 +56,7 @@ internal static class DkronListQuery
     {
         foreach (var (key, values) in query)
             if (
-                MetadataName(key) is { } name
+                ParseMetadataFilterName(key) is { } name
                 && (job.Metadata?.GetValueOrDefault(name) is not { } value || value != values[0])
             )
                 return false;
@@ -76,7 +76,7 @@ internal static class DkronListQuery
     }
 
     // Some generated clients send the key "metadata[]", which is not a filter.
-    private static string? MetadataName(string key)
+    private static string? ParseMetadataFilterName(string key)
     {
         const string start = "metadata[";
         var end = key.IndexOf(']', StringComparison.Ordinal);
@@ -86,8 +86,10 @@ internal static class DkronListQuery
     private static void Sort(List<DkronJob> jobs, IQueryCollection query)
     {
         var by = GetText(query, "_sort") is { Length: > 0 } given ? given : "name";
-        if (!Orders.TryGetValue(by, out var order))
-            throw new DkronRefusal($"_sort is '{by}'; jobs can be sorted by {string.Join(", ", Orders.Keys)}");
+        if (!ComparisonsBySortKey.TryGetValue(by, out var order))
+            throw new DkronRefusal(
+                $"_sort is '{by}'; jobs can be sorted by {string.Join(", ", ComparisonsBySortKey.Keys)}"
+            );
         var sign = GetText(query, "_order") == "DESC" ? -1 : 1;
         jobs.Sort((a, b) => order(a, b) is var first and not 0 ? sign * first : sign * CompareByName(a, b));
     }

@@ -28,7 +28,7 @@ internal sealed class DkronLiveOutput(IDcronClient client, IJobProjection jobs, 
     {
         var running = Enumerable
             .Range(0, executions.Count)
-            .Where(i => executions[i].Finished is null)
+            .Where(i => executions[i].FinishedAt is null)
             .Take(MaxExecutionsToRead)
             .ToList();
         if (running.Count == 0)
@@ -67,7 +67,7 @@ internal sealed class DkronLiveOutput(IDcronClient client, IJobProjection jobs, 
         // Strip the HTTP status line, as for finished executions. Check the job type, because a command could print the
         // same line.
         return jobs.Current.Find(execution.Execution.Job)?.Definition.Work is HttpWork
-            ? HttpOutput.WithoutStatus(output.ToString())
+            ? HttpOutput.WithoutStatusLine(output.ToString())
             : output.ToString();
     }
 }

@@ -25,14 +25,14 @@ internal static class DkronMembersApi
 
     public static void Map(IEndpointRouteBuilder v1)
     {
-        v1.MapGet("/", StatusAsync).Needs(Right.See);
-        v1.MapGet("/members", MembersAsync).Needs(Right.See);
-        v1.MapGet("/leader", LeaderAsync).Needs(Right.See);
+        v1.MapGet("/", GetStatusAsync).Needs(Right.See);
+        v1.MapGet("/members", ListMembersAsync).Needs(Right.See);
+        v1.MapGet("/leader", GetLeaderAsync).Needs(Right.See);
         v1.MapGet("/isleader", IsLeaderAsync).Needs(Right.See);
         v1.MapPost("/leave", LeaveAsync).Needs(Right.Administer);
     }
 
-    private static async Task<IResult> StatusAsync(HttpContext http, IDcronClient client, DkronSettings settings)
+    private static async Task<IResult> GetStatusAsync(HttpContext http, IDcronClient client, DkronSettings settings)
     {
         var nodes = await client.ListNodesAsync(http.RequestAborted);
         return DkronReply.Json(StatusCodes.Status200OK, json =>
@@ -58,14 +58,14 @@ internal static class DkronMembersApi
         });
     }
 
-    private static async Task<IResult> MembersAsync(HttpContext http, IDcronClient client) =>
+    private static async Task<IResult> ListMembersAsync(HttpContext http, IDcronClient client) =>
         DkronReply.List(await client.ListNodesAsync(http.RequestAborted), static (json, node) =>
-            Write(json, node, inList: true)
+            WriteMember(json, node, inList: true)
         );
 
-    private static async Task<IResult> LeaderAsync(HttpContext http, IDcronClient client) =>
+    private static async Task<IResult> GetLeaderAsync(HttpContext http, IDcronClient client) =>
         await FindLeaderAsync(client, http.RequestAborted) is { } leader
-            ? DkronReply.Json(StatusCodes.Status200OK, json => Write(json, leader, inList: false))
+            ? DkronReply.Json(StatusCodes.Status200OK, json => WriteMember(json, leader, inList: false))
             : DkronReply.Json(StatusCodes.Status500InternalServerError, json => json.WriteNullValue());
 
     private static async Task<IResult> IsLeaderAsync(HttpContext http, IDcronClient client, DkronSettings settings) =>
@@ -91,7 +91,7 @@ internal static class DkronMembersApi
             json.WriteStartObject();
             json.WriteStartArray("global"u8);
             foreach (var node in nodes)
-                Write(json, node, inList: false);
+                WriteMember(json, node, inList: false);
             json.WriteEndArray();
             json.WriteEndObject();
         });
@@ -101,7 +101,7 @@ internal static class DkronMembersApi
     {
         try
         {
-            var cluster = await client.ShowClusterAsync(cancel);
+            var cluster = await client.GetClusterStatusAsync(cancel);
             return cluster.Members.FirstOrDefault(n => n.Name == cluster.SchedulerNode);
         }
         catch (SchedulerUnavailableException)
@@ -110,7 +110,7 @@ internal static class DkronMembersApi
         }
     }
 
-    private static void Write(Utf8JsonWriter json, NodeView node, bool inList)
+    private static void WriteMember(Utf8JsonWriter json, NodeView node, bool inList)
     {
         var (number, word) = GetSerfStatus(node);
         var (host, port) = ParseAddress(node);
@@ -130,7 +130,7 @@ internal static class DkronMembersApi
         json.WriteNumber("DelegateCur"u8, 4);
         if (inList)
         {
-            json.WriteString("id"u8, StableId(node));
+            json.WriteString("id"u8, ComputeStableId(node));
             json.WriteString("statusText"u8, word);
         }
 
@@ -183,7 +183,7 @@ internal static class DkronMembersApi
     }
 
     // Dkron's UI uses this as the row key, so it must not change between requests.
-    private static Guid StableId(NodeView node)
+    private static Guid ComputeStableId(NodeView node)
     {
         Span<byte> bytes = stackalloc byte[16];
         BitConverter.TryWriteBytes(bytes, StableHash.Compute(node.Name));

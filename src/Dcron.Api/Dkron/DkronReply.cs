@@ -11,24 +11,24 @@ namespace Dcron.Api.Dkron;
 /// </summary>
 internal sealed class DkronReply : IResult
 {
-    public const string JsonType = "application/json; charset=utf-8";
+    public const string JsonContentType = "application/json; charset=utf-8";
 
     private const int MaxNotes = 20;
     private const int MaxNoteLength = 300;
 
     private readonly int status;
-    private readonly Action<Utf8JsonWriter>? json;
+    private readonly Action<Utf8JsonWriter>? writeJson;
     private readonly string? text;
 
     private DkronReply(int status, Action<Utf8JsonWriter>? json, string? text)
     {
         this.status = status;
-        this.json = json;
+        this.writeJson = json;
         this.text = text;
     }
 
     /// <summary>The item count before paging, for <c>X-Total-Count</c>. Null omits the header.</summary>
-    public int? Total { get; init; }
+    public int? TotalCount { get; init; }
 
     public string? Location { get; init; }
 
@@ -46,7 +46,7 @@ internal sealed class DkronReply : IResult
     ) =>
         new(status, write, null)
         {
-            Total = total,
+            TotalCount = total,
             Location = location,
             Notes = notes ?? [],
         };
@@ -83,7 +83,7 @@ internal sealed class DkronReply : IResult
     {
         var response = httpContext.Response;
         response.StatusCode = status;
-        if (Total is { } total)
+        if (TotalCount is { } total)
             response.Headers["X-Total-Count"] = total.ToString(CultureInfo.InvariantCulture);
         if (Location is not null)
             response.Headers.Location = Location;
@@ -95,13 +95,13 @@ internal sealed class DkronReply : IResult
         response.ContentLength = body.Length;
         if (body.IsEmpty)
             return;
-        response.ContentType = json is null ? "text/plain; charset=utf-8" : JsonType;
+        response.ContentType = writeJson is null ? "text/plain; charset=utf-8" : JsonContentType;
         await response.Body.WriteAsync(body, httpContext.RequestAborted);
     }
 
     private ReadOnlyMemory<byte> SerializeBody(bool pretty)
     {
-        if (json is null)
+        if (writeJson is null)
             return text is null ? default : Encoding.UTF8.GetBytes(text);
         var buffer = new ArrayBufferWriter<byte>(1024);
         using (
@@ -115,7 +115,7 @@ internal sealed class DkronReply : IResult
                 }
             )
         )
-            json(writer);
+            writeJson(writer);
         return EscapeHtml(buffer.WrittenMemory);
     }
 

@@ -8,7 +8,7 @@ namespace Dcron.Api.Dkron;
 /// <summary>Restores a Dkron backup, which is a saved response of <c>GET /v1/jobs</c>.</summary>
 internal static class DkronRestore
 {
-    private const int MaxBytes = 256 * 1024 * 1024;
+    private const int MaxBackupBytes = 256 * 1024 * 1024;
 
     /// <summary>Returns the <c>file</c> field of a multipart form, or null if it is missing.</summary>
     public static async Task<IFormFile?> ReadFormFileAsync(HttpRequest request)
@@ -16,11 +16,11 @@ internal static class DkronRestore
         if (!request.HasFormContentType)
             return null;
         if (request.HttpContext.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } size)
-            size.MaxRequestBodySize = MaxBytes;
+            size.MaxRequestBodySize = MaxBackupBytes;
         try
         {
             var form = await request.ReadFormAsync(
-                new FormOptions { MultipartBodyLengthLimit = MaxBytes },
+                new FormOptions { MultipartBodyLengthLimit = MaxBackupBytes },
                 request.HttpContext.RequestAborted
             );
             return form.Files["file"];
@@ -37,18 +37,18 @@ internal static class DkronRestore
     /// <exception cref="DkronRefusal">A job is invalid.</exception>
     public static async Task<string> RunAsync(IFormFile file, DkronImporter importer, CancellationToken cancel)
     {
-        var results = await importer.RestoreAsync(await ReadAsync(file, cancel), cancel);
+        var results = await importer.RestoreAsync(await ReadJobsAsync(file, cancel), cancel);
         return JsonSerializer.Serialize(
             results.ConvertAll(job => $"{(job.Saved ? "success" : "fail")} create {job.Name}")
         );
     }
 
-    private static async Task<List<DkronJob>> ReadAsync(IFormFile file, CancellationToken cancel)
+    private static async Task<List<DkronJob>> ReadJobsAsync(IFormFile file, CancellationToken cancel)
     {
         await using var content = file.OpenReadStream();
-        using var json = await GoJson.ReadAsync(content, MaxBytes, cancel);
+        using var json = await GoJson.ReadAsync(content, MaxBackupBytes, cancel);
         if (json.RootElement.ValueKind != JsonValueKind.Array)
-            throw GoJson.TypeMismatch(json.RootElement, "", "[]*dkron.Job");
+            throw GoJson.CreateTypeMismatchError(json.RootElement, "", "[]*dkron.Job");
         return [.. json.RootElement.EnumerateArray().Select(DkronJobReader.Read)];
     }
 }

@@ -5,10 +5,14 @@ namespace Dcron.Api.Http;
 
 /// <summary>An error response in the problem details format (RFC 9457).</summary>
 /// <param name="Detail">What happened, to which resource, and how to fix it.</param>
-/// <param name="Fields">Validation errors by field. Empty if the error is not about a field.</param>
+/// <param name="FieldErrors">Validation errors by field. Empty if the error is not about a field.</param>
 /// <param name="TraceId">Identifies the log entry. Set only for internal errors.</param>
-public sealed record ApiProblem(ProblemKind Kind, string Detail, IReadOnlyList<Problem> Fields, string? TraceId = null)
-    : IResult
+public sealed record ApiProblem(
+    ProblemKind Kind,
+    string Detail,
+    IReadOnlyList<Problem> FieldErrors,
+    string? TraceId = null
+) : IResult
 {
     private const string ContentType = "application/problem+json";
 
@@ -22,19 +26,19 @@ public sealed record ApiProblem(ProblemKind Kind, string Detail, IReadOnlyList<P
         InvalidName(name, "job", JobId.WhyInvalid(name), "nightly-backup");
 
     public static ApiProblem InvalidCalendarName(string name) =>
-        InvalidName(name, "calendar", CalendarId.WhyNot(name), "holidays");
+        InvalidName(name, "calendar", CalendarId.DescribeNameError(name), "holidays");
 
     public static ApiProblem InvalidChannelName(string name) =>
-        InvalidName(name, "channel", ChannelRules.NameRule, "ops-slack");
+        InvalidName(name, "channel", ChannelRules.ValidNameDescription, "ops-slack");
 
     /// <summary>If false, <c>Retry-After</c> is omitted, because it makes some clients retry automatically.</summary>
     public bool IsSafeToRetry { get; init; } = true;
 
     public static ApiProblem InvalidQuery(IReadOnlyList<Problem> fields) =>
-        new(ProblemKind.InvalidQuery, Problem.Summary(fields), fields);
+        new(ProblemKind.InvalidQuery, Problem.Summarize(fields), fields);
 
     public static ApiProblem InvalidDocument(IReadOnlyList<Problem> fields) =>
-        new(ProblemKind.InvalidDocument, Problem.Summary(fields), fields);
+        new(ProblemKind.InvalidDocument, Problem.Summarize(fields), fields);
 
     public static ApiProblem NotFound(JobId job) => new(ProblemKind.JobNotFound, $"Job '{job}' does not exist.");
 
@@ -52,7 +56,7 @@ public sealed record ApiProblem(ProblemKind Kind, string Detail, IReadOnlyList<P
         var response = httpContext.Response;
         if (IsSafeToRetry && (Kind == ProblemKind.SchedulerUnavailable || Kind == ProblemKind.TooManyRequests))
             response.Headers.RetryAfter = "1";
-        var errors = Fields
+        var errors = FieldErrors
             .GroupBy(
                 problem => problem.Field.Length > 0 ? problem.Field : BodyErrorKey,
                 problem => (problem with { Field = "" }).ToString()
@@ -70,7 +74,7 @@ public sealed record ApiProblem(ProblemKind Kind, string Detail, IReadOnlyList<P
     private static ApiProblem InvalidName(string name, string what, string rule, string example) =>
         new(
             ProblemKind.InvalidName,
-            $"'{Excerpt.Shorten(name)}' is not a valid {what} name: {rule}.",
+            $"'{Excerpt.TruncateForErrorMessage(name)}' is not a valid {what} name: {rule}.",
             [new Problem("name", "must be " + rule, example)]
         );
 }

@@ -15,7 +15,7 @@ public sealed record ApiSettings(string Host, bool AllowInsecure)
     public X509Certificate2? Certificate { get; init; }
 
     /// <summary><c>dcron.http.requests-per-client</c>.</summary>
-    public int RequestsPerClient { get; init; } = 500;
+    public int MaxConcurrentRequestsPerClient { get; init; } = 500;
 
     /// <summary><c>dcron.http.public-badges</c>.</summary>
     public IReadOnlyList<string> PublicBadges { get; init; } = [];

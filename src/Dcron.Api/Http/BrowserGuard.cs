@@ -22,7 +22,7 @@ internal sealed class BrowserGuard(ApiSettings settings)
             return null;
         return new ApiProblem(
             ProblemKind.ForeignHost,
-            $"Unrecognized host name '{Excerpt.Shorten(host.Host)}'. Use the node's IP address or localhost. "
+            $"Unrecognized host name '{Excerpt.TruncateForErrorMessage(host.Host)}'. Use the node's IP address or localhost. "
                 + "If a reverse proxy forwards that name, set dcron.http.public-url to the proxy's URL."
         );
     }
@@ -43,7 +43,7 @@ internal sealed class BrowserGuard(ApiSettings settings)
             if (!IsSameHost(origin, request.Host) && !IsPublicOrigin(origin))
                 return new ApiProblem(
                     ProblemKind.CrossOrigin,
-                    $"Cross-origin request from '{Excerpt.Shorten(origin ?? "")}' rejected. If that is your reverse proxy, set dcron.http.public-url to its URL."
+                    $"Cross-origin request from '{Excerpt.TruncateForErrorMessage(origin ?? "")}' rejected. If that is your reverse proxy, set dcron.http.public-url to its URL."
                 );
 
         return null;

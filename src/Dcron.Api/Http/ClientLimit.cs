@@ -21,7 +21,7 @@ internal static class ClientLimit
     /// <summary>Applies the same limit and counters with a different error message.</summary>
     public static IApplicationBuilder UseClientLimit(this IApplicationBuilder app, Func<string, string> reword)
     {
-        var refusal = TooManyRequests(app.ApplicationServices.GetRequiredService<ApiSettings>());
+        var refusal = CreateTooManyRequestsProblem(app.ApplicationServices.GetRequiredService<ApiSettings>());
         var reworded = refusal with { Detail = reword(refusal.Detail) };
         return app.UseRateLimiter(
             new RateLimiterOptions
@@ -36,24 +36,28 @@ internal static class ClientLimit
 
     private static void Configure(RateLimiterOptions limits, ApiSettings settings)
     {
-        var each = new ConcurrencyLimiterOptions { PermitLimit = settings.RequestsPerClient, QueueLimit = 0 };
+        var each = new ConcurrencyLimiterOptions
+        {
+            PermitLimit = settings.MaxConcurrentRequestsPerClient,
+            QueueLimit = 0,
+        };
         limits.GlobalLimiter = PartitionedRateLimiter.Create<HttpContext, IPAddress>(http =>
-            IsApi(http.Request.Path)
+            IsApiPath(http.Request.Path)
                 ? RateLimitPartition.GetConcurrencyLimiter(http.Connection.RemoteIpAddress ?? IPAddress.None, _ => each)
                 : RateLimitPartition.GetNoLimiter(IPAddress.Broadcast)
         );
         limits.OnRejected = (rejected, _) =>
-            new ValueTask(TooManyRequests(settings).ExecuteAsync(rejected.HttpContext));
+            new ValueTask(CreateTooManyRequestsProblem(settings).ExecuteAsync(rejected.HttpContext));
     }
 
-    private static bool IsApi(PathString path) =>
+    private static bool IsApiPath(PathString path) =>
         path.StartsWithSegments("/api", StringComparison.OrdinalIgnoreCase)
         || path.StartsWithSegments("/v1", StringComparison.OrdinalIgnoreCase);
 
-    private static ApiProblem TooManyRequests(ApiSettings settings) =>
+    private static ApiProblem CreateTooManyRequestsProblem(ApiSettings settings) =>
         new(
             ProblemKind.TooManyRequests,
-            $"This address has reached its limit of {settings.RequestsPerClient} concurrent requests (dcron.http.requests-per-client). "
+            $"This address has reached its limit of {settings.MaxConcurrentRequestsPerClient} concurrent requests (dcron.http.requests-per-client). "
                 + "Wait for a response before sending more."
         );
 }

@@ -8,17 +8,18 @@ namespace Dcron.Api.Http;
 /// Encrypts data with the cluster key, so that any API node can decrypt it, such as the sign-in state that a browser
 /// brings back from the identity provider. ASP.NET's own keys are per node.
 /// </summary>
-/// <param name="sharedKey">Returns the key that all API nodes share. Empty until this node has received it.</param>
-internal sealed class ClusterProtector(Func<ImmutableArray<byte>> sharedKey, string purposes = "") : IDataProtector
+/// <param name="getSharedKey">Returns the key that all API nodes share. Empty until this node has received it.</param>
+internal sealed class ClusterProtector(Func<ImmutableArray<byte>> getSharedKey, string purposes = "") : IDataProtector
 {
     private ReadOnlySpan<byte> Key =>
-        sharedKey() is { IsEmpty: false } key
+        getSharedKey() is { IsEmpty: false } key
             ? key.AsSpan()
             : throw new CryptographicException("This node has not received the cluster key yet.");
 
-    public IDataProtector CreateProtector(string purpose) => new ClusterProtector(sharedKey, $"{purposes}\n{purpose}");
+    public IDataProtector CreateProtector(string purpose) =>
+        new ClusterProtector(getSharedKey, $"{purposes}\n{purpose}");
 
-    public byte[] Protect(byte[] plaintext) => Envelope.Seal(Key, purposes, plaintext);
+    public byte[] Protect(byte[] plaintext) => Envelope.Encrypt(Key, purposes, plaintext);
 
-    public byte[] Unprotect(byte[] protectedData) => Envelope.Open(Key, purposes, protectedData);
+    public byte[] Unprotect(byte[] protectedData) => Envelope.Decrypt(Key, purposes, protectedData);
 }

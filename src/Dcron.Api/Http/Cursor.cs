@@ -19,17 +19,17 @@ public static class Cursor
     private const int MaxLength = 2048;
 
     // Padding hides the length of a job's name in an encrypted cursor.
-    private const int PaddedLength = 192;
+    private const int PaddedPlaintextLength = 192;
 
-    public static string Write(string list, string place)
+    public static string Encode(string list, string place)
     {
         var bytes = new byte[sizeof(uint) + Encoding.UTF8.GetByteCount(place)];
-        BinaryPrimitives.WriteUInt32BigEndian(bytes, Checksum(list, place));
+        BinaryPrimitives.WriteUInt32BigEndian(bytes, ComputeChecksum(list, place));
         Encoding.UTF8.GetBytes(place, bytes.AsSpan(sizeof(uint)));
         return Base64Url.EncodeToString(bytes);
     }
 
-    public static bool TryRead(string list, string text, [NotNullWhen(true)] out string? place)
+    public static bool TryDecode(string list, string text, [NotNullWhen(true)] out string? place)
     {
         place = null;
         if (text.Length > MaxLength || !Base64Url.IsValid(text))
@@ -38,7 +38,7 @@ public static class Cursor
         if (bytes.Length < sizeof(uint) || !Utf8.IsValid(bytes.AsSpan(sizeof(uint))))
             return false;
         var read = Encoding.UTF8.GetString(bytes.AsSpan(sizeof(uint)));
-        if (BinaryPrimitives.ReadUInt32BigEndian(bytes) != Checksum(list, read))
+        if (BinaryPrimitives.ReadUInt32BigEndian(bytes) != ComputeChecksum(list, read))
             return false;
         place = read;
         return true;
@@ -49,12 +49,12 @@ public static class Cursor
     /// must not see, so it is encrypted for label-restricted callers. Every API node can read it until the active
     /// scheduler changes.
     /// </summary>
-    public static string WriteFiltered(HttpContext http, string list, string place) =>
+    public static string EncodeForFilteredList(HttpContext http, string list, string place) =>
         http.RequestServices.GetRequiredService<CallerContext>().Caller is { IsLimitedToLabels: true }
             ? Base64Url.EncodeToString(
-                CreateProtector(http, list).Protect(Encoding.UTF8.GetBytes(place.PadRight(PaddedLength, '\0')))
+                CreateProtector(http, list).Protect(Encoding.UTF8.GetBytes(place.PadRight(PaddedPlaintextLength, '\0')))
             )
-            : Write(list, place);
+            : Encode(list, place);
 
     /// <summary>Returns null if the text is not an encrypted cursor of this list.</summary>
     public static string? Decrypt(HttpContext http, string list, string text)
@@ -79,5 +79,5 @@ public static class Cursor
             "cursor"
         ).CreateProtector(list);
 
-    private static uint Checksum(string list, string place) => (uint)StableHash.Compute(list + "\n" + place);
+    private static uint ComputeChecksum(string list, string place) => (uint)StableHash.Compute(list + "\n" + place);
 }

@@ -14,14 +14,14 @@ internal sealed class DocumentResponseConverter<T> : JsonConverter<T>
 {
     // Reused, because a buffer per listed job would dominate the request's allocations.
     [ThreadStatic]
-    private static ArrayBufferWriter<byte>? scratch;
+    private static ArrayBufferWriter<byte>? reusedBuffer;
 
     public override T? Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
         ResponseReader.Read<T>(JsonElement.ParseValue(ref reader));
 
     public override void Write(Utf8JsonWriter writer, T value, JsonSerializerOptions options)
     {
-        var buffer = scratch ??= new ArrayBufferWriter<byte>();
+        var buffer = reusedBuffer ??= new ArrayBufferWriter<byte>();
         buffer.ResetWrittenCount();
         using var json = new Utf8JsonWriter(buffer, JobDocument.WriterOptions with { SkipValidation = true });
         json.WriteStartObject();

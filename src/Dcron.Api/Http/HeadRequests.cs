@@ -8,7 +8,7 @@ internal static class HeadRequests
 {
     private static readonly string[] GetAndHead = [HttpMethods.Get, HttpMethods.Head];
 
-    public static void Allow(EndpointBuilder endpoint)
+    public static void AllowOnGetEndpoint(EndpointBuilder endpoint)
     {
         if (
             endpoint is not RouteEndpointBuilder { RoutePattern.RawText: { } path }

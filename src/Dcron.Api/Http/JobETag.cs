@@ -31,7 +31,7 @@ internal static class JobETag
                     + "before retrying."
         );
 
-    public static bool TryRead(EntityTagHeaderValue tag, out JobVersion version)
+    public static bool TryParse(EntityTagHeaderValue tag, out JobVersion version)
     {
         version = default;
         if (tag.IsWeak || tag.Tag.Length < 2)

@@ -14,7 +14,7 @@ public sealed class JsonBody : IDisposable
     public const int MaxBytes = 1024 * 1024;
     public const int MaxDepth = 32;
 
-    private static readonly JsonDocumentOptions Strict = new() { MaxDepth = MaxDepth };
+    private static readonly JsonDocumentOptions ParseOptions = new() { MaxDepth = MaxDepth };
 
     private static ReadOnlySpan<byte> ByteOrderMark => [0xEF, 0xBB, 0xBF];
 
@@ -22,11 +22,11 @@ public sealed class JsonBody : IDisposable
 
     private JsonBody(JsonDocument? document) => this.document = document;
 
-    private JsonBody(ApiProblem refusal) => Refusal = refusal;
+    private JsonBody(ApiProblem refusal) => Error = refusal;
 
-    public ApiProblem? Refusal { get; }
+    public ApiProblem? Error { get; }
 
-    /// <summary>The parsed object. Valid only if <see cref="Refusal"/> is null.</summary>
+    /// <summary>The parsed object. Valid only if <see cref="Error"/> is null.</summary>
     public JsonElement Root => this.document?.RootElement ?? default;
 
     public void Dispose() => this.document?.Dispose();
@@ -35,11 +35,11 @@ public sealed class JsonBody : IDisposable
     {
         if (ValidateHeaders(request) is { } refusal)
             return new JsonBody(refusal);
-        return await ReadBytesAsync(request) is { } bytes ? Parse(bytes) : new JsonBody(TooLarge());
+        return await ReadBytesAsync(request) is { } bytes ? Parse(bytes) : new JsonBody(CreateTooLargeProblem());
     }
 
     private static ApiProblem? ValidateHeaders(HttpRequest request) =>
-        request.ContentLength > MaxBytes ? TooLarge() : ValidateContentType(request, or: null);
+        request.ContentLength > MaxBytes ? CreateTooLargeProblem() : ValidateContentType(request, or: null);
 
     /// <param name="or">Another accepted media type, which the error message mentions.</param>
     internal static ApiProblem? ValidateContentType(HttpRequest request, string? or)
@@ -47,13 +47,13 @@ public sealed class JsonBody : IDisposable
         if (request.Headers.ContentEncoding.Count > 0)
             return new ApiProblem(
                 ProblemKind.UnsupportedMediaType,
-                $"Content-Encoding '{Excerpt.Shorten(request.Headers.ContentEncoding.ToString())}' is not supported; send the body uncompressed."
+                $"Content-Encoding '{Excerpt.TruncateForErrorMessage(request.Headers.ContentEncoding.ToString())}' is not supported; send the body uncompressed."
             );
         if (IsJson(request.ContentType))
             return null;
         var declared = string.IsNullOrEmpty(request.ContentType)
             ? "no Content-Type"
-            : $"Content-Type '{Excerpt.Shorten(request.ContentType)}'";
+            : $"Content-Type '{Excerpt.TruncateForErrorMessage(request.ContentType)}'";
         return new ApiProblem(
             ProblemKind.UnsupportedMediaType,
             $"The request has {declared}; send UTF-8 JSON with 'Content-Type: application/json'{(or is null ? "" : $", or JSON lines as {or}")}."
@@ -96,27 +96,28 @@ public sealed class JsonBody : IDisposable
         if (bytes.Span.StartsWith(ByteOrderMark))
             bytes = bytes[ByteOrderMark.Length..];
         if (bytes.IsEmpty)
-            return Invalid("The body is empty; send a JSON object.");
+            return CreateInvalidJsonResult("The body is empty; send a JSON object.");
         if (!Utf8.IsValid(bytes.Span))
-            return Invalid("The body is not valid UTF-8.");
+            return CreateInvalidJsonResult("The body is not valid UTF-8.");
 
         try
         {
-            var document = JsonDocument.Parse(bytes, Strict);
+            var document = JsonDocument.Parse(bytes, ParseOptions);
             if (document.RootElement.ValueKind == JsonValueKind.Object)
                 return new JsonBody(document);
             var kind = JsonText.DescribeKind(document.RootElement);
             document.Dispose();
-            return Invalid($"The body is {kind}; send a JSON object.");
+            return CreateInvalidJsonResult($"The body is {kind}; send a JSON object.");
         }
         catch (JsonException e)
         {
-            return Invalid(JsonText.DescribeParseError(e));
+            return CreateInvalidJsonResult(JsonText.DescribeParseError(e));
         }
     }
 
-    internal static ApiProblem TooLarge() =>
+    internal static ApiProblem CreateTooLargeProblem() =>
         new(ProblemKind.BodyTooLarge, $"The body exceeds the limit of {MaxBytes} bytes (1 MiB).");
 
-    private static JsonBody Invalid(string detail) => new(new ApiProblem(ProblemKind.InvalidJson, detail));
+    private static JsonBody CreateInvalidJsonResult(string detail) =>
+        new(new ApiProblem(ProblemKind.InvalidJson, detail));
 }

@@ -25,10 +25,10 @@ internal sealed class JsonReply(byte[] body, int status, string contentType) : I
     ) => new(JsonSerializer.SerializeToUtf8Bytes(response, GetTypeInfo<T>()), status, contentType);
 
     /// <summary>Sends a potentially large response while serializing it.</summary>
-    public static IResult Streamed<T>(T response) => TypedResults.Json(response, GetTypeInfo<T>(), ContentType);
+    public static IResult CreateStreamed<T>(T response) => TypedResults.Json(response, GetTypeInfo<T>(), ContentType);
 
-    public static IResult List<T>(IEnumerable<T> items, string? next = null) =>
-        Streamed(new ListResponse<T>([.. items], next));
+    public static IResult CreateList<T>(IEnumerable<T> items, string? next = null) =>
+        CreateStreamed(new ListResponse<T>([.. items], next));
 
     public Task ExecuteAsync(HttpContext httpContext)
     {

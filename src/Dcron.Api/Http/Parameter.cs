@@ -4,10 +4,10 @@ using Dcron.Core.Calendars;
 namespace Dcron.Api.Http;
 
 /// <summary>A request parameter in the OpenAPI document.</summary>
-/// <param name="In"><c>query</c>, <c>path</c> or <c>header</c>.</param>
+/// <param name="Location"><c>query</c>, <c>path</c> or <c>header</c>.</param>
 /// <param name="Schema">Its JSON schema, as text.</param>
 /// <param name="Example">A valid value, or null if no value is always valid.</param>
-public sealed record Parameter(string Name, string In, string Description, string Schema, string? Example)
+public sealed record Parameter(string Name, string Location, string Description, string Schema, string? Example)
 {
     public const int DefaultLimit = 100;
     public const int MaxLimit = 1000;
@@ -28,11 +28,11 @@ public sealed record Parameter(string Name, string In, string Description, strin
     // Keyed by the preceding path segment.
     private static readonly Dictionary<string, Parameter> InPaths = new()
     {
-        ["jobs"] = new("name", "path", $"The job's name: {JobId.Rule}.", """{"type": "string"}""", "backup"),
+        ["jobs"] = new("name", "path", $"The job's name: {JobId.NamingRule}.", """{"type": "string"}""", "backup"),
         ["calendars"] = new(
             "name",
             "path",
-            $"The calendar's name: {CalendarId.Rule}.",
+            $"The calendar's name: {CalendarId.NamingRuleText}.",
             """{"type": "string"}""",
             "holidays"
         ),
@@ -75,7 +75,7 @@ public sealed record Parameter(string Name, string In, string Description, strin
         ),
     };
 
-    public bool Required { get; init; }
+    public bool IsRequired { get; init; }
 
     public static Parameter FreeText(string name, string text, string? example) =>
         new(name, "query", text, """{"type": "string"}""", example);
@@ -114,7 +114,7 @@ public sealed record Parameter(string Name, string In, string Description, strin
 
     /// <summary>Returns the parameters in a route template.</summary>
     /// <exception cref="InvalidOperationException">One of them has no description.</exception>
-    public static IEnumerable<Parameter> FromPath(string path)
+    public static IEnumerable<Parameter> FromRouteTemplate(string path)
     {
         var before = "";
         foreach (var part in path.Split('/'))
@@ -127,7 +127,7 @@ public sealed record Parameter(string Name, string In, string Description, strin
                     );
                 yield return known with
                 {
-                    Required = true,
+                    IsRequired = true,
                 };
             }
 

@@ -4,7 +4,7 @@ namespace Dcron.Api.Http;
 internal static class PathNames
 {
     public static ApiProblem? Validate(string name, out JobId job) =>
-        JobId.TryOf(name, out job) ? null : ApiProblem.InvalidName(name);
+        JobId.TryParse(name, out job) ? null : ApiProblem.InvalidName(name);
 
     /// <summary>Also rejects any query parameter.</summary>
     public static ApiProblem? Validate(HttpContext http, string name, out JobId job) =>
@@ -15,7 +15,7 @@ internal static class PathNames
             ? null
             : new ApiProblem(
                 ProblemKind.InvalidName,
-                $"'{Excerpt.Shorten(text)}' is not a valid execution id.",
+                $"'{Excerpt.TruncateForErrorMessage(text)}' is not a valid execution id.",
                 [new Problem("id", "must be an 'id' from a list of executions", "backup.20261124T070000Z")]
             );
 }

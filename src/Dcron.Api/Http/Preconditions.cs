@@ -7,21 +7,24 @@ namespace Dcron.Api.Http;
 /// <summary>
 /// A request's preconditions on a job, evaluated as in RFC 9110: first <c>If-Match</c>, then <c>If-None-Match</c>.
 /// </summary>
-/// <param name="Match">Null if the header is absent. <see cref="EntityTagHeaderValue.Any"/> only requires that the job
+/// <param name="IfMatchTags">Null if the header is absent. <see cref="EntityTagHeaderValue.Any"/> only requires that the job
 /// exists.</param>
-internal sealed record Preconditions(IList<EntityTagHeaderValue>? Match, IList<EntityTagHeaderValue>? NoneMatch)
+internal sealed record Preconditions(
+    IList<EntityTagHeaderValue>? IfMatchTags,
+    IList<EntityTagHeaderValue>? IfNoneMatchTags
+)
 {
-    public static readonly Parameter IfMatch = Parameter.Header(
+    public static readonly Parameter IfMatchParameter = Parameter.Header(
         "If-Match",
         "Apply the change only if the job's current `ETag` is one of these. With `*`, only if the job exists.",
         example: null
     );
-    public static readonly Parameter IfNoneMatch = Parameter.Header(
+    public static readonly Parameter IfNoneMatchParameter = Parameter.Header(
         "If-None-Match",
         "With `*`, apply the change only if the job does not exist. With `ETag`s, only if none of them matches.",
         example: null
     );
-    public static readonly Parameter IfNoneMatchForGet = Parameter.Header(
+    public static readonly Parameter IfNoneMatchGetParameter = Parameter.Header(
         "If-None-Match",
         "An `ETag` from an earlier response. Returns 304 with no body if the job's definition is unchanged.",
         example: null
@@ -29,7 +32,7 @@ internal sealed record Preconditions(IList<EntityTagHeaderValue>? Match, IList<E
 
     private const int MaxAttempts = 3;
 
-    public static ApiProblem? Validate(HttpRequest request, out Preconditions read)
+    public static ApiProblem? ReadFromHeaders(HttpRequest request, out Preconditions read)
     {
         read = new Preconditions(null, null);
         if (ParseTags(request.Headers.IfMatch, "If-Match", out var match) is { } badMatch)
@@ -44,10 +47,10 @@ internal sealed record Preconditions(IList<EntityTagHeaderValue>? Match, IList<E
     public bool AreMetBy(EntityTagHeaderValue? present)
     {
         if (present is null)
-            return Match is null;
-        if (Match is not null && !Matches(Match, strong: true))
+            return IfMatchTags is null;
+        if (IfMatchTags is not null && !Matches(IfMatchTags, strong: true))
             return false;
-        return NoneMatch is null || !Matches(NoneMatch, strong: false);
+        return IfNoneMatchTags is null || !Matches(IfNoneMatchTags, strong: false);
 
         bool Matches(IList<EntityTagHeaderValue> tags, bool strong) =>
             tags.Any(tag => tag.Equals(EntityTagHeaderValue.Any) || tag.Compare(present, strong));
@@ -57,19 +60,19 @@ internal sealed record Preconditions(IList<EntityTagHeaderValue>? Match, IList<E
     /// Sends a job change. The scheduler applies it only if the job still has the version that met the preconditions.
     /// </summary>
     /// <param name="command">Creates the command for the expected job version. Null means any version.</param>
-    public async Task<JobReply> SendAsync(
+    public async Task<JobReply> SendConditionalCommandAsync(
         IDcronClient client,
         JobId job,
         Func<JobVersion?, JobCommand> command,
         CancellationToken cancel
     )
     {
-        if (Match is null && NoneMatch is null)
+        if (IfMatchTags is null && IfNoneMatchTags is null)
             return await client.SendAsync(command(null), cancel);
         // The scheduler can evaluate these two cases itself, even when a request is retried after a lost response.
-        if (NoneMatch is null && Match is [var one] && JobETag.TryRead(one, out var version))
+        if (IfNoneMatchTags is null && IfMatchTags is [var one] && JobETag.TryParse(one, out var version))
             return await client.SendAsync(command(version), cancel);
-        if (Match is null && NoneMatch is [var any] && any.Equals(EntityTagHeaderValue.Any))
+        if (IfMatchTags is null && IfNoneMatchTags is [var any] && any.Equals(EntityTagHeaderValue.Any))
             return await client.SendAsync(command(JobVersion.Absent), cancel);
         for (var attempt = 1; ; attempt++)
         {
@@ -90,7 +93,7 @@ internal sealed record Preconditions(IList<EntityTagHeaderValue>? Match, IList<E
         if (values.Count == 0 || EntityTagHeaderValue.TryParseStrictList(values, out tags))
             return null;
         var message =
-            $"it must be '*' or a comma-separated list of quoted ETags, not '{Excerpt.Shorten(values.ToString())}'";
+            $"it must be '*' or a comma-separated list of quoted ETags, not '{Excerpt.TruncateForErrorMessage(values.ToString())}'";
         return new ApiProblem(
             ProblemKind.BadRequest,
             $"Invalid {header} header: {message}.",

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Dcron.Api.Http;
 
-/// <summary>Reads query parameters. The values are valid only if <see cref="Refusal"/> is null.</summary>
+/// <summary>Reads query parameters. The values are valid only if <see cref="ValidationError"/> is null.</summary>
 internal sealed class QueryReader
 {
     private readonly HttpContext http;
@@ -21,16 +21,16 @@ internal sealed class QueryReader
         foreach (var (name, values) in query)
         {
             if (!known.Contains(name))
-                problems.Add(UnknownParameter(name, known));
+                problems.Add(CreateUnknownParameterProblem(name, known));
             else if (values.Count > 1 && !repeatable.Contains(name))
                 problems.Add(new Problem(name, "is given more than once"));
         }
     }
 
-    public ApiProblem? Refusal => problems.Count == 0 ? null : ApiProblem.InvalidQuery(problems);
+    public ApiProblem? ValidationError => problems.Count == 0 ? null : ApiProblem.InvalidQuery(problems);
 
     public static ApiProblem? ValidateNoParameters(HttpRequest request) =>
-        request.QueryString.HasValue ? new QueryReader(request).Refusal : null;
+        request.QueryString.HasValue ? new QueryReader(request).ValidationError : null;
 
     public string? GetText(string name) => query.TryGetValue(name, out var values) ? values[0] ?? "" : null;
 
@@ -54,7 +54,7 @@ internal sealed class QueryReader
             return number;
         AddError(
             name,
-            $"must be a whole number from {least} to {most}, not '{Excerpt.Shorten(text)}'",
+            $"must be a whole number from {least} to {most}, not '{Excerpt.TruncateForErrorMessage(text)}'",
             otherwise.ToString(CultureInfo.InvariantCulture)
         );
         return otherwise;
@@ -66,7 +66,7 @@ internal sealed class QueryReader
         if (GetText(name) is not { } text || text == "false")
             return false;
         if (text != "true")
-            AddError(name, $"must be true or false, not '{Excerpt.Shorten(text)}'", "true");
+            AddError(name, $"must be true or false, not '{Excerpt.TruncateForErrorMessage(text)}'", "true");
         return true;
     }
 
@@ -79,7 +79,7 @@ internal sealed class QueryReader
             return duration;
         AddError(
             name,
-            $"must be a duration of at most {DurationText.Format(longest)} ({DurationText.Rule}), not '{Excerpt.Shorten(text)}'",
+            $"must be a duration of at most {DurationText.Format(longest)} ({DurationText.FormatDescription}), not '{Excerpt.TruncateForErrorMessage(text)}'",
             "10m"
         );
         return TimeSpan.Zero;
@@ -92,7 +92,7 @@ internal sealed class QueryReader
             return null;
         if (words.FirstOrDefault(word => word.Equals(text, StringComparison.OrdinalIgnoreCase)) is { } known)
             return known;
-        AddError(name, $"must be one of {string.Join(", ", words)}, not '{Excerpt.Shorten(text)}'");
+        AddError(name, $"must be one of {string.Join(", ", words)}, not '{Excerpt.TruncateForErrorMessage(text)}'");
         return null;
     }
 
@@ -107,7 +107,7 @@ internal sealed class QueryReader
             return time;
         AddError(
             name,
-            $"must be an RFC 3339 time between 1970 and 9000, not '{Excerpt.Shorten(text)}'",
+            $"must be an RFC 3339 time between 1970 and 9000, not '{Excerpt.TruncateForErrorMessage(text)}'",
             "2026-11-24T07:00:00Z"
         );
         return null;
@@ -125,7 +125,7 @@ internal sealed class QueryReader
             return duration;
         AddError(
             name,
-            $"must be a duration of whole seconds, at least {DurationText.Format(least)}, not '{Excerpt.Shorten(text)}'",
+            $"must be a duration of whole seconds, at least {DurationText.Format(least)}, not '{Excerpt.TruncateForErrorMessage(text)}'",
             DurationText.Format(otherwise)
         );
         return otherwise;
@@ -135,11 +135,11 @@ internal sealed class QueryReader
     {
         if (GetText(name) is not { } text)
             return null;
-        if (JobId.TryOf(text, out var job))
+        if (JobId.TryParse(text, out var job))
             return job;
         AddError(
             name,
-            $"'{Excerpt.Shorten(text)}' is not a valid job name: {JobId.WhyInvalid(text)}",
+            $"'{Excerpt.TruncateForErrorMessage(text)}' is not a valid job name: {JobId.WhyInvalid(text)}",
             "nightly-backup"
         );
         return null;
@@ -156,7 +156,7 @@ internal sealed class QueryReader
             else
                 AddError(
                     name,
-                    $"must be one of {string.Join(", ", words)}, not '{Excerpt.Shorten(text ?? "")}'",
+                    $"must be one of {string.Join(", ", words)}, not '{Excerpt.TruncateForErrorMessage(text ?? "")}'",
                     words[0]
                 );
         }
@@ -169,7 +169,7 @@ internal sealed class QueryReader
     {
         if (GetText("cursor") is not { } text)
             return null;
-        if (Cursor.TryRead(list, text, out var place))
+        if (Cursor.TryDecode(list, text, out var place))
             return place;
         if (Cursor.Decrypt(http, list, text) is { } decrypted)
             return decrypted;
@@ -183,12 +183,12 @@ internal sealed class QueryReader
     public void AddError(string name, string message, string? example = null) =>
         problems.Add(new Problem(name, message, example));
 
-    private static Problem UnknownParameter(string name, string[] known)
+    private static Problem CreateUnknownParameterProblem(string name, string[] known)
     {
         var remedy =
             NearestWord.Find(name, known) is { } near ? $"did you mean '{near}'?"
             : known.Length == 0 ? "this request takes no parameters"
             : "valid parameters: " + string.Join(", ", known);
-        return new Problem(Excerpt.Shorten(name), "is not a known parameter; " + remedy);
+        return new Problem(Excerpt.TruncateForErrorMessage(name), "is not a known parameter; " + remedy);
     }
 }

@@ -12,7 +12,7 @@ namespace Dcron.Api.Metrics;
 public static class MetricsEndpoint
 {
     // Meters are subscribed to by name, because the executor has its own meter.
-    private static readonly string[] Meters =
+    private static readonly string[] MeterNames =
     [
         "Dcron.*",
         "otel.sdk.*",
@@ -33,9 +33,9 @@ public static class MetricsEndpoint
 
     public static MeterProviderBuilder AddDcronMeters(this MeterProviderBuilder metrics) =>
         metrics
-            .AddMeter(Meters)
+            .AddMeter(MeterNames)
             .AddView(instrument =>
-                instrument.Meter.Name == JobMeters.Name
+                instrument.Meter.Name == JobMeters.MeterName
                     ? new MetricStreamConfiguration { CardinalityLimit = JobMeters.MaxJobs }
                     : null
             );
@@ -45,12 +45,17 @@ public static class MetricsEndpoint
         services
             .AddSingleton(provider =>
             {
-                var jobs = provider.GetRequiredKeyedService<IJobProjection>(Unguarded.Key);
+                var jobs = provider.GetRequiredKeyedService<IJobProjection>(Unguarded.ServiceKey);
                 var clock = provider.GetRequiredService<TimeProvider>();
                 return new JobMeters(
                     jobs,
                     () =>
-                        new JobWarner(provider.GetRequiredKeyedService<IDcronClient>(Unguarded.Key), jobs, jobs, clock),
+                        new JobWarner(
+                            provider.GetRequiredKeyedService<IDcronClient>(Unguarded.ServiceKey),
+                            jobs,
+                            jobs,
+                            clock
+                        ),
                     clock
                 );
             })
@@ -59,17 +64,19 @@ public static class MetricsEndpoint
     public static WebApplication MapDcronMetrics(this WebApplication app)
     {
         var route = app.MapPrometheusScrapingEndpoint("/metrics").Needs(Right.SeeAll);
-        if (app.Services.GetService<AccessSettings>() is { OpenMetrics: true })
+        if (app.Services.GetService<AccessSettings>() is { AllowsAnonymousMetrics: true })
             route.WithoutAuthentication();
         if (app.Services.GetService<JobMeters>() is { } meters)
-            route.Add(endpoint => endpoint.RequestDelegate = PrepareBeforeScrape(meters, endpoint.RequestDelegate!));
+            route.Add(endpoint =>
+                endpoint.RequestDelegate = WrapScrapeWithMeterRefresh(meters, endpoint.RequestDelegate!)
+            );
         return app;
     }
 
-    private static RequestDelegate PrepareBeforeScrape(JobMeters meters, RequestDelegate scrape) =>
+    private static RequestDelegate WrapScrapeWithMeterRefresh(JobMeters meters, RequestDelegate scrape) =>
         async http =>
         {
-            await meters.PrepareAsync(http.RequestAborted);
+            await meters.RefreshBeforeScrapeAsync(http.RequestAborted);
             await scrape(http);
         };
 }

@@ -32,7 +32,7 @@ internal static class AlertsApi
             .Needs(Right.SeeAll)
             .Describe("listDeliveries", "Lists recent notifications and email digests with their delivery status.")
             .ReturnsList("Delivery");
-        api.MapPost("/alerts/test", TestAsync)
+        api.MapPost("/alerts/test", SendTestAlertAsync)
             .Needs(Right.Administer)
             .Describe(
                 "testAlerts",
@@ -60,21 +60,21 @@ internal static class AlertsApi
         var job = query.GetJobId("job");
         var position = query.GetCursorPosition(CursorScope);
         var limit = query.GetNumber("limit", Parameter.DefaultLimit, 1, Parameter.MaxLimit);
-        if (query.Refusal is { } refusal)
+        if (query.ValidationError is { } refusal)
             return refusal;
-        var shown = await service.ShowAsync(job, position, limit, http.RequestAborted);
-        var next = shown.More ? Cursor.Write(CursorScope, shown.Alerts[^1].Id) : null;
-        return JsonReply.List(shown.Alerts.Select(alert => alert.ToResponse(shown.GetDeliveries(alert))), next);
+        var shown = await service.GetAlertsAsync(job, position, limit, http.RequestAborted);
+        var next = shown.More ? Cursor.Encode(CursorScope, shown.Alerts[^1].Id) : null;
+        return JsonReply.CreateList(shown.Alerts.Select(alert => alert.ToResponse(shown.GetDeliveries(alert))), next);
     }
 
     private static async Task<IResult> ShowStatusAsync(HttpContext http, AlertService service)
     {
         var query = new QueryReader(http.Request, "job");
         var job = query.GetJobId("job");
-        if (query.Refusal is { } refusal)
+        if (query.ValidationError is { } refusal)
             return refusal;
 
-        var shown = await service.ShowAsync(job, null, 0, http.RequestAborted);
+        var shown = await service.GetAlertsAsync(job, null, 0, http.RequestAborted);
         return JsonReply.Create(
             new AlertStatusResponse(
                 [.. shown.Channels.Select(channel => new AlertChannelItem(channel.Name, channel.Type, channel.Gets))],
@@ -86,25 +86,25 @@ internal static class AlertsApi
 
     private static async Task<IResult> ListDeliveriesAsync(HttpContext http, AlertService service) =>
         QueryReader.ValidateNoParameters(http.Request)
-        ?? JsonReply.List(
-            (await service.ShowAsync(null, null, 0, http.RequestAborted)).Deliveries.Select(delivery =>
+        ?? JsonReply.CreateList(
+            (await service.GetAlertsAsync(null, null, 0, http.RequestAborted)).Deliveries.Select(delivery =>
                 delivery.ToResponse()
             )
         );
 
-    private static async Task<IResult> TestAsync(HttpContext http, AlertService service, IDcronClient client)
+    private static async Task<IResult> SendTestAlertAsync(HttpContext http, AlertService service, IDcronClient client)
     {
         var query = new QueryReader(http.Request, "channel", "job");
         var channel = query.GetText("channel") ?? "";
         var name = query.GetJobId("job");
-        if (query.Refusal is { } refusal)
+        if (query.ValidationError is { } refusal)
             return refusal;
         var job = name is null ? null : await client.FindJobAsync(name.Value, http.RequestAborted);
         if (name is { } missing && job is null)
             return ApiProblem.NotFound(missing);
-        var (tests, why) = await service.TestAsync(channel, job?.Definition, http.RequestAborted);
+        var (tests, why) = await service.SendTestAlertAsync(channel, job?.Definition, http.RequestAborted);
         return why is null
-            ? JsonReply.List(tests.Select(test => test.ToResponse()))
+            ? JsonReply.CreateList(tests.Select(test => test.ToResponse()))
             : new ApiProblem(ProblemKind.ClusterRefused, why);
     }
 }

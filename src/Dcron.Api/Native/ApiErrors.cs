@@ -21,7 +21,7 @@ internal sealed partial class ApiErrors(ILogger<ApiErrors> log)
         }
         catch (Exception e) when (http.RequestAborted.IsCancellationRequested)
         {
-            ClientLeft(http.Request.Method, http.Request.Path, e.Message);
+            LogClientDisconnected(http.Request.Method, http.Request.Path, e.Message);
         }
         catch (RefusalException) when (http.Response.HasStarted)
         {
@@ -30,7 +30,7 @@ internal sealed partial class ApiErrors(ILogger<ApiErrors> log)
         }
         catch (Exception e) when (http.Response.HasStarted)
         {
-            FaultWhileSending(e, http.Request.Method, http.Request.Path);
+            LogErrorWhileSending(e, http.Request.Method, http.Request.Path);
             http.Abort();
         }
         catch (Exception e)
@@ -50,11 +50,11 @@ internal sealed partial class ApiErrors(ILogger<ApiErrors> log)
         {
             StatusCodes.Status404NotFound => new ApiProblem(
                 ProblemKind.PathNotFound,
-                $"Path {Excerpt.Shorten(request.Path)} not found. The API is at /api, the Dkron API at /v1, health checks at /health and metrics at /metrics."
+                $"Path {Excerpt.TruncateForErrorMessage(request.Path)} not found. The API is at /api, the Dkron API at /v1, health checks at /health and metrics at /metrics."
             ),
             StatusCodes.Status405MethodNotAllowed => new ApiProblem(
                 ProblemKind.MethodNotAllowed,
-                $"Method {request.Method} is not allowed for {Excerpt.Shorten(request.Path)}. Allowed methods: {response.Headers.Allow}."
+                $"Method {request.Method} is not allowed for {Excerpt.TruncateForErrorMessage(request.Path)}. Allowed methods: {response.Headers.Allow}."
             ),
             >= 400 and var status => new ApiProblem(
                 ProblemKind.BadRequest with
@@ -90,7 +90,7 @@ internal sealed partial class ApiErrors(ILogger<ApiErrors> log)
                 return new ApiProblem(ProblemKind.BadRequest with { Status = bad.StatusCode }, bad.Message);
             default:
                 var trace = Activity.Current?.TraceId.ToString() ?? http.TraceIdentifier;
-                Fault(e, http.Request.Method, http.Request.Path, trace);
+                LogInternalError(e, http.Request.Method, http.Request.Path, trace);
                 return new ApiProblem(
                     ProblemKind.Internal,
                     $"Internal error in Dcron, not caused by your request. Search the node's log for trace id {trace}.",
@@ -105,19 +105,19 @@ internal sealed partial class ApiErrors(ILogger<ApiErrors> log)
         Level = LogLevel.Error,
         Message = "{Method} {Path} failed with an internal error (trace id {TraceId})"
     )]
-    private partial void Fault(Exception e, string method, string path, string traceId);
+    private partial void LogInternalError(Exception e, string method, string path, string traceId);
 
     [LoggerMessage(
         EventId = 2,
         Level = LogLevel.Error,
         Message = "{Method} {Path} failed with an internal error while sending the response; connection aborted"
     )]
-    private partial void FaultWhileSending(Exception e, string method, string path);
+    private partial void LogErrorWhileSending(Exception e, string method, string path);
 
     [LoggerMessage(
         EventId = 3,
         Level = LogLevel.Debug,
         Message = "{Method} {Path}: the client disconnected before the response ({Reason})"
     )]
-    private partial void ClientLeft(string method, string path, string reason);
+    private partial void LogClientDisconnected(string method, string path, string reason);
 }

@@ -13,11 +13,11 @@ namespace Dcron.Api.Native;
 internal static class AuditApi
 {
     private const string CursorScope = "audit",
-        CsvType = "text/csv";
+        CsvMediaType = "text/csv";
 
-    private static readonly string[] Formats = ["jsonl", "csv"];
+    private static readonly string[] ExportFormats = ["jsonl", "csv"];
 
-    private static readonly Parameter[] Filters =
+    private static readonly Parameter[] FilterParameters =
     [
         Parameter.FreeText("who", "Filter by caller name or token id.", "deploy"),
         Parameter.FreeText(
@@ -31,7 +31,7 @@ internal static class AuditApi
         Parameter.Time("to", "End of the time range, exclusive.", "2026-11-25T00:00:00Z"),
     ];
 
-    private static readonly ApiProblem AuditDisabled = new(
+    private static readonly ApiProblem AuditDisabledProblem = new(
         ProblemKind.ClusterRefused,
         "The audit log is disabled on this node. Start it with dcron.audit.mode = on."
     );
@@ -44,7 +44,7 @@ internal static class AuditApi
                 "listAudit",
                 "Lists audit log entries, newest first. A page may have fewer than `limit` items; continue until `next` is null."
             )
-            .WithParameters([.. Filters, Parameter.Limit, Parameter.Cursor])
+            .WithParameters([.. FilterParameters, Parameter.Limit, Parameter.Cursor])
             .ReturnsList("AuditEntry")
             .ReturnsProblems(ProblemKind.ClusterRefused);
         api.MapGet("/audit:export", ExportAsync)
@@ -54,11 +54,11 @@ internal static class AuditApi
                 "Exports all matching entries, one per line, newest first. The connection is aborted if the store fails midway."
             )
             .WithParameters([
-                .. Filters,
-                Parameter.Choice("format", "The output format. Defaults to `jsonl`.", Formats),
+                .. FilterParameters,
+                Parameter.Choice("format", "The output format. Defaults to `jsonl`.", ExportFormats),
             ])
             .Returns(200, "AuditEntry", type: JobsBulkApi.NdjsonType)
-            .Returns(200, "AuditCsv", type: CsvType)
+            .Returns(200, "AuditCsv", type: CsvMediaType)
             .ReturnsProblems(ProblemKind.ClusterRefused);
         api.MapGet("/jobs/{name}/audit", ListForJobAsync)
             .Needs(Right.See)
@@ -76,7 +76,7 @@ internal static class AuditApi
         var (query, wanted) = ReadFilters(http, "limit", "cursor");
         var position = query.GetCursorPosition(CursorScope);
         var limit = query.GetNumber("limit", Parameter.DefaultLimit, 1, Parameter.MaxLimit);
-        return Validate(query, audit)
+        return ValidateQueryAndAuditEnabled(query, audit)
             ?? ToListResponse(http, await audit.ListAsync(wanted, position, limit, http.RequestAborted));
     }
 
@@ -90,7 +90,7 @@ internal static class AuditApi
         var query = new QueryReader(http.Request, "limit", "cursor");
         var position = query.GetCursorPosition(CursorScope);
         var limit = query.GetNumber("limit", Parameter.DefaultLimit, 1, Parameter.MaxLimit);
-        if ((PathNames.Validate(name, out JobId job) ?? Validate(query, audit)) is { } refusal)
+        if ((PathNames.Validate(name, out JobId job) ?? ValidateQueryAndAuditEnabled(query, audit)) is { } refusal)
             return refusal;
         if (await client.FindJobAsync(job, http.RequestAborted) is null)
             return ApiProblem.NotFound(job);
@@ -100,8 +100,8 @@ internal static class AuditApi
     private static async Task<IResult> ExportAsync(HttpContext http, AuditReader audit)
     {
         var (query, wanted) = ReadFilters(http, "format");
-        var format = query.GetChoice("format", Formats) ?? Formats[0];
-        if (Validate(query, audit) is { } refusal)
+        var format = query.GetChoice("format", ExportFormats) ?? ExportFormats[0];
+        if (ValidateQueryAndAuditEnabled(query, audit) is { } refusal)
             return refusal;
 
         // Read a page first, so that a store outage returns an error instead of an empty file.
@@ -110,7 +110,7 @@ internal static class AuditApi
         var page = await audit.ListAsync(wanted, null, Parameter.MaxLimit, cancel);
         return Results.Stream(
             WriteAsync,
-            csv ? CsvType + "; charset=utf-8" : JobsBulkApi.NdjsonType,
+            csv ? CsvMediaType + "; charset=utf-8" : JobsBulkApi.NdjsonType,
             "audit." + format
         );
 
@@ -133,7 +133,7 @@ internal static class AuditApi
 
     private static (QueryReader Query, AuditQuery Wanted) ReadFilters(HttpContext http, params string[] more)
     {
-        var query = new QueryReader(http.Request, [.. Filters.Select(filter => filter.Name), .. more]);
+        var query = new QueryReader(http.Request, [.. FilterParameters.Select(filter => filter.Name), .. more]);
         var wanted = new AuditQuery
         {
             Who = GetNonEmpty("who"),
@@ -152,13 +152,13 @@ internal static class AuditApi
         string? GetNonEmpty(string name) => query.GetText(name) is { Length: > 0 } text ? text : null;
     }
 
-    private static ApiProblem? Validate(QueryReader query, AuditReader audit) =>
-        query.Refusal ?? (audit.IsEnabled ? null : AuditDisabled);
+    private static ApiProblem? ValidateQueryAndAuditEnabled(QueryReader query, AuditReader audit) =>
+        query.ValidationError ?? (audit.IsEnabled ? null : AuditDisabledProblem);
 
     private static IResult ToListResponse(HttpContext http, Page<AuditEntry> page) =>
-        JsonReply.List(
+        JsonReply.CreateList(
             page.Items.Select(ToResponse),
-            page.Next is null ? null : Cursor.WriteFiltered(http, CursorScope, page.Next)
+            page.Next is null ? null : Cursor.EncodeForFilteredList(http, CursorScope, page.Next)
         );
 
     private static AuditEntryResponse ToResponse(AuditEntry entry) =>

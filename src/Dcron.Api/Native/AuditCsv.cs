@@ -13,7 +13,7 @@ internal static class AuditCsv
         string?[] cells =
         [
             e.Id,
-            Instants.ExactText(e.At),
+            Instants.FormatWithFullPrecision(e.At),
             e.Who.Name,
             e.Who.Kind,
             e.Who.TokenId,

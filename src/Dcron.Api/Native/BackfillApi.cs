@@ -52,13 +52,13 @@ internal static class BackfillApi
         if (PathNames.Validate(http, name, out var job) is { } refusal)
             return refusal;
         using var body = await JsonBody.ReadAsync(http.Request);
-        if (body.Refusal is { } badBody)
+        if (body.Error is { } badBody)
             return badBody;
         var request = BackfillRequest.Read(body.Root);
         if (request.Problems.Count > 0)
             return ApiProblem.InvalidDocument(request.Problems);
 
-        var plan = await backfills.BeginAsync(
+        var plan = await backfills.PlanAndStartAsync(
             job,
             request.From,
             request.To,
@@ -78,14 +78,14 @@ internal static class BackfillApi
         var view = await client.FindJobAsync(job, http.RequestAborted);
         if (view is null)
             return ApiProblem.NotFound(job);
-        return view.Backfill is { } backfill ? JsonReply.Create(backfill.ToResponse()) : BackfillNotFound(job);
+        return view.Backfill is { } backfill ? JsonReply.Create(backfill.ToResponse()) : CreateNotFoundProblem(job);
     }
 
     private static async Task<IResult> CancelAsync(HttpContext http, string name, IDcronClient client)
     {
         if (PathNames.Validate(http, name, out var job) is { } refusal)
             return refusal;
-        if (await TextMembers.ReadAsync(http.Request) is { Refusal: { } badBody })
+        if (await StringFieldsBody.ReadAsync(http.Request) is { Error: { } badBody })
             return badBody;
         var reply = await client.SendAsync(new JobCommand.CancelBackfill(job), http.RequestAborted);
         return reply is JobReply.Accepted
@@ -102,8 +102,8 @@ internal static class BackfillApi
     ) =>
         await client.FindJobAsync(job, http.RequestAborted) is { Backfill: { } backfill }
             ? JsonReply.Create(backfill.ToResponse(plan), status)
-            : BackfillNotFound(job);
+            : CreateNotFoundProblem(job);
 
-    private static ApiProblem BackfillNotFound(JobId job) =>
+    private static ApiProblem CreateNotFoundProblem(JobId job) =>
         new(ProblemKind.BackfillNotFound, $"No backfill found for job '{job}'.");
 }

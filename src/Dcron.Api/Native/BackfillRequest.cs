@@ -20,7 +20,7 @@ internal sealed record BackfillRequest(
         var to = ReadTime(body, "to");
         if (body.Problems.Count == 0 && from > to)
             body.AddProblem("from", "must not be after 'to'");
-        var maxParallel = body.ReadInteger("maxParallel", 1, Backfill.ParallelLimit, 1) ?? 1;
+        var maxParallel = body.ReadInteger("maxParallel", 1, Backfill.MaxParallelExecutions, 1) ?? 1;
         var dryRun = body.ReadRaw("dryRun")?.ValueKind;
         if (dryRun is not (null or JsonValueKind.True or JsonValueKind.False))
             body.AddProblem("dryRun", "must be true or false", "true");

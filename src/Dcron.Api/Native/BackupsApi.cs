@@ -8,7 +8,7 @@ namespace Dcron.Api.Native;
 
 internal static class BackupsApi
 {
-    private const long MaxBytes = 1L << 30;
+    private const long MaxRestoreBodyBytes = 1L << 30;
 
     public static void Map(IEndpointRouteBuilder api)
     {
@@ -48,17 +48,17 @@ internal static class BackupsApi
 
     private static async Task<IResult> CreateAsync(HttpContext http, BackupService backups) =>
         QueryReader.ValidateNoParameters(http.Request)
-        ?? Results.Json(await backups.CreateAsync(http.RequestAborted), BackupFile.Json, JsonReply.ContentType);
+        ?? Results.Json(await backups.CreateAsync(http.RequestAborted), BackupFile.JsonOptions, JsonReply.ContentType);
 
     private static async Task<IResult> RestoreAsync(HttpContext http, BackupService backups)
     {
         var query = new QueryReader(http.Request, "catchUp", "paused", "dryRun");
         var cancel = http.RequestAborted;
         var request = new RestoreRequest(query.GetFlag("catchUp"), query.GetFlag("paused"), query.GetFlag("dryRun"));
-        if ((query.Refusal ?? JsonBody.ValidateContentType(http.Request, or: null)) is { } refusal)
+        if ((query.ValidationError ?? JsonBody.ValidateContentType(http.Request, or: null)) is { } refusal)
             return refusal;
         if (http.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } size)
-            size.MaxRequestBodySize = MaxBytes;
+            size.MaxRequestBodySize = MaxRestoreBodyBytes;
         var (counts, notes) = await backups.RestoreAsync(http.Request.Body, request, cancel);
         var contents = new BackupContentsResponse(
             counts.Jobs,

@@ -11,7 +11,7 @@ namespace Dcron.Api.Native;
 /// <summary>Serves an SVG status badge for the jobs with a label. It reveals no job names.</summary>
 internal static class BadgeApi
 {
-    private const string Svg = "image/svg+xml";
+    private const string SvgMediaType = "image/svg+xml";
     private const string Grey = "#57617a",
         Amber = "#a04a00",
         Red = "#c81e1e";
@@ -21,16 +21,16 @@ internal static class BadgeApi
         api.MapGet("/badge", ShowAsync)
             .Needs(Right.See)
             .Describe("showBadge", "Returns a status badge that shows how many jobs are failing.")
-            .WithParameters(RunReportApi.Label)
-            .Returns(200, "Badge", type: Svg);
+            .WithParameters(RunReportApi.LabelParameter)
+            .Returns(200, "Badge", type: SvgMediaType);
         api.MapGet("/badge:public", ShowPublicAsync)
             .WithoutAuthentication()
             .Describe(
                 "showPublicBadge",
                 "Returns the status badge without authentication, for labels in `dcron.http.public-badges`. Any other badge reads \"not public\"."
             )
-            .WithParameters(RunReportApi.Label)
-            .Returns(200, "Badge", type: Svg);
+            .WithParameters(RunReportApi.LabelParameter)
+            .Returns(200, "Badge", type: SvgMediaType);
     }
 
     private static async Task<IResult> ShowAsync(
@@ -42,12 +42,18 @@ internal static class BadgeApi
     {
         var query = new QueryReader(http.Request, "label");
         var label = RunReportApi.ReadLabel(query);
-        if (query.Refusal is { } refusal)
+        if (query.ValidationError is { } refusal)
             return refusal;
-        return await DrawStatusAsync(label, access.Demand(Right.See), sights, reader, http.RequestAborted);
+        return await RenderStatusBadgeAsync(
+            label,
+            access.RequirePermission(Right.See),
+            sights,
+            reader,
+            http.RequestAborted
+        );
     }
 
-    private static async Task<IResult> DrawStatusAsync(
+    private static async Task<IResult> RenderStatusBadgeAsync(
         JobLabel? label,
         Caller caller,
         CallerViews sights,
@@ -61,25 +67,31 @@ internal static class BadgeApi
         {
             var isUnresponsive = findings.Any(one => one.Code == "no-response");
             return isUnresponsive
-                ? Draw(label, "no scheduler", Amber)
-                : Draw(label, first.Check == "work" ? "stalled" : "unhealthy", Red);
+                ? RenderSvg(label, "no scheduler", Amber)
+                : RenderSvg(label, first.CheckName == "work" ? "stalled" : "unhealthy", Red);
         }
 
-        var jobs = (await view.Jobs.FreshAsync(cancel)).Jobs.Where(job => label?.IsSetOn(job.Definition) != false);
-        var health = JobsHealth.Evaluate(jobs, await view.Warner.ReadBlockersAsync(cancel));
+        var jobs = (await view.Jobs.GetWithLocalChangesAsync(cancel)).Jobs.Where(job =>
+            label?.IsSetOn(job.Definition) != false
+        );
+        var health = JobsHealth.Evaluate(jobs, await view.WarningProvider.ReadBlockersAsync(cancel));
         return health switch
         {
-            { Failing: [{ IsUnreported: true }, ..] } => Draw(
+            { FailingJobs: [{ IsOutcomeUnreported: true }, ..] } => RenderSvg(
                 label,
-                $"{health.Failing.Length:N0} of {health.Total:N0} unreported",
+                $"{health.FailingJobs.Length:N0} of {health.TotalCount:N0} unreported",
                 Amber
             ),
-            { Failing.Length: > 0 and var failing } => Draw(label, $"{failing:N0} of {health.Total:N0} failing", Red),
-            _ when !findings.IsEmpty => Draw(label, "degraded", Amber),
-            { Healthy: 0 } => Draw(label, health.Total == 0 ? "no jobs" : "paused", Grey),
-            _ => Draw(
+            { FailingJobs.Length: > 0 and var failing } => RenderSvg(
                 label,
-                $"{health.Healthy:N0} ok" + (health.Paused > 0 ? $", {health.Paused:N0} paused" : ""),
+                $"{failing:N0} of {health.TotalCount:N0} failing",
+                Red
+            ),
+            _ when !findings.IsEmpty => RenderSvg(label, "degraded", Amber),
+            { HealthyCount: 0 } => RenderSvg(label, health.TotalCount == 0 ? "no jobs" : "paused", Grey),
+            _ => RenderSvg(
+                label,
+                $"{health.HealthyCount:N0} ok" + (health.PausedCount > 0 ? $", {health.PausedCount:N0} paused" : ""),
                 "#167a3b"
             ),
         };
@@ -95,11 +107,11 @@ internal static class BadgeApi
     {
         var query = new QueryReader(http.Request, "label");
         var label = RunReportApi.ReadLabel(query);
-        if (query.Refusal is { } refusal)
+        if (query.ValidationError is { } refusal)
             return refusal;
         if (label is not { } asked || !settings.PublicBadges.Contains(asked.ToString()))
-            return Draw(null, "not public", Grey);
-        return await DrawStatusAsync(
+            return RenderSvg(null, "not public", Grey);
+        return await RenderStatusBadgeAsync(
             label,
             Caller.Anonymous with
             {
@@ -112,10 +124,10 @@ internal static class BadgeApi
         );
     }
 
-    private static IResult Draw(JobLabel? label, string state, string colour)
+    private static IResult RenderSvg(JobLabel? label, string state, string colour)
     {
-        var name = XmlText.ReplaceInvalid(
-            Excerpt.Shorten(OutputLines.StripControlSequences(label?.ToString() ?? "jobs"))
+        var name = XmlText.ReplaceInvalidCharacters(
+            Excerpt.TruncateForErrorMessage(OutputLines.StripControlSequences(label?.ToString() ?? "jobs"))
         );
         var left = EstimateWidth(name);
         var right = EstimateWidth(state);
@@ -130,7 +142,7 @@ internal static class BadgeApi
             <text x="7" y="14" textLength="{left - 14}">{text}</text><text x="{left + 7}" y="14" textLength="{right
                 - 14}">{state}</text></g></svg>
             """,
-            Svg
+            SvgMediaType
         );
     }
 

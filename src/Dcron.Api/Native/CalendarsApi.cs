@@ -87,7 +87,7 @@ internal static class CalendarsApi
     {
         if (QueryReader.ValidateNoParameters(http.Request) is { } refusal)
             return refusal;
-        return JsonReply.List(
+        return JsonReply.CreateList(
             (await client.ListCalendarsAsync(http.RequestAborted)).Select(calendar => calendar.ToResponse())
         );
     }
@@ -97,7 +97,7 @@ internal static class CalendarsApi
         if (ValidateRequest(http, name, out var calendar) is { } refusal)
             return refusal;
         using var body = await JsonBody.ReadAsync(http.Request);
-        if (body.Refusal is { } badBody)
+        if (body.Error is { } badBody)
             return badBody;
         if (!CalendarDocument.TryRead(body.Root, calendar, out var definition, out var problems))
             return ApiProblem.InvalidDocument(problems);
@@ -118,7 +118,7 @@ internal static class CalendarsApi
     {
         if (ValidateRequest(http, name, out var calendar) is { } refusal)
             return refusal;
-        if (await TextMembers.ReadAsync(http.Request) is { Refusal: { } badBody })
+        if (await StringFieldsBody.ReadAsync(http.Request) is { Error: { } badBody })
             return badBody;
 
         var reply = await client.SendAsync(new CalendarCommand.Delete(calendar), http.RequestAborted);
@@ -134,11 +134,11 @@ internal static class CalendarsApi
         TimeProvider clock
     )
     {
-        if (!CalendarId.TryOf(name, out var calendar))
+        if (!CalendarId.TryParse(name, out var calendar))
             return ApiProblem.InvalidCalendarName(name);
         var query = new QueryReader(http.Request, "years");
         var years = query.GetNumber("years", CalendarImport.DefaultYears, 1, CalendarImport.MaxYears);
-        if (query.Refusal is { } refusal)
+        if (query.ValidationError is { } refusal)
             return refusal;
         var (file, badBody) = await ReadIcalAsync(http.Request);
         if (badBody is not null)
@@ -151,7 +151,7 @@ internal static class CalendarsApi
             client,
             calendar,
             reply,
-            new ImportedDates(read.Dates.Count, from, to, read.Timed, read.Cancelled)
+            new ImportedDates(read.Dates.Count, from, to, read.TimedEventCount, read.CancelledEventCount)
         );
     }
 
@@ -162,17 +162,17 @@ internal static class CalendarsApi
         TimeProvider clock
     )
     {
-        if (!CalendarId.TryOf(name, out var calendar))
+        if (!CalendarId.TryParse(name, out var calendar))
             return ApiProblem.InvalidCalendarName(name);
         var query = new QueryReader(http.Request, "from", "to", "timezone");
         var from = query.GetTime("from") ?? clock.GetUtcNow();
         var to = query.GetTime("to") ?? from.AddYears(1);
         var zone = query.GetText("timezone");
-        if (query.Refusal is null && to < from)
+        if (query.ValidationError is null && to < from)
             query.AddError("to", "must not be before 'from', which defaults to now");
-        if (query.Refusal is null && to - from > CalendarPreview.MaxRange)
+        if (query.ValidationError is null && to - from > CalendarPreview.MaxRange)
             query.AddError("to", $"must not be more than {CalendarPreview.MaxRange.TotalDays:0} days after 'from'");
-        if (query.Refusal is { } refusal)
+        if (query.ValidationError is { } refusal)
             return refusal;
 
         if (await client.FindCalendarAsync(calendar, http.RequestAborted) is not { } found)
@@ -180,11 +180,11 @@ internal static class CalendarsApi
         if (CalendarPreview.Create(found, zone, from, to, out var problem) is { } preview)
             return JsonReply.Create(preview.ToResponse());
         query.AddError(problem!.Field, problem.Message, problem.Example);
-        return query.Refusal!;
+        return query.ValidationError!;
     }
 
     private static ApiProblem? ValidateRequest(HttpContext http, string name, out CalendarId calendar) =>
-        CalendarId.TryOf(name, out calendar)
+        CalendarId.TryParse(name, out calendar)
             ? QueryReader.ValidateNoParameters(http.Request)
             : ApiProblem.InvalidCalendarName(name);
 
@@ -249,7 +249,7 @@ internal static class CalendarsApi
             );
         return
             request.ContentLength > CalendarImport.MaxBytes || await JsonBody.ReadBytesAsync(request) is not { } bytes
-            ? ([], JsonBody.TooLarge())
+            ? ([], JsonBody.CreateTooLargeProblem())
             : (bytes, null);
     }
 }

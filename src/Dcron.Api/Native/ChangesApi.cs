@@ -9,7 +9,7 @@ namespace Dcron.Api.Native;
 /// <summary>Endpoints that preview, apply and undo changes.</summary>
 internal static class ChangesApi
 {
-    private static readonly Parameter DryRun = Parameter.Flag(
+    private static readonly Parameter DryRunParameter = Parameter.Flag(
         "dryRun",
         "Preview the effect on the next 24 hours without changing anything."
     );
@@ -26,7 +26,7 @@ internal static class ChangesApi
                 check `state` and `refused`.
                 """
             )
-            .WithParameters(DryRun)
+            .WithParameters(DryRunParameter)
             .WithBody("ChangeRequest")
             .Returns(200, "Forecast", "With `dryRun`.")
             .Returns(201, "MadeChange")
@@ -55,7 +55,7 @@ internal static class ChangesApi
                 is the caller's newest change that is not fully undone.
                 """
             )
-            .WithParameters(DryRun)
+            .WithParameters(DryRunParameter)
             .Returns(200, "Forecast", "With `dryRun`.")
             .Returns(201, "MadeChange")
             .ReturnsProblems(ProblemKind.ChangeNotFound, ProblemKind.Refused);
@@ -63,7 +63,7 @@ internal static class ChangesApi
 
     private static async Task<IResult> ListAsync(HttpContext http, UndoService undo) =>
         QueryReader.ValidateNoParameters(http.Request)
-        ?? JsonReply.List(
+        ?? JsonReply.CreateList(
             (await undo.ListAsync(ChangeHistory.MaxChanges, http.RequestAborted)).Select(change => change.ToResponse())
         );
 
@@ -72,17 +72,20 @@ internal static class ChangesApi
         var query = new QueryReader(http.Request, "dryRun");
         var cancel = http.RequestAborted;
         var dryRun = query.GetFlag("dryRun");
-        if (query.Refusal is { } refusal)
+        if (query.ValidationError is { } refusal)
             return refusal;
         using var body = await JsonBody.ReadAsync(http.Request);
-        if (body.Refusal is { } badBody)
+        if (body.Error is { } badBody)
             return badBody;
         if (!ChangeRequest.TryRead(body.Root, clock.GetUtcNow(), out var request, out var problems))
             return ApiProblem.InvalidDocument(problems);
 
         var (proposal, spread) = await service.ProposeAsync(request, cancel);
         if (!dryRun)
-            return await RespondWhenCompleteAsync(service.Start(proposal, request.By, request.Fingerprint), cancel);
+            return await RespondWhenCompleteAsync(
+                service.Start(proposal, request.RequestedBy, request.ExpectedFingerprint),
+                cancel
+            );
         var (foreseen, impacts) = await service.PreviewAsync(proposal, cancel);
         return JsonReply.Create(ChangeResponses.ToForecast(foreseen, impacts, spread, undoes: null));
     }
@@ -91,9 +94,9 @@ internal static class ChangesApi
     {
         var query = new QueryReader(http.Request, "dryRun");
         var dryRun = query.GetFlag("dryRun");
-        if (query.Refusal is { } refusal)
+        if (query.ValidationError is { } refusal)
             return refusal;
-        if (await TextMembers.ReadAsync(http.Request) is { Refusal: { } badBody })
+        if (await StringFieldsBody.ReadAsync(http.Request) is { Error: { } badBody })
             return badBody;
         var cancel = http.RequestAborted;
         if (!dryRun)

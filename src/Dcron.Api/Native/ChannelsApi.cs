@@ -49,19 +49,19 @@ internal static class ChannelsApi
 
     private static async Task<IResult> ListAsync(HttpContext http, ChannelService service) =>
         QueryReader.ValidateNoParameters(http.Request)
-        ?? JsonReply.List((await service.ListAsync(http.RequestAborted)).Select(ToResponse));
+        ?? JsonReply.CreateList((await service.ListAsync(http.RequestAborted)).Select(ToResponse));
 
     private static async Task<IResult> ShowAsync(HttpContext http, string name, ChannelService service) =>
         ValidateRequest(http, name) is { } refusal
             ? refusal
-            : JsonReply.Create(ToResponse(await service.ShowAsync(name, http.RequestAborted)));
+            : JsonReply.Create(ToResponse(await service.GetAsync(name, http.RequestAborted)));
 
     private static async Task<IResult> PutAsync(HttpContext http, string name, ChannelService service)
     {
         if (ValidateRequest(http, name) is { } refusal)
             return refusal;
         using var body = await JsonBody.ReadAsync(http.Request);
-        if (body.Refusal is { } badBody)
+        if (body.Error is { } badBody)
             return badBody;
         var values = ChannelDocument.Read(body.Root, out var problems);
         if (problems.Count > 0)
@@ -71,7 +71,11 @@ internal static class ChannelsApi
         var created = saved.Change == JobChange.Created;
         if (created)
             http.Response.Headers.Location = $"{http.Request.PathBase}/api/channels/{name}";
-        var response = new ChannelSavedResponse(saved.Change.ToApiName(), ToResponse(saved.Channel), saved.Unreached);
+        var response = new ChannelSavedResponse(
+            saved.Change.ToApiName(),
+            ToResponse(saved.Channel),
+            saved.UnconfirmedNodes
+        );
         return JsonReply.Create(response, created ? StatusCodes.Status201Created : StatusCodes.Status200OK);
     }
 
@@ -79,7 +83,7 @@ internal static class ChannelsApi
     {
         if (ValidateRequest(http, name) is { } refusal)
             return refusal;
-        if (await TextMembers.ReadAsync(http.Request) is { Refusal: { } badBody })
+        if (await StringFieldsBody.ReadAsync(http.Request) is { Error: { } badBody })
             return badBody;
         return JsonReply.Create(
             new JobDeletedResponse(name, await service.DeleteAsync(name, http.RequestAborted), Warnings: [])
@@ -93,7 +97,7 @@ internal static class ChannelsApi
 
     private static ChannelResponse ToResponse(ChannelInfo info)
     {
-        var managed = info.Managed;
+        var managed = info.ManagedDefinition;
         var source = managed is null ? "file" : "managed";
         var status = info.Status.ToString().ToLowerInvariant();
         return new(
@@ -102,12 +106,12 @@ internal static class ChannelsApi
             source,
             status,
             info.Problem,
-            info.Receives,
+            info.SubscriptionSummary,
             managed is null ? null : ChannelDocument.Write(managed.Settings),
             managed?.Credentials ?? [],
             managed?.UpdatedAt,
             managed?.UpdatedBy ?? "",
-            info.Latest?.ToResponse()
+            info.LatestDelivery?.ToResponse()
         );
     }
 }

@@ -32,21 +32,21 @@ internal static class ClusterApi
     {
         if (QueryReader.ValidateNoParameters(http.Request) is { } refusal)
             return refusal;
-        if (await TextMembers.ReadAsync(http.Request) is { Refusal: { } badBody })
+        if (await StringFieldsBody.ReadAsync(http.Request) is { Error: { } badBody })
             return badBody;
         var reset = await service.ResetClockAsync(
-            (await jobs.LatestAsync(http.RequestAborted)).Jobs,
+            (await jobs.GetSyncedWithSchedulerAsync(http.RequestAborted)).Jobs,
             http.RequestAborted
         );
-        return JsonReply.Create(new ClockResetResponse(reset.Names()));
+        return JsonReply.Create(new ClockResetResponse(reset.ToNameArray()));
     }
 
     private static async Task<IResult> ShowAsync(HttpContext http, IDcronClient client, IJobProjection jobs)
     {
         if (QueryReader.ValidateNoParameters(http.Request) is { } refusal)
             return refusal;
-        var cluster = await client.ShowClusterAsync(http.RequestAborted);
-        var seen = await client.CompareMembersAsync(http.RequestAborted);
+        var cluster = await client.GetClusterStatusAsync(http.RequestAborted);
+        var seen = await client.GetMembershipViewsAsync(http.RequestAborted);
         return JsonReply.Create(cluster.ToResponse(seen, jobs.Current.AwaitedNodes));
     }
 }

@@ -44,17 +44,17 @@ internal static class DeletedJobsApi
         var query = new QueryReader(http.Request, "limit", "cursor");
         var limit = query.GetNumber("limit", Parameter.DefaultLimit, 1, Parameter.MaxLimit);
         var position = query.GetCursorPosition(CursorScope);
-        if (query.Refusal is { } refusal)
+        if (query.ValidationError is { } refusal)
             return refusal;
 
-        var page = await client.ListDeletedAsync(
-            position is null ? null : JobId.Of(position),
+        var page = await client.ListDeletedJobsAsync(
+            position is null ? null : JobId.Parse(position),
             limit,
             http.RequestAborted
         );
-        return JsonReply.List(
+        return JsonReply.CreateList(
             page.Items.Select(job => job.ToResponse()),
-            page.Next is null ? null : Cursor.Write(CursorScope, page.Next)
+            page.Next is null ? null : Cursor.Encode(CursorScope, page.Next)
         );
     }
 
@@ -68,7 +68,7 @@ internal static class DeletedJobsApi
     {
         if (PathNames.Validate(http, name, out var job) is { } refusal)
             return refusal;
-        if (await TextMembers.ReadAsync(http.Request) is { Refusal: { } badBody })
+        if (await StringFieldsBody.ReadAsync(http.Request) is { Error: { } badBody })
             return badBody;
 
         return await jobs.RestoreAsync(job, http.RequestAborted) switch

@@ -18,7 +18,7 @@ internal static class DrainsApi
     {
         var query = new QueryReader(http.Request, "wait");
         var wait = query.GetDurationUpTo("wait", MaxWait);
-        if (query.Refusal is { } refusal)
+        if (query.ValidationError is { } refusal)
             return refusal;
         var (note, _) = await NoteBody.ReadAsync(http.Request, "reason", "by");
 
@@ -39,7 +39,7 @@ internal static class DrainsApi
                 left?.Queued,
                 left?.Armed,
                 left is { IsEmpty: true },
-                tied?.Names()
+                tied?.ToNameArray()
             )
         );
     }
@@ -48,7 +48,7 @@ internal static class DrainsApi
     {
         if (QueryReader.ValidateNoParameters(http.Request) is { } refusal)
             return refusal;
-        if (await TextMembers.ReadAsync(http.Request) is { Refusal: { } badBody })
+        if (await StringFieldsBody.ReadAsync(http.Request) is { Error: { } badBody })
             return badBody;
         var answer = await nodes.UndrainAsync(name, http.RequestAborted);
         return JsonReply.Create(new NodeUndrainedResponse(name, answer.Change.ToApiName()));

@@ -6,17 +6,17 @@ namespace Dcron.Api.Native;
 /// <summary>Streams server-sent events to one client until it disconnects or the node stops. Resumes after
 /// <c>Last-Event-ID</c> if the later events are still buffered; otherwise a <c>missed</c> event tells the client to
 /// reload.</summary>
-/// <param name="visible">Null if the client may see all jobs.</param>
+/// <param name="visibilityFilter">Null if the client may see all jobs.</param>
 internal sealed class EventStream(
-    UpdateRing ring,
+    UpdateRing updateBuffer,
     TimeProvider clock,
     EventFilter filter,
-    VisibleUpdates? visible,
-    CancellationToken stopping
+    VisibleUpdates? visibilityFilter,
+    CancellationToken shutdownToken
 ) : IResult
 {
     /// <summary>Keep-alive lines stop clients and proxies from closing an idle stream.</summary>
-    public static readonly TimeSpan Heartbeat = TimeSpan.FromSeconds(15);
+    public static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(15);
 
     // Updates arrive in bursts. Batching them saves packets.
     private static readonly TimeSpan BatchDelay = TimeSpan.FromMilliseconds(20);
@@ -25,15 +25,15 @@ internal sealed class EventStream(
 
     public async Task ExecuteAsync(HttpContext httpContext)
     {
-        using var ended = CancellationTokenSource.CreateLinkedTokenSource(httpContext.RequestAborted, stopping);
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(httpContext.RequestAborted, shutdownToken);
         var response = httpContext.Response;
         response.ContentType = "text/event-stream";
         response.Headers["X-Accel-Buffering"] = "no"; // Disables nginx buffering.
         try
         {
             var (position, missed) = GetStartPosition(httpContext.Request);
-            await WriteAsync(response, "retry: 1000\n: events of dcron\n\n", ended.Token);
-            await SendAsync(response, position, missed, ended.Token);
+            await WriteAndFlushAsync(response, "retry: 1000\n: events of dcron\n\n", ended.Token);
+            await SendEventsAsync(response, position, missed, ended.Token);
         }
         catch (OperationCanceledException) when (ended.IsCancellationRequested)
         {
@@ -45,41 +45,47 @@ internal sealed class EventStream(
     {
         var last = request.Headers["Last-Event-ID"].ToString();
         if (last.Length == 0)
-            return (ring.LastNumber, false);
-        return EventPosition.Read(ring.Generation, last) is { } number && number <= ring.LastNumber
+            return (updateBuffer.LastSequenceNumber, false);
+        return
+            EventPosition.ParseOrNull(updateBuffer.Generation, last) is { } number
+            && number <= updateBuffer.LastSequenceNumber
             ? (number, false)
-            : (ring.LastNumber, true);
+            : (updateBuffer.LastSequenceNumber, true);
     }
 
-    private async Task SendAsync(HttpResponse response, long place, bool missed, CancellationToken ended)
+    private async Task SendEventsAsync(HttpResponse response, long place, bool missed, CancellationToken ended)
     {
         var lastWrite = clock.GetTimestamp();
         while (true)
         {
-            var found = ring.ReadAfter(place, MaxBatchSize, out var gap, out var changed);
+            var found = updateBuffer.ReadAfter(place, MaxBatchSize, out var gap, out var changed);
             if (found.Count > 0)
                 place = found[^1].Number;
             if (
-                FormatEvents(visible is null ? found : await visible.FilterAsync(found, ended), place, missed || gap) is
+                FormatEvents(
+                    visibilityFilter is null ? found : await visibilityFilter.FilterAsync(found, ended),
+                    place,
+                    missed || gap
+                ) is
                 { Length: > 0 } text
             )
             {
-                await WriteAsync(response, text, ended);
+                await WriteAndFlushAsync(response, text, ended);
                 lastWrite = clock.GetTimestamp();
             }
 
             missed = false;
-            if (found.Count == MaxBatchSize && clock.GetElapsedTime(lastWrite) < Heartbeat)
+            if (found.Count == MaxBatchSize && clock.GetElapsedTime(lastWrite) < HeartbeatInterval)
                 continue;
             // Filtered-out events do not postpone the heartbeat, because this client never receives them.
-            var untilHeartbeat = Heartbeat - clock.GetElapsedTime(lastWrite);
+            var untilHeartbeat = HeartbeatInterval - clock.GetElapsedTime(lastWrite);
             if (untilHeartbeat > TimeSpan.Zero && await WaitForUpdateAsync(changed, untilHeartbeat, ended))
             {
                 await Task.Delay(BatchDelay, clock, ended);
                 continue;
             }
 
-            await WriteAsync(response, ": still here\n\n", ended);
+            await WriteAndFlushAsync(response, ": still here\n\n", ended);
             lastWrite = clock.GetTimestamp();
         }
     }
@@ -103,16 +109,16 @@ internal sealed class EventStream(
         var text = new StringBuilder();
         if (missed)
             text.Append("event: missed\nid: ")
-                .Append(EventPosition.Write(ring.Generation, found.Count > 0 ? found[0].Number - 1 : place))
+                .Append(EventPosition.Format(updateBuffer.Generation, found.Count > 0 ? found[0].Number - 1 : place))
                 .Append("\ndata: {\"type\":\"missed\"}\n\n");
         foreach (var one in found)
         {
             if (!filter.Matches(one))
                 continue;
             text.Append("event: ")
-                .Append(UpdateJson.TypeOf(one.Update))
+                .Append(UpdateJson.GetEventTypeName(one.Update))
                 .Append("\nid: ")
-                .Append(EventPosition.Write(ring.Generation, one.Number))
+                .Append(EventPosition.Format(updateBuffer.Generation, one.Number))
                 .Append("\ndata: ")
                 .Append(one.Json)
                 .Append("\n\n");
@@ -121,7 +127,7 @@ internal sealed class EventStream(
         return text.ToString();
     }
 
-    private static async Task WriteAsync(HttpResponse response, string text, CancellationToken ended)
+    private static async Task WriteAndFlushAsync(HttpResponse response, string text, CancellationToken ended)
     {
         await response.WriteAsync(text, ended);
         await response.Body.FlushAsync(ended);

@@ -10,7 +10,7 @@ namespace Dcron.Api.Native;
 internal static class EventsApi
 {
     public static void Map(IEndpointRouteBuilder api) =>
-        api.MapGet("/events", Watch)
+        api.MapGet("/events", OpenEventStream)
             .DisableRateLimiting()
             .Needs(Right.See)
             .Describe(
@@ -20,7 +20,7 @@ internal static class EventsApi
             .WithParameters(
                 Parameter.FreeText(
                     "type",
-                    $"Comma-separated event types: {string.Join(", ", UpdateJson.Types)}.",
+                    $"Comma-separated event types: {string.Join(", ", UpdateJson.EventTypeNames)}.",
                     "attempt-finished,node-gone"
                 ),
                 Parameter.FreeText("job", "Filter by job.", "backup"),
@@ -28,7 +28,7 @@ internal static class EventsApi
             )
             .Returns(200, "EventStream", type: "text/event-stream");
 
-    private static IResult Watch(
+    private static IResult OpenEventStream(
         HttpContext http,
         CallerContext access,
         UpdateRing ring,
@@ -37,31 +37,31 @@ internal static class EventsApi
     )
     {
         var query = new QueryReader(http.Request, "type", "job");
-        var types = ReadTypes(query);
-        var job = ReadJob(query);
-        if (query.Refusal is { } refusal)
+        var types = ReadEventTypeFilter(query);
+        var job = ReadJobFilter(query);
+        if (query.ValidationError is { } refusal)
             return refusal;
-        var visible = access.Demand(Right.See).IsLimitedToLabels
+        var visible = access.RequirePermission(Right.See).IsLimitedToLabels
             ? ActivatorUtilities.CreateInstance<VisibleUpdates>(http.RequestServices)
             : null;
         return new EventStream(ring, clock, new EventFilter(types, job), visible, lifetime.ApplicationStopping);
     }
 
-    private static IReadOnlyCollection<string>? ReadTypes(QueryReader query)
+    private static IReadOnlyCollection<string>? ReadEventTypeFilter(QueryReader query)
     {
         if (query.GetText("type") is not { } text)
             return null;
         var types = text.Split(',', StringSplitOptions.TrimEntries);
         foreach (var type in types)
         {
-            if (UpdateJson.Types.Contains(type))
+            if (UpdateJson.EventTypeNames.Contains(type))
                 continue;
-            var remedy = NearestWord.Find(type, UpdateJson.Types) is { } near
+            var remedy = NearestWord.Find(type, UpdateJson.EventTypeNames) is { } near
                 ? $"did you mean '{near}'?"
-                : "valid types: " + string.Join(", ", UpdateJson.Types);
+                : "valid types: " + string.Join(", ", UpdateJson.EventTypeNames);
             query.AddError(
                 "type",
-                $"must be a comma-separated list of event types, not '{Excerpt.Shorten(type)}'; {remedy}",
+                $"must be a comma-separated list of event types, not '{Excerpt.TruncateForErrorMessage(type)}'; {remedy}",
                 "attempt-started,attempt-finished"
             );
         }
@@ -69,11 +69,11 @@ internal static class EventsApi
         return types;
     }
 
-    private static JobId? ReadJob(QueryReader query)
+    private static JobId? ReadJobFilter(QueryReader query)
     {
         if (query.GetText("job") is not { } text)
             return null;
-        if (JobId.TryOf(text, out var job))
+        if (JobId.TryParse(text, out var job))
             return job;
         query.AddError("job", "must be " + JobId.WhyInvalid(text), "nightly-backup");
         return null;
@@ -84,18 +84,18 @@ internal static class EventsApi
 internal sealed record EventFilter(IReadOnlyCollection<string>? Types, JobId? Job)
 {
     public bool Matches(NumberedUpdate one) =>
-        (Types is null || Types.Contains(UpdateJson.TypeOf(one.Update)))
-        && (Job is null || UpdateJson.JobOf(one.Update) == Job);
+        (Types is null || Types.Contains(UpdateJson.GetEventTypeName(one.Update)))
+        && (Job is null || UpdateJson.GetJobId(one.Update) == Job);
 }
 
 /// <summary>A position in the event stream, sent as <c>id:</c> and returned in <c>Last-Event-ID</c>.</summary>
 internal static class EventPosition
 {
-    public static string Write(string generation, long number) =>
+    public static string Format(string generation, long number) =>
         string.Create(CultureInfo.InvariantCulture, $"{generation}-{number}");
 
     /// <summary>Returns null if the id is malformed or came from another process.</summary>
-    public static long? Read(string generation, string text) =>
+    public static long? ParseOrNull(string generation, string text) =>
         text.Length > generation.Length + 1
         && text.StartsWith(generation, StringComparison.Ordinal)
         && text[generation.Length] == '-'

@@ -8,10 +8,10 @@ namespace Dcron.Api.Native;
 /// <summary>Endpoints for executions and the outcome of each due time.</summary>
 internal static class ExecutionsApi
 {
-    private static readonly TimeSpan DefaultWindow = TimeSpan.FromHours(24);
+    private static readonly TimeSpan DefaultTimeRange = TimeSpan.FromHours(24);
 
     // Short enough that a job due every second stays under the limit of due times.
-    private static readonly TimeSpan FallbackWindow = TimeSpan.FromHours(2);
+    private static readonly TimeSpan FallbackTimeRange = TimeSpan.FromHours(2);
 
     internal static readonly string RangeTooLongMessage =
         $"the time range is too long for one response (at most {Accounting.MaxEntries} due times, fewer if each ran on many nodes); request a shorter range";
@@ -30,7 +30,7 @@ internal static class ExecutionsApi
             .WithParameters(Parameter.Limit, Parameter.Cursor)
             .ReturnsList("Execution")
             .ReturnsProblems(ProblemKind.JobNotFound);
-        api.MapGet("/jobs/{name}/accounting", ListAccountingAsync)
+        api.MapGet("/jobs/{name}/accounting", ListDueTimeOutcomesAsync)
             .Needs(Right.See)
             .Describe(
                 "accountForJob",
@@ -51,7 +51,7 @@ internal static class ExecutionsApi
             )
             .ReturnsList("AccountingEntry")
             .ReturnsProblems(ProblemKind.JobNotFound);
-        api.MapGet("/jobs/{name}/why", WhyApi.ShowAsync)
+        api.MapGet("/jobs/{name}/why", WhyApi.ExplainRunsAsync)
             .Needs(Right.See)
             .Describe(
                 "explainJob",
@@ -110,7 +110,7 @@ internal static class ExecutionsApi
             .Returns(200, "OutputEvents", type: "text/event-stream")
             .ReturnsProblems(ProblemKind.ExecutionNotFound, ProblemKind.AttemptNotFound);
         OutputDeletionApi.Map(api);
-        api.MapPost("/executions/{id}/mark-succeeded", RunsApi.MarkAsync)
+        api.MapPost("/executions/{id}/mark-succeeded", RunsApi.MarkSucceededAsync)
             .Needs(Right.Operate)
             .Describe(
                 "markSucceeded",
@@ -147,15 +147,15 @@ internal static class ExecutionsApi
         var query = new QueryReader(http.Request, "limit", "cursor");
         var limit = query.GetNumber("limit", Parameter.DefaultLimit, 1, Parameter.MaxLimit);
         var position = query.GetCursorPosition(list);
-        if (query.Refusal is { } refusal)
+        if (query.ValidationError is { } refusal)
             return refusal;
 
         var page = await client.ListExecutionsAsync(job, position, limit, http.RequestAborted);
         // A deleted job's history stays readable, so return 404 only if there is no history either.
         if (page.Items.IsEmpty && position is null && await client.FindJobAsync(job, http.RequestAborted) is null)
             return ApiProblem.NotFound(job);
-        var next = page.Next is null ? null : Cursor.WriteFiltered(http, list, page.Next);
-        return JsonReply.List(page.Items.Select(execution => execution.ToResponse(withOutput: false)), next);
+        var next = page.Next is null ? null : Cursor.EncodeForFilteredList(http, list, page.Next);
+        return JsonReply.CreateList(page.Items.Select(execution => execution.ToResponse(withOutput: false)), next);
     }
 
     private static async Task<IResult> ShowAsync(HttpContext http, string id, IDcronClient client)
@@ -168,7 +168,7 @@ internal static class ExecutionsApi
         return view is null ? ApiProblem.NotFound(execution) : JsonReply.Create(view.ToResponse(withOutput: true));
     }
 
-    private static async Task<IResult> ListAccountingAsync(
+    private static async Task<IResult> ListDueTimeOutcomesAsync(
         HttpContext http,
         string name,
         IDcronClient client,
@@ -180,17 +180,19 @@ internal static class ExecutionsApi
         var query = new QueryReader(http.Request, "from", "to");
         var to = query.GetTime("to") ?? clock.GetUtcNow();
         var requestedFrom = query.GetTime("from");
-        if (query.Refusal is null && requestedFrom > to)
+        if (query.ValidationError is null && requestedFrom > to)
             query.AddError("from", "must not be after 'to', which defaults to now");
-        if (query.Refusal is { } refusal)
+        if (query.ValidationError is { } refusal)
             return refusal;
 
-        DateTimeOffset[] rangeStarts = requestedFrom is { } given ? [given] : [to - DefaultWindow, to - FallbackWindow];
+        DateTimeOffset[] rangeStarts = requestedFrom is { } given
+            ? [given]
+            : [to - DefaultTimeRange, to - FallbackTimeRange];
         foreach (var from in rangeStarts)
         {
             try
             {
-                return await ListAccountingInRangeAsync(http, client, job, from, to);
+                return await ListOutcomesInRangeAsync(http, client, job, from, to);
             }
             catch (TooManyDueTimesException)
             {
@@ -199,10 +201,10 @@ internal static class ExecutionsApi
         }
 
         query.AddError("from", RangeTooLongMessage);
-        return query.Refusal!;
+        return query.ValidationError!;
     }
 
-    private static async Task<IResult> ListAccountingInRangeAsync(
+    private static async Task<IResult> ListOutcomesInRangeAsync(
         HttpContext http,
         IDcronClient client,
         JobId job,
@@ -213,7 +215,7 @@ internal static class ExecutionsApi
         // 'from' is inclusive in the API, but exclusive in the client method.
         var entries = await client.ListDueTimeOutcomesAsync(job, from.AddTicks(-1), to, http.RequestAborted);
         return entries is { } found
-            ? JsonReply.List(found.Select(entry => entry.ToResponse()))
+            ? JsonReply.CreateList(found.Select(entry => entry.ToResponse()))
             : ApiProblem.NotFound(job);
     }
 }

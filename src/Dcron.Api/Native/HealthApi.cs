@@ -11,7 +11,7 @@ namespace Dcron.Api.Native;
 /// <summary>Endpoints for health findings, and the liveness and readiness probes.</summary>
 internal static class HealthApi
 {
-    private static readonly string[] Methods = [HttpMethods.Get, HttpMethods.Head];
+    private static readonly string[] ProbeHttpMethods = [HttpMethods.Get, HttpMethods.Head];
 
     public static void Map(IEndpointRouteBuilder app)
     {
@@ -22,11 +22,11 @@ internal static class HealthApi
                 "Returns the findings of all health checks. It responds even if no scheduler does."
             )
             .Returns(200, "Findings");
-        app.MapMethods("/health/live", Methods, CheckLiveness)
+        app.MapMethods("/health/live", ProbeHttpMethods, CheckLiveness)
             .WithoutAuthentication()
             .Describe("showLive", "Liveness probe. Succeeds as long as the process responds.")
             .Returns(200, "Health");
-        app.MapMethods("/health/ready", Methods, CheckReadinessAsync)
+        app.MapMethods("/health/ready", ProbeHttpMethods, CheckReadinessAsync)
             .WithoutAuthentication()
             .Describe(
                 "showReady",
@@ -42,13 +42,18 @@ internal static class HealthApi
     private static async Task<IResult> ListFindingsAsync(HttpContext http, HealthReader health, CallerContext access) =>
         QueryReader.ValidateNoParameters(http.Request) is { } refusal
             ? refusal
-            : JsonReply.Create((await health.ReadAsync(access.Demand(Right.See), http.RequestAborted)).ToResponse());
+            : JsonReply.Create(
+                (await health.ReadAsync(access.RequirePermission(Right.See), http.RequestAborted)).ToResponse()
+            );
 
-    private static JsonReply CheckLiveness() => JsonReply.Create(new HealthReport([]).ToReadiness(hasDetails: false));
+    private static JsonReply CheckLiveness() =>
+        JsonReply.Create(new HealthReport([]).ToReadinessResponse(hasDetails: false));
 
     private static async Task<IResult> CheckReadinessAsync(HttpContext http, HealthReader health)
     {
-        var ready = (await health.ProbeAsync(http.RequestAborted)).ToReadiness(await IsAuthenticatedAsync(http));
+        var ready = (await health.ProbeAsync(http.RequestAborted)).ToReadinessResponse(
+            await IsAuthenticatedAsync(http)
+        );
         return JsonReply.Create(
             ready,
             ready.Status == "ok" ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable
@@ -59,7 +64,9 @@ internal static class HealthApi
     {
         try
         {
-            return (await http.RequestServices.GetRequiredService<RequestAuthentication>().IdentifyAsync(http))?.Caller
+            return (
+                await http.RequestServices.GetRequiredService<RequestAuthentication>().IdentifyCallerAsync(http)
+            )?.Caller
                 is not null;
         }
         catch (SchedulerUnavailableException)

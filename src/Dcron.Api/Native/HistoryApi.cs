@@ -11,11 +11,14 @@ internal static class HistoryApi
 {
     private const string CursorScope = "executions";
 
-    private static readonly TimeSpan Day = TimeSpan.FromDays(1);
-    private static readonly TimeSpan DefaultStep = TimeSpan.FromMinutes(15);
-    private static readonly TimeSpan MaxStep = TimeSpan.FromDays(366);
-    private static readonly string[] States = ["open", "ended"];
-    private static readonly string[] Triggers = [.. Enum.GetValues<Trigger>().Select(ExecutionResponses.ToApiName)];
+    private static readonly TimeSpan DefaultTimelineRange = TimeSpan.FromDays(1);
+    private static readonly TimeSpan DefaultTimelineStep = TimeSpan.FromMinutes(15);
+    private static readonly TimeSpan MaxTimelineStep = TimeSpan.FromDays(366);
+    private static readonly string[] StateFilterValues = ["open", "ended"];
+    private static readonly string[] TriggerFilterValues =
+    [
+        .. Enum.GetValues<Trigger>().Select(ExecutionResponses.ToApiName),
+    ];
 
     public static void Map(IEndpointRouteBuilder api)
     {
@@ -32,12 +35,12 @@ internal static class HistoryApi
                 Parameter.Choice(
                     "state",
                     "`open`: only armed, running or waiting executions. `ended`: only finished executions in the history.",
-                    States
+                    StateFilterValues
                 ),
                 Parameter.MultipleChoice("outcome", "Filter by outcome. Can be repeated.", Enum.GetNames<Outcome>()),
                 Parameter.FreeText("job", "Filter by job.", "backup"),
                 Parameter.FreeText("node", "Only executions with an attempt on this node.", "a"),
-                Parameter.Choice("trigger", "Filter by trigger.", Triggers),
+                Parameter.Choice("trigger", "Filter by trigger.", TriggerFilterValues),
                 Parameter.Time(
                     "from",
                     "Earliest due time, inclusive. A backfilled execution has its original due time.",
@@ -89,13 +92,13 @@ internal static class HistoryApi
             Job = query.GetJobId("job"),
             Node = query.GetText("node"),
             Outcomes = [.. query.GetChoices("outcome", Enum.GetNames<Outcome>()).Select(Enum.Parse<Outcome>)],
-            Trigger = query.GetChoice("trigger", Triggers) is { } word
+            Trigger = query.GetChoice("trigger", TriggerFilterValues) is { } word
                 ? Enum.GetValues<Trigger>().First(t => ExecutionResponses.ToApiName(t) == word)
                 : null,
             From = query.GetTime("from"),
             To = query.GetTime("to"),
         };
-        var state = query.GetChoice("state", States);
+        var state = query.GetChoice("state", StateFilterValues);
         if (wanted.From > wanted.To)
             query.AddError("from", "must not be after 'to'");
         if (state == "open" && !wanted.Outcomes.IsEmpty)
@@ -104,7 +107,7 @@ internal static class HistoryApi
         // Lists of only finished executions get their own scope: other cursors are invalid there.
         var list = state == "ended" || !wanted.Outcomes.IsEmpty ? "ended " + CursorScope : CursorScope;
         var position = query.GetCursorPosition(list);
-        if (query.Refusal is { } refusal)
+        if (query.ValidationError is { } refusal)
             return refusal;
 
         var page = await executions.ReadAsync(
@@ -115,53 +118,61 @@ internal static class HistoryApi
             limit,
             http.RequestAborted
         );
-        var next = page.Next is null ? null : Cursor.WriteFiltered(http, list, page.Next);
-        return JsonReply.List(page.Items.Select(execution => execution.ToResponse(withOutput: false)), next);
+        var next = page.Next is null ? null : Cursor.EncodeForFilteredList(http, list, page.Next);
+        return JsonReply.CreateList(page.Items.Select(execution => execution.ToResponse(withOutput: false)), next);
     }
 
     private static async Task<IResult> ShowTimelineAsync(HttpContext http, Timeline timeline, TimeProvider clock)
     {
         var query = new QueryReader(http.Request, "from", "to", "step", "job");
-        var step = query.GetDuration("step", DefaultStep, TimeSpan.FromSeconds(1));
-        if (step > MaxStep)
-            query.AddError("step", $"must be at most {DurationText.Format(MaxStep)}", "1d");
+        var step = query.GetDuration("step", DefaultTimelineStep, TimeSpan.FromSeconds(1));
+        if (step > MaxTimelineStep)
+            query.AddError("step", $"must be at most {DurationText.Format(MaxTimelineStep)}", "1d");
         // Align to whole steps, so that a slightly later request gets the same buckets.
-        var from = query.GetTime("from") ?? Floor(query.GetTime("to") - Day ?? clock.GetUtcNow() - (Day / 2), step);
-        var to = query.GetTime("to") ?? from + Day;
+        var from = query.GetTime("from")
+            ?? RoundDownToStep(
+                query.GetTime("to") - DefaultTimelineRange ?? clock.GetUtcNow() - (DefaultTimelineRange / 2),
+                step
+            );
+        var to = query.GetTime("to") ?? from + DefaultTimelineRange;
         var job = query.GetJobId("job");
-        from = Floor(from, TimeSpan.FromSeconds(1));
-        if (query.Refusal is null && from >= to)
+        from = RoundDownToStep(from, TimeSpan.FromSeconds(1));
+        if (query.ValidationError is null && from >= to)
             query.AddError("from", "must be before 'to'");
-        else if (query.Refusal is null && (to - from).Ticks > step.Ticks * HistoryChart.MaxSteps)
+        else if (query.ValidationError is null && (to - from).Ticks > step.Ticks * HistoryChart.MaxSteps)
             query.AddError(
                 "step",
                 $"gives more than {HistoryChart.MaxSteps} steps between 'from' and 'to'; use a longer step or a shorter range",
                 "1h"
             );
-        if (query.Refusal is { } refusal)
+        if (query.ValidationError is { } refusal)
             return refusal;
 
         var view = await timeline.ReadAsync(from, to, step, job, http.RequestAborted);
-        return JsonReply.Streamed(
+        return JsonReply.CreateStreamed(
             new TimelineResponse(
-                DurationText.Format(view.Step),
-                view.JobsLeftOut,
+                DurationText.Format(view.StepDuration),
+                view.OmittedJobCount,
                 [.. view.Steps.Select(ToResponse)],
                 Next: null
             )
         );
     }
 
-    private static DateTimeOffset Floor(DateTimeOffset instant, TimeSpan step) =>
+    private static DateTimeOffset RoundDownToStep(DateTimeOffset instant, TimeSpan step) =>
         instant.AddTicks(-(instant.UtcTicks % step.Ticks));
 
     private static TimelineBucket ToResponse(TimelineStep step) =>
         new(
             step.From,
-            step.Past.Outcomes.ToDictionary(count => count.Key.ToString(), count => count.Value),
-            step.Past.Lateness is { } late
-                ? new StartDelays(late.Median.InMilliseconds(), late.P99.InMilliseconds(), late.Worst.InMilliseconds())
+            step.PastExecutions.Outcomes.ToDictionary(count => count.Key.ToString(), count => count.Value),
+            step.PastExecutions.Lateness is { } late
+                ? new StartDelays(
+                    late.Median.FormatMilliseconds(),
+                    late.P99.FormatMilliseconds(),
+                    late.Worst.FormatMilliseconds()
+                )
                 : null,
-            step.Planned
+            step.FutureDueTimeCount
         );
 }

@@ -11,7 +11,7 @@ internal static class JobListApi
 {
     private const string CursorScope = "jobs";
 
-    private static readonly string[] Sorts =
+    private static readonly string[] SortOptions =
     [
         .. Enum.GetNames<JobSort>().Select(s => s.ToLowerInvariant()).SelectMany(s => new[] { s, "-" + s }),
     ];
@@ -24,7 +24,7 @@ internal static class JobListApi
             "backup"
         ),
         Parameter.FreeText("label", "Filter by label, as `name=value`.", "team=payroll"),
-        Parameter.Choice("state", "Filter by state.", JobView.States),
+        Parameter.Choice("state", "Filter by state.", JobView.StateNames),
         Parameter.Choice("outcome", "Filter by the outcome of the latest execution.", Enum.GetNames<Outcome>()),
         Parameter.FreeText("node", "Only jobs with an attempt armed or running on this node.", "a"),
         Parameter.Flag(
@@ -35,7 +35,7 @@ internal static class JobListApi
             "sort",
             "`next` sorts by next due time, `last` by when the latest execution finished, and `state` puts jobs that need attention first. "
                 + "Prefix with `-` to reverse the order. Jobs without such a time always come last.",
-            Sorts
+            SortOptions
         ),
         Parameter.Limit,
         Parameter.Cursor,
@@ -67,29 +67,29 @@ internal static class JobListApi
         var list = wanted is { Sort: JobSort.Name, Descending: false }
             ? CursorScope
             : $"{CursorScope} {wanted.Sort} {wanted.Descending}";
-        var after = query.GetCursorPosition(list) is { } place ? ParsePosition(place) : null;
-        if (query.Refusal is { } refusal)
+        var after = query.GetCursorPosition(list) is { } place ? ParseCursorPosition(place) : null;
+        if (query.ValidationError is { } refusal)
             return refusal;
 
         var jobs = await JobReads.ReadAllAsync(http, projection, clock);
         if (onlyBlocked && await warner.ReadBlockersAsync(http.RequestAborted) is var blockers)
-            wanted = wanted with { Where = job => blockers.Find(job) is not null };
-        var found = jobs.Select(wanted, after, limit);
-        var next = found.Next is { } rest
-            ? Cursor.Write(list, string.Create(CultureInfo.InvariantCulture, $"{rest.Key} {rest.Job}"))
+            wanted = wanted with { ExtraFilter = job => blockers.FindBlockingProblem(job) is not null };
+        var found = jobs.SelectPage(wanted, after, limit);
+        var next = found.NextCursor is { } rest
+            ? Cursor.Encode(list, string.Create(CultureInfo.InvariantCulture, $"{rest.SortKey} {rest.Job}"))
             : null;
-        var warnings = await warner.CreateStoredJobCheckAsync(http.RequestAborted);
+        var warnings = await warner.CreateJobWarningCheckAsync(http.RequestAborted);
         var items = found.Items.Select(job => job.ToResponse(warnings(job)));
-        return JsonReply.Streamed(new JobListResponse(found.Total, [.. items], next));
+        return JsonReply.CreateStreamed(new JobListResponse(found.Total, [.. items], next));
     }
 
     private static JobQuery ReadJobQuery(QueryReader query)
     {
-        var sort = query.GetChoice("sort", Sorts) ?? Sorts[0];
+        var sort = query.GetChoice("sort", SortOptions) ?? SortOptions[0];
         return new JobQuery(
             query.GetText("q"),
             ReadLabel(query),
-            query.GetChoice("state", JobView.States),
+            query.GetChoice("state", JobView.StateNames),
             query.GetChoice("outcome", Enum.GetNames<Outcome>()),
             query.GetText("node"),
             Enum.Parse<JobSort>(sort.TrimStart('-'), ignoreCase: true),
@@ -103,13 +103,13 @@ internal static class JobListApi
             return null;
         if (JobLabel.TryParse(text, out var label))
             return label;
-        query.AddError("label", $"must be name=value, not '{Excerpt.Shorten(text)}'", "team=payroll");
+        query.AddError("label", $"must be name=value, not '{Excerpt.TruncateForErrorMessage(text)}'", "team=payroll");
         return null;
     }
 
     // The cursor's checksum has been verified, so the position needs no validation.
-    private static JobPlace? ParsePosition(string place) =>
+    private static JobListCursor? ParseCursorPosition(string place) =>
         place.Split(' ') is [var key, var job]
-            ? new JobPlace(long.Parse(key, CultureInfo.InvariantCulture), JobId.Of(job))
+            ? new JobListCursor(long.Parse(key, CultureInfo.InvariantCulture), JobId.Parse(job))
             : null;
 }

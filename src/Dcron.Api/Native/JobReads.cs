@@ -17,7 +17,7 @@ internal static class JobReads
     /// started.</exception>
     public static async Task<JobReadModel> ReadAllAsync(HttpContext http, IJobProjection projection, TimeProvider clock)
     {
-        var readModel = await projection.FreshAsync(http.RequestAborted);
+        var readModel = await projection.GetWithLocalChangesAsync(http.RequestAborted);
         if (readModel.StaleSince is { } since)
             SetStaleHeader(http, clock.GetUtcNow() - since);
         return readModel;

@@ -35,7 +35,7 @@ internal static class JobsApi
                 An identical definition changes nothing: the revision stays the same and armed attempts are unaffected. A paused job stays paused.
                 """
             )
-            .WithParameters(Preconditions.IfMatch, Preconditions.IfNoneMatch)
+            .WithParameters(Preconditions.IfMatchParameter, Preconditions.IfNoneMatchParameter)
             .WithBody("JobDocument")
             .Returns(200, "Job")
             .Returns(201, "Job", "The job was created.")
@@ -49,7 +49,7 @@ internal static class JobsApi
                 the job comes from this node's read model, and `X-Dcron-Stale-Seconds` gives the age of the data.
                 """
             )
-            .WithParameters(Preconditions.IfNoneMatchForGet)
+            .WithParameters(Preconditions.IfNoneMatchGetParameter)
             .Returns(200, "Job")
             .ReturnsNoBody(304, "The definition matches `If-None-Match`.")
             .ReturnsProblems(ProblemKind.JobNotFound);
@@ -59,7 +59,7 @@ internal static class JobsApi
                 "deleteJob",
                 "Moves the job to the trash (`jobs:deleted`). Running executions continue, and its history is kept until it is trimmed."
             )
-            .WithParameters(Preconditions.IfMatch)
+            .WithParameters(Preconditions.IfMatchParameter)
             .Returns(200, "JobDeleted")
             .ReturnsProblems(ProblemKind.JobNotFound, ProblemKind.PreconditionFailed);
         api.MapPost("/jobs/{name}/run", RunsApi.RunAsync)
@@ -71,7 +71,7 @@ internal static class JobsApi
                 new run, so after a 503 or no response, check the job's executions before retrying.
                 """
             )
-            .WithParameters(RunsApi.IdempotencyKey)
+            .WithParameters(RunsApi.IdempotencyKeyParameter)
             .WithOptionalBody("RunRequest")
             .Returns(202, "RunStarted")
             .ReturnsProblems(ProblemKind.JobNotFound, ProblemKind.Refused);
@@ -104,15 +104,15 @@ internal static class JobsApi
     {
         if (PathNames.Validate(http, name, out var job) is { } refusal)
             return refusal;
-        if (Preconditions.Validate(http.Request, out var conditions) is { } badTag)
+        if (Preconditions.ReadFromHeaders(http.Request, out var conditions) is { } badTag)
             return badTag;
         using var body = await JsonBody.ReadAsync(http.Request);
-        if (body.Refusal is { } badBody)
+        if (body.Error is { } badBody)
             return badBody;
         if (!JobDocument.TryRead(body.Root, job, out var definition, out var problems))
             return ApiProblem.InvalidDocument(problems);
 
-        var reply = await conditions.SendAsync(
+        var reply = await conditions.SendConditionalCommandAsync(
             client,
             job,
             expected => new JobCommand.Put(definition) { Expected = expected },
@@ -132,9 +132,9 @@ internal static class JobsApi
     {
         if (PathNames.Validate(http, name, out var job) is { } refusal)
             return refusal;
-        if (Preconditions.Validate(http.Request, out var conditions) is { } badTag)
+        if (Preconditions.ReadFromHeaders(http.Request, out var conditions) is { } badTag)
             return badTag;
-        conditions = conditions with { Match = null };
+        conditions = conditions with { IfMatchTags = null };
         var (view, exact) = await JobReads.ReadOneAsync(http, job, client, projection, clock);
         if (view is null)
             return ApiProblem.NotFound(job);
@@ -149,14 +149,14 @@ internal static class JobsApi
     {
         if (PathNames.Validate(http, name, out var job) is { } refusal)
             return refusal;
-        if (Preconditions.Validate(http.Request, out var conditions) is { } badTag)
+        if (Preconditions.ReadFromHeaders(http.Request, out var conditions) is { } badTag)
             return badTag;
-        if (await TextMembers.ReadAsync(http.Request) is { Refusal: { } badBody })
+        if (await StringFieldsBody.ReadAsync(http.Request) is { Error: { } badBody })
             return badBody;
 
         // Read the dependent jobs first: they cannot be looked up after the deletion.
         var dependents = (await client.FindJobAsync(job, http.RequestAborted))?.Dependents ?? [];
-        var reply = await conditions.SendAsync(
+        var reply = await conditions.SendConditionalCommandAsync(
             client,
             job,
             expected => new JobCommand.Delete(job) { Expected = expected },
@@ -176,7 +176,7 @@ internal static class JobsApi
             return refusal;
         var (note, _) = await NoteBody.ReadAsync(http.Request, "reason", "by", "until");
         var reply = await client.SendAsync(
-            new JobCommand.Pause(job, note.Reason) { By = note.By, Until = note.Until },
+            new JobCommand.Pause(job, note.Reason) { By = note.Author, Until = note.PauseExpiresAt },
             http.RequestAborted
         );
         return await RespondWithJobAsync(http, client, warner, job, reply);
@@ -186,7 +186,7 @@ internal static class JobsApi
     {
         if (PathNames.Validate(http, name, out var job) is { } refusal)
             return refusal;
-        if (await TextMembers.ReadAsync(http.Request) is { Refusal: { } badBody })
+        if (await StringFieldsBody.ReadAsync(http.Request) is { Error: { } badBody })
             return badBody;
 
         var reply = await client.SendAsync(new JobCommand.Resume(job), http.RequestAborted);

@@ -8,7 +8,7 @@ namespace Dcron.Api.Native;
 /// <summary>Endpoints for node removal and scheduler handover. Unsafe requests require <c>force</c>.</summary>
 internal static class MembershipApi
 {
-    private static readonly Parameter Force = Parameter.Flag(
+    private static readonly Parameter ForceParameter = Parameter.Flag(
         "force",
         "Override the safety check that would reject the request."
     );
@@ -25,11 +25,11 @@ internal static class MembershipApi
                 unreachable node.
                 """
             )
-            .WithParameters(Force)
+            .WithParameters(ForceParameter)
             .WithBody("LeaveRequest")
             .Returns(202, "NodesNamed")
             .ReturnsProblems(ProblemKind.NodeNotFound, ProblemKind.ClusterRefused);
-        api.MapPost("/cluster/down", DownAsync)
+        api.MapPost("/cluster/down", DownNamedNodeAsync)
             .Needs(Right.Administer)
             .Describe(
                 "downNode",
@@ -45,7 +45,7 @@ internal static class MembershipApi
                 side of a network partition.
                 """
             )
-            .WithParameters(Force)
+            .WithParameters(ForceParameter)
             .WithBody("DownRequest")
             .Returns(200, "NodesNamed")
             .ReturnsProblems(ProblemKind.NodeNotFound, ProblemKind.ClusterRefused);
@@ -55,11 +55,11 @@ internal static class MembershipApi
                 "downUnreachableNodes",
                 "Marks all unreachable nodes as down immediately. The same safety checks apply as for a single node."
             )
-            .WithParameters(Force)
+            .WithParameters(ForceParameter)
             .WithOptionalBody("OperationReason")
             .Returns(200, "NodesNamed")
             .ReturnsProblems(ProblemKind.ClusterRefused);
-        api.MapPost("/cluster/handover", HandOverAsync)
+        api.MapPost("/cluster/handover", HandOverSchedulerAsync)
             .Needs(Right.Administer)
             .Describe(
                 "handOverScheduler",
@@ -71,7 +71,7 @@ internal static class MembershipApi
                 is up, or while the node is running jobs.
                 """
             )
-            .WithParameters(Force)
+            .WithParameters(ForceParameter)
             .WithOptionalBody("OperationReason")
             .Returns(202, "HandedOver")
             .ReturnsProblems(ProblemKind.NodeNotFound, ProblemKind.ClusterRefused);
@@ -79,26 +79,27 @@ internal static class MembershipApi
 
     private static async Task<IResult> LeaveAsync(HttpContext http, NodeService nodes)
     {
-        var (node, note, force) = await ReadAsync(http, "node");
+        var (node, note, force) = await ReadOperationRequestAsync(http, "node");
         await nodes.LeaveAsync(node!, note, force, http.RequestAborted);
         return JsonReply.Create(new NodesNamedResponse([node!]), StatusCodes.Status202Accepted);
     }
 
-    private static Task<IResult> DownAsync(HttpContext http, NodeService nodes) => DownNodesAsync(http, nodes, "node");
+    private static Task<IResult> DownNamedNodeAsync(HttpContext http, NodeService nodes) =>
+        DownNodesAsync(http, nodes, "node");
 
     private static Task<IResult> DownUnreachableAsync(HttpContext http, NodeService nodes) =>
         DownNodesAsync(http, nodes);
 
     private static async Task<IResult> DownNodesAsync(HttpContext http, NodeService nodes, params string[] fields)
     {
-        var (node, note, force) = await ReadAsync(http, fields);
-        var downed = await nodes.DownAsync(node, note, force, http.RequestAborted);
+        var (node, note, force) = await ReadOperationRequestAsync(http, fields);
+        var downed = await nodes.MarkDownAsync(node, note, force, http.RequestAborted);
         return JsonReply.Create(new NodesNamedResponse([.. downed]));
     }
 
-    private static async Task<IResult> HandOverAsync(HttpContext http, NodeService nodes)
+    private static async Task<IResult> HandOverSchedulerAsync(HttpContext http, NodeService nodes)
     {
-        var (_, note, force) = await ReadAsync(http);
+        var (_, note, force) = await ReadOperationRequestAsync(http);
         var cluster = await nodes.HandOverAsync(note, force, http.RequestAborted);
         return JsonReply.Create(
             new HandedOverResponse(cluster.SchedulerNode, cluster.Term),
@@ -107,18 +108,18 @@ internal static class MembershipApi
     }
 
     /// <param name="fields">Either <c>node</c>, which is then required, or empty.</param>
-    private static async Task<(string? Node, OperatorNote Note, bool Force)> ReadAsync(
+    private static async Task<(string? Node, OperatorNote Note, bool Force)> ReadOperationRequestAsync(
         HttpContext http,
         params string[] fields
     )
     {
         var query = new QueryReader(http.Request, "force");
         var force = query.GetFlag("force");
-        if (query.Refusal is { } refusal)
-            throw new RefusalException(refusal.Kind, refusal.Detail) { Fields = refusal.Fields };
+        if (query.ValidationError is { } refusal)
+            throw new RefusalException(refusal.Kind, refusal.Detail) { FieldErrors = refusal.FieldErrors };
         var (note, body) = await NoteBody.ReadAsync(http.Request, [.. fields, "reason", "by"]);
         if (fields.Length > 0 && body["node"] is null)
-            throw RefusalException.Invalid(
+            throw RefusalException.ValidationFailed(
                 new Problem("node", "is missing; specify a node name from GET /api/nodes", "worker-3")
             );
         return (body["node"], note, force);

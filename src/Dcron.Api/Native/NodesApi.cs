@@ -11,7 +11,7 @@ namespace Dcron.Api.Native;
 /// <summary>Endpoints for nodes, as this node sees them. Reads need no active scheduler.</summary>
 internal static class NodesApi
 {
-    private static readonly Parameter[] Filters =
+    private static readonly Parameter[] FilterParameters =
     [
         Parameter.FreeText(
             "q",
@@ -39,17 +39,17 @@ internal static class NodesApi
                 "listNodes",
                 "Lists the nodes by name, as seen by the responding node. Works without an active scheduler."
             )
-            .WithParameters(Filters)
+            .WithParameters(FilterParameters)
             .ReturnsList("Node");
-        api.MapGet("/node-groups", GroupAsync)
+        api.MapGet("/node-groups", GroupByTagAsync)
             .Needs(Right.See)
             .Describe("groupNodes", "Returns node totals grouped by the value of a tag.")
             .WithParameters([
                 Parameter.FreeText("by", "The tag to group by.", "dc") with
                 {
-                    Required = true,
+                    IsRequired = true,
                 },
-                .. Filters,
+                .. FilterParameters,
             ])
             .ReturnsList("NodeGroup");
         api.MapGet("/nodes/{name}", ShowAsync)
@@ -86,22 +86,22 @@ internal static class NodesApi
     {
         var query = new QueryReader(http.Request, repeatable: ["tag"], "q", "role", "status");
         var wanted = ReadNodeQuery(query, http.Request);
-        if (query.Refusal is { } refusal)
+        if (query.ValidationError is { } refusal)
             return refusal;
-        return JsonReply.List(
-            wanted.Select(await client.ListNodesAsync(http.RequestAborted)).Select(node => node.ToResponse())
+        return JsonReply.CreateList(
+            wanted.Filter(await client.ListNodesAsync(http.RequestAborted)).Select(node => node.ToResponse())
         );
     }
 
-    private static async Task<IResult> GroupAsync(HttpContext http, IDcronClient client)
+    private static async Task<IResult> GroupByTagAsync(HttpContext http, IDcronClient client)
     {
         var query = new QueryReader(http.Request, repeatable: ["tag"], "q", "role", "status", "by");
         var wanted = ReadNodeQuery(query, http.Request);
         var by = query.GetRequiredText("by", "dc");
-        if (query.Refusal is { } refusal)
+        if (query.ValidationError is { } refusal)
             return refusal;
-        var found = wanted.Select(await client.ListNodesAsync(http.RequestAborted));
-        return JsonReply.List(NodeGroup.GroupByTag(by, found).Select(group => group.ToResponse()));
+        var found = wanted.Filter(await client.ListNodesAsync(http.RequestAborted));
+        return JsonReply.CreateList(NodeGroup.GroupByTag(by, found).Select(group => group.ToResponse()));
     }
 
     private static NodeQuery ReadNodeQuery(QueryReader query, HttpRequest request) =>
@@ -121,8 +121,8 @@ internal static class NodesApi
     {
         if (QueryReader.ValidateNoParameters(http.Request) is { } refusal)
             return refusal;
-        var node = (await client.ListNodesAsync(http.RequestAborted)).GetByName(name, jobs);
-        var attempts = await client.ShowAttemptsAsync(name, http.RequestAborted);
+        var node = (await client.ListNodesAsync(http.RequestAborted)).GetNodeByName(name, jobs);
+        var attempts = await client.GetNodeAttemptsAsync(name, http.RequestAborted);
         return JsonReply.Create(node.ToResponse(attempts));
     }
 }

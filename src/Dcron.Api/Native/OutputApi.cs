@@ -26,7 +26,7 @@ internal static class OutputApi
         var node = query.GetText("node");
         var number = query.GetText("attempt") is null ? (int?)null : query.GetNumber("attempt", 1, 1, int.MaxValue);
         var offset = ReadOffset(http.Request, query);
-        if (query.Refusal is { } refusal)
+        if (query.ValidationError is { } refusal)
             return refusal;
 
         var ended = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted, lifetime.ApplicationStopping);
@@ -42,7 +42,7 @@ internal static class OutputApi
         if (found is not { } view)
             return ApiProblem.NotFound(execution);
         if (FindAttempt(view, node, number) is not { Id: var attempt })
-            return AttemptNotFound(view, node, number);
+            return CreateAttemptNotFoundProblem(view, node, number);
         var parts = follow
             ? client.FollowOutputAsync(attempt, offset, ended.Token)
             : client.ReadOutputAsync(attempt, offset, ended.Token);
@@ -57,7 +57,7 @@ internal static class OutputApi
             (node is null || a.Id.Node == node) && (number is null || a.Id.Number == number)
         );
         return matching
-            .OrderBy(a => a.StartedAt ?? a.StartAt ?? DateTimeOffset.MaxValue)
+            .OrderBy(a => a.StartedAt ?? a.PlannedStartAt ?? DateTimeOffset.MaxValue)
             .ThenBy(a => a.Id.Number)
             .LastOrDefault();
     }
@@ -74,11 +74,15 @@ internal static class OutputApi
             return 0;
         if (long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var offset))
             return offset;
-        query.AddError("offset", $"must be a whole number of bytes, not '{Excerpt.Shorten(text)}'", "4096");
+        query.AddError(
+            "offset",
+            $"must be a whole number of bytes, not '{Excerpt.TruncateForErrorMessage(text)}'",
+            "4096"
+        );
         return 0;
     }
 
-    private static ApiProblem AttemptNotFound(ExecutionView execution, string? node, int? number)
+    private static ApiProblem CreateAttemptNotFoundProblem(ExecutionView execution, string? node, int? number)
     {
         var attempts = execution
             .Attempts.Where(a => a.Id.Node.Length > 0)
@@ -86,7 +90,7 @@ internal static class OutputApi
             .ToList();
         var wanted =
             (number is null ? "attempt" : $"attempt {number}")
-            + (node is null ? "" : $" on node '{Excerpt.Shorten(node)}'");
+            + (node is null ? "" : $" on node '{Excerpt.TruncateForErrorMessage(node)}'");
         var available =
             attempts.Count > 0 ? $"its attempts are {string.Join(", ", attempts)}"
             : execution.Outcome is null ? "it has no attempts yet"

@@ -46,11 +46,14 @@ internal static class OutputDeletionApi
     {
         if (QueryReader.ValidateNoParameters(http.Request) is { } refusal)
             return refusal;
-        if (await TextMembers.ReadAsync(http.Request) is { Refusal: { } badBody })
+        if (await StringFieldsBody.ReadAsync(http.Request) is { Error: { } badBody })
             return badBody;
         return await client.DeleteOutputAsync(job, execution, http.RequestAborted) is { } deleted
             ? JsonReply.Create(
-                new OutputDeletedResponse(deleted.Executions, [.. deleted.Running.Select(id => id.ToString())])
+                new OutputDeletedResponse(
+                    deleted.ExecutionCount,
+                    [.. deleted.StillRunningExecutions.Select(id => id.ToString())]
+                )
             )
             : null;
     }

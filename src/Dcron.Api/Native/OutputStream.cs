@@ -10,14 +10,14 @@ namespace Dcron.Api.Native;
 /// </summary>
 internal sealed class OutputStream(
     AttemptId attempt,
-    IAsyncEnumerable<OutputPart> parts,
+    IAsyncEnumerable<OutputPart> outputParts,
     TimeProvider clock,
-    CancellationToken ended
+    CancellationToken cancellationToken
 ) : IResult
 {
     private const string EventStreamType = "text/event-stream";
 
-    private static readonly TimeSpan Heartbeat = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(15);
 
     public async Task ExecuteAsync(HttpContext httpContext)
     {
@@ -25,22 +25,22 @@ internal sealed class OutputStream(
         var events = httpContext
             .Request.Headers.Accept.ToString()
             .Contains(EventStreamType, StringComparison.OrdinalIgnoreCase);
-        await using var reader = parts.GetAsyncEnumerator(ended);
+        await using var reader = outputParts.GetAsyncEnumerator(cancellationToken);
         var next = reader.MoveNextAsync().AsTask();
         try
         {
             SetHeaders(response, events);
-            await response.Body.FlushAsync(ended);
-            while (await HasNextAsync(response, next, events))
+            await response.Body.FlushAsync(cancellationToken);
+            while (await WaitForNextPartAsync(response, next, events))
             {
-                await WriteAsync(response, events ? FormatEvent(reader.Current) : FormatText(reader.Current));
+                await WriteAndFlushAsync(response, events ? FormatEvent(reader.Current) : FormatText(reader.Current));
                 next = reader.MoveNextAsync().AsTask();
             }
 
             if (events)
-                await WriteAsync(response, "event: end\ndata: {}\n\n");
+                await WriteAndFlushAsync(response, "event: end\ndata: {}\n\n");
         }
-        catch (OperationCanceledException) when (ended.IsCancellationRequested)
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
             // The client disconnected or the node is stopping.
         }
@@ -61,19 +61,19 @@ internal sealed class OutputStream(
         );
     }
 
-    private async Task<bool> HasNextAsync(HttpResponse response, Task<bool> next, bool events)
+    private async Task<bool> WaitForNextPartAsync(HttpResponse response, Task<bool> next, bool events)
     {
         while (true)
         {
             try
             {
-                return await next.WaitAsync(Heartbeat, clock, ended);
+                return await next.WaitAsync(HeartbeatInterval, clock, cancellationToken);
             }
             // The next part may arrive just as the timeout expires.
             catch (TimeoutException) when (!next.IsFaulted)
             {
                 if (events)
-                    await WriteAsync(response, ": still here\n\n");
+                    await WriteAndFlushAsync(response, ": still here\n\n");
             }
         }
     }
@@ -90,9 +90,9 @@ internal sealed class OutputStream(
         return string.Create(CultureInfo.InvariantCulture, $"event: output\nid: {part.Next}\ndata: {data}\n\n");
     }
 
-    private async Task WriteAsync(HttpResponse response, string text)
+    private async Task WriteAndFlushAsync(HttpResponse response, string text)
     {
-        await response.WriteAsync(text, ended);
-        await response.Body.FlushAsync(ended);
+        await response.WriteAsync(text, cancellationToken);
+        await response.Body.FlushAsync(cancellationToken);
     }
 }

@@ -18,7 +18,7 @@ internal static class PausesApi
             .Needs(Right.See)
             .Describe("listPauses", "Lists label pauses and the cluster-wide pause.")
             .ReturnsList("Pause");
-        api.MapPost("/pauses", PauseAsync)
+        api.MapPost("/pauses", PauseByLabelAsync)
             .Needs(Right.Operate)
             .Describe(
                 "pauseJobs",
@@ -30,7 +30,7 @@ internal static class PausesApi
             .WithBody("PauseOfLabel")
             .Returns(200, "Pause")
             .Returns(201, "Pause", "The pause was created.");
-        api.MapDelete("/pauses/{id}", LiftAsync)
+        api.MapDelete("/pauses/{id}", RemovePauseAsync)
             .Needs(Right.Operate)
             .Describe("liftPause", "Removes a pause and resumes the jobs that it covered.")
             .Returns(200, "Pause")
@@ -51,10 +51,12 @@ internal static class PausesApi
     {
         if (QueryReader.ValidateNoParameters(http.Request) is { } refusal)
             return refusal;
-        return JsonReply.List((await client.ListPausesAsync(http.RequestAborted)).Select(rule => rule.ToResponse()));
+        return JsonReply.CreateList(
+            (await client.ListPausesAsync(http.RequestAborted)).Select(rule => rule.ToResponse())
+        );
     }
 
-    private static async Task<IResult> PauseAsync(HttpContext http, IDcronClient client)
+    private static async Task<IResult> PauseByLabelAsync(HttpContext http, IDcronClient client)
     {
         if (QueryReader.ValidateNoParameters(http.Request) is { } refusal)
             return refusal;
@@ -67,7 +69,10 @@ internal static class PausesApi
         if (!JobLabel.TryParse(text, out var label))
             return ApiProblem.InvalidDocument([new Problem("label", "must be name=value", "pool=db")]);
         return ToReply(
-            await client.PauseJobsAsync(new SetPause(label, note.Reason, note.By, note.Until), http.RequestAborted)
+            await client.PauseJobsAsync(
+                new SetPause(label, note.Reason, note.Author, note.PauseExpiresAt),
+                http.RequestAborted
+            )
         );
     }
 
@@ -77,21 +82,24 @@ internal static class PausesApi
             return refusal;
         var (note, _) = await NoteBody.ReadAsync(http.Request, "reason", "by", "until");
         return ToReply(
-            await client.PauseJobsAsync(new SetPause(null, note.Reason, note.By, note.Until), http.RequestAborted)
+            await client.PauseJobsAsync(
+                new SetPause(null, note.Reason, note.Author, note.PauseExpiresAt),
+                http.RequestAborted
+            )
         );
     }
 
-    private static async Task<IResult> LiftAsync(HttpContext http, string id, IDcronClient client)
+    private static async Task<IResult> RemovePauseAsync(HttpContext http, string id, IDcronClient client)
     {
         if (QueryReader.ValidateNoParameters(http.Request) is { } refusal)
             return refusal;
-        if (await TextMembers.ReadAsync(http.Request) is { Refusal: { } badBody })
+        if (await StringFieldsBody.ReadAsync(http.Request) is { Error: { } badBody })
             return badBody;
-        var answer = await client.LiftPauseAsync(id, http.RequestAborted);
+        var answer = await client.RemovePauseAsync(id, http.RequestAborted);
         return answer.Rule is null
             ? new ApiProblem(
                 ProblemKind.PauseNotFound,
-                $"Pause '{Excerpt.Shorten(id)}' not found. GET /api/pauses lists the current pauses."
+                $"Pause '{Excerpt.TruncateForErrorMessage(id)}' not found. GET /api/pauses lists the current pauses."
             )
             : ToReply(answer);
     }
@@ -101,9 +109,9 @@ internal static class PausesApi
     {
         if (QueryReader.ValidateNoParameters(http.Request) is { } refusal)
             return refusal;
-        if (await TextMembers.ReadAsync(http.Request) is { Refusal: { } badBody })
+        if (await StringFieldsBody.ReadAsync(http.Request) is { Error: { } badBody })
             return badBody;
-        var answer = await client.LiftPauseAsync(PauseRule.AllJobs, http.RequestAborted);
+        var answer = await client.RemovePauseAsync(PauseRule.AllJobsRuleId, http.RequestAborted);
         return answer.Rule is not null ? ToReply(answer) : JsonReply.Create(new NotPaused());
     }
 

@@ -23,7 +23,7 @@ internal static class PreviewApi
                 `work` are optional.
                 """
             )
-            .WithParameters(ScheduleApi.Count, ScheduleApi.From)
+            .WithParameters(ScheduleApi.CountParameter, ScheduleApi.FromParameter)
             .WithBody("PreviewRequest")
             .Returns(200, "JobPreview");
 
@@ -35,14 +35,14 @@ internal static class PreviewApi
     )
     {
         var query = new QueryReader(http.Request, "count", "from");
-        var count = query.GetNumber("count", ScheduleApi.DefaultCount, 1, ScheduleApi.MaxCount);
+        var count = query.GetNumber("count", ScheduleApi.DefaultDueTimeCount, 1, ScheduleApi.MaxDueTimeCount);
         var from = query.GetTime("from") ?? clock.GetUtcNow();
-        if (query.Refusal is { } refusal)
+        if (query.ValidationError is { } refusal)
             return refusal;
         using var body = await JsonBody.ReadAsync(http.Request);
-        if (body.Refusal is { } badBody)
+        if (body.Error is { } badBody)
             return badBody;
-        if (!TryRead(body.Root, out var job, out var problems))
+        if (!TryReadDraftJob(body.Root, out var job, out var problems))
             return ApiProblem.InvalidDocument(problems);
 
         var calendars = await LoadCalendarsAsync(client, job, http.RequestAborted);
@@ -51,35 +51,35 @@ internal static class PreviewApi
                 .. missing.Select(c => new Problem("calendars", $"refers to calendar '{c}', which does not exist")),
             ]);
         var bound = job.BindCalendars(calendars);
-        var due = ScheduleApi.NextDueTimes(bound.NextDue, from, count, http.RequestAborted);
-        var candidates = FindCandidates(
+        var due = ScheduleApi.GetNextDueTimes(bound.NextDue, from, count, http.RequestAborted);
+        var candidates = FindCandidateNodes(
             job.EffectiveTarget,
             await client.ListNodesAsync(http.RequestAborted),
             clock.GetUtcNow()
         );
         var warnings = await warner.GetWarningsAsync(job, http.RequestAborted);
-        return JsonReply.Streamed(
+        return JsonReply.CreateStreamed(
             new JobPreviewResponse(
                 job.Schedule.Text,
                 job.Schedule.TimeZone ?? "UTC",
                 from,
                 candidates.ToResponse(),
                 warnings,
-                [.. due.Select(bound.DueTimeAt)],
+                [.. due.Select(bound.ToDueTimeResponse)],
                 Next: null
             )
         );
     }
 
     /// <summary>Name and work are optional: only 'H' and jitter use the name, and a preview ignores the work.</summary>
-    internal static bool TryRead(
+    internal static bool TryReadDraftJob(
         JsonElement root,
         [NotNullWhen(true)] out JobDefinition? job,
         out IReadOnlyList<Problem> problems
     )
     {
         using var document = JsonText.FindMember(root, "work") is null ? WithNoopWork(root) : null;
-        var name = JsonText.FindMember(root, "name") is null ? ScheduleApi.DefaultName : (JobId?)null;
+        var name = JsonText.FindMember(root, "name") is null ? ScheduleApi.DefaultJobName : (JobId?)null;
         return JobDocument.TryRead(document?.RootElement ?? root, name, out job, out problems);
     }
 
@@ -113,19 +113,19 @@ internal static class PreviewApi
         return CalendarCatalogue.Create(0, known);
     }
 
-    private static Candidates FindCandidates(Target target, ImmutableArray<NodeView> nodes, DateTimeOffset now)
+    private static Candidates FindCandidateNodes(Target target, ImmutableArray<NodeView> nodes, DateTimeOffset now)
     {
         var executors = nodes
             .Where(n => n.Roles.Contains(NodeRoles.Executor))
             .ToDictionary(
                 n => n.Name,
-                n => new RosterChange(now, n.Name, GetStanding(n), n.Tags),
+                n => new RosterChange(now, n.Name, GetNodeAvailability(n), n.Tags),
                 StringComparer.Ordinal
             );
         return Candidates.Evaluate(target, executors, nodes.Select(n => n.Name), _ => null);
     }
 
-    private static NodeStanding GetStanding(NodeView node) =>
+    private static NodeStanding GetNodeAvailability(NodeView node) =>
         node switch
         {
             { Drain: not null } => NodeStanding.Draining,

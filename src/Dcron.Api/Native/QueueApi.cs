@@ -21,10 +21,10 @@ internal static class QueueApi
     {
         var query = new QueryReader(http.Request, "limit");
         var limit = query.GetNumber("limit", Parameter.DefaultLimit, 1, Parameter.MaxLimit);
-        if (query.Refusal is { } refusal)
+        if (query.ValidationError is { } refusal)
             return refusal;
-        var queue = await client.ShowQueueAsync(limit, http.RequestAborted);
-        return JsonReply.Streamed(
+        var queue = await client.GetQueueAsync(limit, http.RequestAborted);
+        return JsonReply.CreateStreamed(
             new QueueResponse(
                 [.. queue.Limits.Select(one => new QueueLimit(one.Name, one.Max, one.Taken, one.Waiting))],
                 [

@@ -26,8 +26,8 @@ internal static class RevisionsApi
     {
         if (PathNames.Validate(http, name, out var job) is { } refusal)
             return refusal;
-        if (await client.ListEarlierAsync(job, http.RequestAborted) is not { } earlier)
+        if (await client.ListEarlierDefinitionsAsync(job, http.RequestAborted) is not { } earlier)
             return ApiProblem.NotFound(job);
-        return JsonReply.List(earlier.Select(definition => definition.ToResponse()));
+        return JsonReply.CreateList(earlier.Select(definition => definition.ToResponse()));
     }
 }

@@ -17,7 +17,7 @@ namespace Dcron.Api.Native;
 /// <summary>Endpoints for the run report and for reruns of its failed due times.</summary>
 internal static class RunReportApi
 {
-    public static readonly Parameter Label = Parameter.FreeText(
+    public static readonly Parameter LabelParameter = Parameter.FreeText(
         "label",
         "Filter jobs by label, as `name=value`.",
         "team=billing"
@@ -25,8 +25,8 @@ internal static class RunReportApi
 
     private const string ExampleDueTime = "backup.20261124T070000Z";
 
-    private static readonly string[] Formats = ["json", "text", "html"];
-    private static readonly JsonSerializerOptions Strict = new(JsonSerializerDefaults.Web)
+    private static readonly string[] OutputFormats = ["json", "text", "html"];
+    private static readonly JsonSerializerOptions StrictJsonOptions = new(JsonSerializerDefaults.Web)
     {
         UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
     };
@@ -42,16 +42,16 @@ internal static class RunReportApi
             .WithParameters(
                 Parameter.FreeText(
                     "when",
-                    $"The time window, such as {RunReportWindow.Examples}. Defaults to last night, 18:00 to 09:00.",
+                    $"The time window, such as {RunReportWindow.ExampleRangesText}. Defaults to last night, 18:00 to 09:00.",
                     "since friday"
                 ),
                 Parameter.FreeText("timezone", "The IANA time zone for `when`. Defaults to UTC.", "Europe/Berlin"),
-                Label,
+                LabelParameter,
                 Parameter.FreeText("owner", "Filter jobs by the owner's name or email address.", "ada@example.org"),
                 Parameter.Choice(
                     "format",
                     "The output format. `text` and `html` are the two versions of the email digest.",
-                    Formats
+                    OutputFormats
                 )
             )
             .Returns(200, "Night")
@@ -73,7 +73,11 @@ internal static class RunReportApi
             return null;
         if (JobLabel.TryParse(text, out var label))
             return label;
-        query.AddError("label", $"must be name=value, not '{Excerpt.Shorten(text)}'", Label.Example);
+        query.AddError(
+            "label",
+            $"must be name=value, not '{Excerpt.TruncateForErrorMessage(text)}'",
+            LabelParameter.Example
+        );
         return null;
     }
 
@@ -90,14 +94,18 @@ internal static class RunReportApi
     {
         var query = new QueryReader(http.Request, "when", "timezone", "label", "owner", "format");
         var label = ReadLabel(query);
-        var format = query.GetChoice("format", Formats);
+        var format = query.GetChoice("format", OutputFormats);
         var name = query.GetText("timezone") ?? "UTC";
         var zone =
             name.Length < 100 && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '/' or '_' or '-' or '+')
                 ? TimeZones.Find(name)
                 : null;
         if (zone is null)
-            query.AddError("timezone", $"must be an IANA time zone, not '{Excerpt.Shorten(name)}'", "Europe/Berlin");
+            query.AddError(
+                "timezone",
+                $"must be an IANA time zone, not '{Excerpt.TruncateForErrorMessage(name)}'",
+                "Europe/Berlin"
+            );
         if (
             !RunReportWindow.TryParse(
                 query.GetText("when") ?? "",
@@ -108,10 +116,10 @@ internal static class RunReportApi
             )
         )
             query.AddError("when", problem);
-        if (query.Refusal is { } refusal)
+        if (query.ValidationError is { } refusal)
             return refusal;
 
-        var question = new RunReportQuestion(window!)
+        var question = new RunReportQuery(window!)
         {
             Label = label,
             Owner = query.GetText("owner") is { Length: > 0 } owner ? owner : null,
@@ -119,10 +127,10 @@ internal static class RunReportApi
         var cancel = http.RequestAborted;
         var reader = new RunReportReader(client, audit.ListForJobAsync, clock)
         {
-            IsLimited = access.Caller is { IsLimitedToLabels: true },
-            Alerts = alerts,
+            IsLabelRestricted = access.Caller is { IsLimitedToLabels: true },
+            AlertClient = alerts,
         };
-        var report = await reader.ReadAsync(question, await jobs.LatestAsync(cancel), cancel);
+        var report = await reader.ReadAsync(question, await jobs.GetSyncedWithSchedulerAsync(cancel), cancel);
         return format switch
         {
             "text" => Results.Text(RunReportText.Render(report, settings.PublicUrl), "text/plain; charset=utf-8"),
@@ -136,14 +144,14 @@ internal static class RunReportApi
         if (QueryReader.ValidateNoParameters(http.Request) is { } refusal)
             return refusal;
         using var body = await JsonBody.ReadAsync(http.Request);
-        if (body.Refusal is { } badBody)
+        if (body.Error is { } badBody)
             return badBody;
 
         var problems = new List<Problem>();
         var (dueTimes, by) = ReadRerunRequest(body.Root, problems);
         if (problems.Count > 0)
             return ApiProblem.InvalidDocument(problems);
-        return JsonReply.List(
+        return JsonReply.CreateList(
             (await repair.RunAsync(dueTimes, by, http.RequestAborted)).Select(rerun => rerun.ToResponse())
         );
     }
@@ -152,7 +160,7 @@ internal static class RunReportApi
     {
         try
         {
-            var asked = body.Deserialize<RerunRequest>(Strict);
+            var asked = body.Deserialize<RerunRequest>(StrictJsonOptions);
             var found = new List<ExecutionId>();
             if (asked?.DueTimes?.Length is not (> 0 and <= RunReportGroup.MaxReruns))
                 problems.Add(
@@ -177,7 +185,7 @@ internal static class RunReportApi
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException)
         {
-            var field = Excerpt.Shorten((e as JsonException)?.Path?.TrimStart('$', '.') ?? "");
+            var field = Excerpt.TruncateForErrorMessage((e as JsonException)?.Path?.TrimStart('$', '.') ?? "");
             problems.Add(
                 new Problem(
                     field,

@@ -11,12 +11,12 @@ namespace Dcron.Api.Native;
 /// <summary>Endpoints that start manual runs, kill executions and mark them as succeeded.</summary>
 internal static class RunsApi
 {
-    public const string KeyHeader = "Idempotency-Key";
+    public const string IdempotencyKeyHeader = "Idempotency-Key";
 
-    private const int MaxKeyLength = 255;
+    private const int MaxIdempotencyKeyLength = 255;
 
-    public static readonly Parameter IdempotencyKey = Parameter.Header(
-        KeyHeader,
+    public static readonly Parameter IdempotencyKeyParameter = Parameter.Header(
+        IdempotencyKeyHeader,
         "A client-chosen key of 1 to 255 visible ASCII characters, such as a UUID. Repeating a request with the same key returns the same run, for 24 "
             + "hours and while it is among the job's last 100 runs. Reusing a key with a different body is rejected.",
         "4b1e6d1e-release-17"
@@ -26,27 +26,30 @@ internal static class RunsApi
     {
         if (PathNames.Validate(http, name, out var job) is { } refusal)
             return refusal;
-        if (ReadKey(http.Request, out var key) is { } badKey)
+        if (ReadIdempotencyKey(http.Request, out var key) is { } badKey)
             return badKey;
         var (wanted, badBody) = await ReadRunRequestAsync(http.Request);
         if (badBody is not null)
             return badBody;
 
-        var run = new JobCommand.Run(job, key is null ? RunSuffix.Manual() : RunSuffix.FromIdempotencyKey(key))
+        var run = new JobCommand.Run(
+            job,
+            key is null ? RunSuffix.CreateForManualRun() : RunSuffix.FromIdempotencyKey(key)
+        )
         {
-            Force = wanted.Force,
+            Force = wanted.IgnoresOverlapPolicy,
             Overrides = wanted.Overrides,
-            InPlaceOf = wanted.InPlaceOf,
-            By = wanted.By,
+            InPlaceOf = wanted.ReplacedExecutionId,
+            By = wanted.RequestedBy,
         };
         var send = () => jobs.RunAsync(run, http.RequestAborted);
         var reply = await (
             key is not null
                 ? send()
-                : SchedulerUnavailableException.SendOnceAsync(
+                : SchedulerUnavailableException.SendNonIdempotentAsync(
                     send,
                     $"Job '{job}' may or may not have started, so retrying could run it twice. Check /api/jobs/{job}/executions first, "
-                        + $"and send the {KeyHeader} header to make retries safe."
+                        + $"and send the {IdempotencyKeyHeader} header to make retries safe."
                 )
         );
         return reply is JobReply.RunAccepted accepted
@@ -76,7 +79,7 @@ internal static class RunsApi
         };
     }
 
-    public static async Task<IResult> MarkAsync(HttpContext http, string id, MarkService marks)
+    public static async Task<IResult> MarkSucceededAsync(HttpContext http, string id, MarkService marks)
     {
         if (PathNames.Validate(id, out ExecutionId execution) is { } badId)
             return badId;
@@ -104,7 +107,7 @@ internal static class RunsApi
         var awaited = jobs.GetOpenExecutions(killed.Execution.Job)
             .Where(open => open.Id == killed.Execution)
             .SelectMany(open => open.Attempts)
-            .Where(attempt => attempt.AwaitedUntil is not null)
+            .Where(attempt => attempt.NodeRestartDeadline is not null)
             .Select(attempt => attempt.Id.Node)
             .ToList();
         var response = new KilledResponse(killed.Execution.ToString(), [.. killed.Nodes])
@@ -119,27 +122,31 @@ internal static class RunsApi
         if (request.HttpContext.Features.Get<IHttpRequestBodyDetectionFeature>() is { CanHaveBody: false })
             return (RunDocument.Default, null);
         using var body = await JsonBody.ReadAsync(request);
-        if (body.Refusal is { } refusal)
+        if (body.Error is { } refusal)
             return (RunDocument.Default, refusal);
         var read = RunDocument.Read(body.Root, out var problems);
         return (read, problems.Count > 0 ? ApiProblem.InvalidDocument(problems) : null);
     }
 
-    private static ApiProblem? ReadKey(HttpRequest request, out string? key)
+    private static ApiProblem? ReadIdempotencyKey(HttpRequest request, out string? key)
     {
-        var values = request.Headers[KeyHeader];
+        var values = request.Headers[IdempotencyKeyHeader];
         key = values.Count == 0 ? null : values.ToString();
         // The IETF draft for this header quotes the value, but most clients do not.
         if (key is ['"', .. var inner, '"'])
             key = inner;
         if (
             key is null
-            || (values.Count == 1 && key.Length is > 0 and <= MaxKeyLength && key.All(c => c is >= ' ' and <= '~'))
+            || (
+                values.Count == 1
+                && key.Length is > 0 and <= MaxIdempotencyKeyLength
+                && key.All(c => c is >= ' ' and <= '~')
+            )
         )
             return null;
         return new ApiProblem(
             ProblemKind.BadRequest,
-            $"The {KeyHeader} header must appear once and contain 1 to {MaxKeyLength} visible ASCII characters, such as a UUID."
+            $"The {IdempotencyKeyHeader} header must appear once and contain 1 to {MaxIdempotencyKeyLength} visible ASCII characters, such as a UUID."
         );
     }
 

@@ -10,24 +10,24 @@ namespace Dcron.Api.Native;
 /// <summary>Endpoints for the next due times of a job or of any schedule.</summary>
 internal static class ScheduleApi
 {
-    internal const int DefaultCount = 10;
-    internal const int MaxCount = 1000;
+    internal const int DefaultDueTimeCount = 10;
+    internal const int MaxDueTimeCount = 1000;
 
-    internal static readonly Parameter Count = Parameter.Number(
+    internal static readonly Parameter CountParameter = Parameter.Number(
         "count",
         "Maximum number of due times to return.",
-        DefaultCount,
+        DefaultDueTimeCount,
         1,
-        MaxCount
+        MaxDueTimeCount
     );
-    internal static readonly Parameter From = Parameter.Time(
+    internal static readonly Parameter FromParameter = Parameter.Time(
         "from",
         "Return due times after this time. Defaults to now.",
         "2026-11-24T07:00:00Z"
     );
 
     // Used when the request has no name. It affects only the schedule's hashed 'H' fields.
-    internal static readonly JobId DefaultName = JobId.Of("preview");
+    internal static readonly JobId DefaultJobName = JobId.Parse("preview");
 
     public static void Map(IEndpointRouteBuilder api)
     {
@@ -41,18 +41,18 @@ internal static class ScheduleApi
                     "0 3 * * MON-FRI"
                 ) with
                 {
-                    Required = true,
+                    IsRequired = true,
                 },
                 Parameter.FreeText("timezone", "An IANA time zone. Defaults to UTC.", "Europe/Berlin"),
                 Parameter.FreeText("name", "The job name, which determines the value of `H`.", "backup"),
-                Count,
-                From
+                CountParameter,
+                FromParameter
             )
             .Returns(200, "SchedulePreview");
         api.MapGet("/jobs/{name}/next", ListDueTimesAsync)
             .Needs(Right.See)
             .Describe("listDueTimes", "Returns the job's next due times, with its calendars applied.")
-            .WithParameters(Count, From)
+            .WithParameters(CountParameter, FromParameter)
             .ReturnsList("DueTime")
             .ReturnsProblems(ProblemKind.JobNotFound);
     }
@@ -67,16 +67,16 @@ internal static class ScheduleApi
         if (PathNames.Validate(name, out JobId job) is { } badName)
             return badName;
         var query = new QueryReader(http.Request, "count", "from");
-        var count = query.GetNumber("count", DefaultCount, 1, MaxCount);
+        var count = query.GetNumber("count", DefaultDueTimeCount, 1, MaxDueTimeCount);
         var from = query.GetTime("from") ?? clock.GetUtcNow();
-        if (query.Refusal is { } refusal)
+        if (query.ValidationError is { } refusal)
             return refusal;
 
         if (await client.FindJobAsync(job, http.RequestAborted) is not { } view)
             return ApiProblem.NotFound(job);
         var definition = view.Definition;
-        return JsonReply.List(
-            NextDueTimes(definition.NextDue, from, count, http.RequestAborted).Select(view.DueTimeAt)
+        return JsonReply.CreateList(
+            GetNextDueTimes(definition.NextDue, from, count, http.RequestAborted).Select(view.ToDueTimeResponse)
         );
     }
 
@@ -85,18 +85,18 @@ internal static class ScheduleApi
         var query = new QueryReader(http.Request, "schedule", "timezone", "count", "name", "from");
         var text = query.GetRequiredText("schedule", "0 4 * * *");
         var zone = query.GetText("timezone");
-        var count = query.GetNumber("count", DefaultCount, 1, MaxCount);
-        var name = ReadName(query);
+        var count = query.GetNumber("count", DefaultDueTimeCount, 1, MaxDueTimeCount);
+        var name = ReadJobName(query);
         var from = query.GetTime("from") ?? clock.GetUtcNow();
         Schedule? schedule = null;
         if (text.Length > 0 && !ScheduleParser.TryParse(text, zone, name, out schedule, out var problems))
             foreach (var problem in problems)
                 query.AddError(problem.Field, problem.Message, problem.Example);
 
-        if (query.Refusal is { } refusal)
+        if (query.ValidationError is { } refusal)
             return refusal;
-        var due = NextDueTimes(schedule!.Next, from, count, http.RequestAborted);
-        return JsonReply.Streamed(
+        var due = GetNextDueTimes(schedule!.GetNextDueTime, from, count, http.RequestAborted);
+        return JsonReply.CreateStreamed(
             new SchedulePreviewResponse(schedule.Text, schedule.TimeZone ?? "UTC", from, due, Next: null)
             {
                 Warnings = [.. JobWarnings.ForSchedule(schedule)],
@@ -104,17 +104,17 @@ internal static class ScheduleApi
         );
     }
 
-    private static JobId ReadName(QueryReader query)
+    private static JobId ReadJobName(QueryReader query)
     {
         if (query.GetText("name") is not { } text)
-            return DefaultName;
-        if (JobId.TryOf(text, out var name))
+            return DefaultJobName;
+        if (JobId.TryParse(text, out var name))
             return name;
         query.AddError("name", "must be " + JobId.WhyInvalid(text), "nightly-backup");
-        return DefaultName;
+        return DefaultJobName;
     }
 
-    internal static ImmutableArray<DateTimeOffset> NextDueTimes(
+    internal static ImmutableArray<DateTimeOffset> GetNextDueTimes(
         Func<DateTimeOffset, DateTimeOffset?> nextAfter,
         DateTimeOffset after,
         int count,

@@ -64,26 +64,26 @@ internal static class SilencesApi
         var job = body["job"];
         var node = body["node"];
         if (job is null == node is null)
-            throw RefusalException.Invalid(new Problem("job", "or node is required, but not both", "backup"));
+            throw RefusalException.ValidationFailed(new Problem("job", "or node is required, but not both", "backup"));
         var alerts = await service.AcknowledgeAsync(
             job ?? node!,
             isNode: job is null,
             acknowledges ? note : null,
             http.RequestAborted
         );
-        return JsonReply.List(alerts.Select(alert => alert.ToResponse()));
+        return JsonReply.CreateList(alerts.Select(alert => alert.ToResponse()));
     }
 
     private static async Task<IResult> ListAsync(HttpContext http, SilenceService service) =>
         QueryReader.ValidateNoParameters(http.Request)
-        ?? JsonReply.List((await service.ListAsync(http.RequestAborted)).Select(silence => silence.ToResponse()));
+        ?? JsonReply.CreateList((await service.ListAsync(http.RequestAborted)).Select(silence => silence.ToResponse()));
 
     private static async Task<IResult> AddAsync(HttpContext http, SilenceService service)
     {
         if (QueryReader.ValidateNoParameters(http.Request) is { } refusal)
             return refusal;
         using var body = await JsonBody.ReadAsync(http.Request);
-        if (body.Refusal is { } badBody)
+        if (body.Error is { } badBody)
             return badBody;
         var request = SilenceDocument.Read(body.Root, out var problems);
         RefusalException.ThrowIfAny(problems);
@@ -97,7 +97,7 @@ internal static class SilencesApi
     {
         if (QueryReader.ValidateNoParameters(http.Request) is { } refusal)
             return refusal;
-        if (await TextMembers.ReadAsync(http.Request) is { Refusal: { } badBody })
+        if (await StringFieldsBody.ReadAsync(http.Request) is { Error: { } badBody })
             return badBody;
         return JsonReply.Create((await service.RemoveAsync(id, http.RequestAborted)).ToResponse());
     }

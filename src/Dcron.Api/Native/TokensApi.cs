@@ -48,7 +48,7 @@ internal static class TokensApi
     {
         if (QueryReader.ValidateNoParameters(http.Request) is { } refusal)
             return refusal;
-        var caller = access.Demand(Right.See);
+        var caller = access.RequirePermission(Right.See);
         var rights = Enum.GetValues<Right>()
             .Where(caller.HasRight)
             .Select(right => JsonNamingPolicy.KebabCaseLower.ConvertName($"{right}"));
@@ -70,7 +70,9 @@ internal static class TokensApi
     {
         if (QueryReader.ValidateNoParameters(http.Request) is { } refusal)
             return refusal;
-        return JsonReply.List((await service.ListAsync(http.RequestAborted)).Select(token => ToResponse(token, clock)));
+        return JsonReply.CreateList(
+            (await service.ListAsync(http.RequestAborted)).Select(token => ToResponse(token, clock))
+        );
     }
 
     private static async Task<IResult> CreateAsync(HttpContext http, TokenService service, TimeProvider clock)
@@ -78,7 +80,7 @@ internal static class TokensApi
         if (QueryReader.ValidateNoParameters(http.Request) is { } refusal)
             return refusal;
         using var body = await JsonBody.ReadAsync(http.Request);
-        if (body.Refusal is { } badBody)
+        if (body.Error is { } badBody)
             return badBody;
         if (TokenRequest.Read(body.Root, out var problems) is not { } request)
             return ApiProblem.InvalidDocument(problems);
@@ -89,7 +91,7 @@ internal static class TokensApi
             request.Lasts,
             http.RequestAborted
         );
-        return JsonReply.Create(ToResponse(issued.Token, clock, issued.Text), StatusCodes.Status201Created);
+        return JsonReply.Create(ToResponse(issued.Token, clock, issued.PlaintextToken), StatusCodes.Status201Created);
     }
 
     private static async Task<IResult> RevokeAsync(
@@ -101,7 +103,7 @@ internal static class TokensApi
     {
         if (QueryReader.ValidateNoParameters(http.Request) is { } refusal)
             return refusal;
-        if (await TextMembers.ReadAsync(http.Request) is { Refusal: { } badBody })
+        if (await StringFieldsBody.ReadAsync(http.Request) is { Error: { } badBody })
             return badBody;
         var answer = await service.RevokeAsync(id, http.RequestAborted);
         return JsonReply.Create(
@@ -117,7 +119,7 @@ internal static class TokensApi
         return new(
             text,
             token.Id,
-            TokenFactory.KindOf(token.Use),
+            TokenFactory.GetKindName(token.Use),
             caller.Name,
             caller.Role.ToName(),
             GetLabels(caller),

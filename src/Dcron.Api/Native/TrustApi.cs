@@ -9,7 +9,7 @@ internal static class TrustApi
 {
     public static void Map(IEndpointRouteBuilder api)
     {
-        api.MapPost("/invitations", InviteAsync)
+        api.MapPost("/invitations", InviteNodeAsync)
             .Needs(Right.Administer)
             .Describe(
                 "inviteNode",
@@ -18,14 +18,14 @@ internal static class TrustApi
             .WithOptionalBody("InvitationRequest")
             .Returns(201, "Invitation")
             .ReturnsProblems(ProblemKind.ClusterRefused);
-        api.MapGet("/certificates", ListAsync)
+        api.MapGet("/certificates", ListCertificatesAsync)
             .Needs(Right.See)
             .Describe(
                 "listCertificates",
                 "Lists the nodes that have a certificate, including offline and revoked nodes. Empty for an unauthenticated cluster."
             )
             .Returns(200, "Certificates");
-        api.MapPost("/nodes/{name}/revoke", RevokeAsync)
+        api.MapPost("/nodes/{name}/revoke", RevokeNodeAsync)
             .Needs(Right.Administer)
             .Describe(
                 "revokeNode",
@@ -37,7 +37,7 @@ internal static class TrustApi
             )
             .Returns(200, "Revocation")
             .ReturnsProblems(ProblemKind.NodeNotFound, ProblemKind.ClusterRefused);
-        api.MapPost("/authority/rotate", RotateAsync)
+        api.MapPost("/authority/rotate", RotateCertificateAuthorityAsync)
             .Needs(Right.Administer)
             .Describe(
                 "rotateAuthority",
@@ -47,29 +47,29 @@ internal static class TrustApi
             .ReturnsProblems(ProblemKind.ClusterRefused);
     }
 
-    private static async Task<IResult> InviteAsync(HttpContext http, NodeAdmission admission)
+    private static async Task<IResult> InviteNodeAsync(HttpContext http, NodeAdmission admission)
     {
-        var body = await TextMembers.ReadAsync(http.Request, "roles", "for");
-        if (body.Refusal is { } refusal)
+        var body = await StringFieldsBody.ReadAsync(http.Request, "roles", "for");
+        if (body.Error is { } refusal)
             return refusal;
         ImmutableArray<string> roles = [.. body["roles"]?.Split(',', StringSplitOptions.TrimEntries) ?? []];
         // An unparsable duration becomes zero, which is then rejected as out of range.
         var lifetime = DurationText.TryParse(body["for"] ?? "1h", out var read) ? read : TimeSpan.Zero;
-        return await RespondAsync(http, 201, c => admission.InviteAsync(roles, lifetime, c), ToResponse);
+        return await ExecuteAndRespondAsync(http, 201, c => admission.InviteAsync(roles, lifetime, c), ToResponse);
     }
 
-    private static Task<IResult> ListAsync(HttpContext http, NodeAdmission admission) =>
-        RespondAsync(http, 200, admission.ListAsync, ToResponse);
+    private static Task<IResult> ListCertificatesAsync(HttpContext http, NodeAdmission admission) =>
+        ExecuteAndRespondAsync(http, 200, admission.ListAsync, ToResponse);
 
-    private static async Task<IResult> RevokeAsync(string name, HttpContext http, NodeAdmission admission) =>
-        (await TextMembers.ReadAsync(http.Request)).Refusal
-        ?? await RespondAsync(http, 200, cancel => admission.RevokeAsync(name, cancel), ToResponse);
+    private static async Task<IResult> RevokeNodeAsync(string name, HttpContext http, NodeAdmission admission) =>
+        (await StringFieldsBody.ReadAsync(http.Request)).Error
+        ?? await ExecuteAndRespondAsync(http, 200, cancel => admission.RevokeAsync(name, cancel), ToResponse);
 
-    private static async Task<IResult> RotateAsync(HttpContext http, NodeAdmission admission) =>
-        (await TextMembers.ReadAsync(http.Request)).Refusal
-        ?? await RespondAsync(http, 202, admission.RotateAsync, ToResponse);
+    private static async Task<IResult> RotateCertificateAuthorityAsync(HttpContext http, NodeAdmission admission) =>
+        (await StringFieldsBody.ReadAsync(http.Request)).Error
+        ?? await ExecuteAndRespondAsync(http, 202, admission.RotateCaAsync, ToResponse);
 
-    private static async Task<IResult> RespondAsync<T, TResponse>(
+    private static async Task<IResult> ExecuteAndRespondAsync<T, TResponse>(
         HttpContext http,
         int status,
         Func<CancellationToken, Task<T>> ask,
@@ -83,7 +83,7 @@ internal static class TrustApi
 
     private static InvitationResponse ToResponse(NodeInvitation invitation) =>
         new(
-            invitation.Command,
+            invitation.JoinCommand,
             invitation.Address,
             invitation.Token,
             invitation.Roles,
@@ -92,12 +92,12 @@ internal static class TrustApi
         );
 
     private static RevocationResponse ToResponse(NodeRevocation revocation) =>
-        new(revocation.Name, revocation.Unconfirmed, revocation.Notes);
+        new(revocation.Name, revocation.UnconfirmedNodes, revocation.Notes);
 
     private static CertificatesResponse ToResponse(CertificateList list) =>
         new(
-            list.Authority,
-            list.Rotation,
+            list.CaFingerprint,
+            list.CaRotationStatus,
             [
                 .. list.Nodes.Select(n => new CertificateItem(
                     n.Name,

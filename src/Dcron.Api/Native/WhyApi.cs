@@ -11,7 +11,7 @@ namespace Dcron.Api.Native;
 /// <summary>Explains why a job did or did not run.</summary>
 internal static class WhyApi
 {
-    public static async Task<IResult> ShowAsync(
+    public static async Task<IResult> ExplainRunsAsync(
         HttpContext http,
         string name,
         IDcronClient client,
@@ -23,11 +23,11 @@ internal static class WhyApi
             return badName;
         var query = new QueryReader(http.Request, "at", "from", "to");
         var question = new WhyQuestion(query.GetTime("at"), query.GetTime("from"), query.GetTime("to"));
-        if (query.Refusal is null && question.At is not null && (question.From ?? question.To) is not null)
+        if (query.ValidationError is null && question.At is not null && (question.From ?? question.To) is not null)
             query.AddError("at", "cannot be combined with 'from' or 'to'");
-        if (query.Refusal is null && question.From > (question.To ?? clock.GetUtcNow()))
+        if (query.ValidationError is null && question.From > (question.To ?? clock.GetUtcNow()))
             query.AddError("from", "must not be after 'to', which defaults to now");
-        if (query.Refusal is { } refusal)
+        if (query.ValidationError is { } refusal)
             return refusal;
 
         try
@@ -39,7 +39,7 @@ internal static class WhyApi
         catch (TooManyDueTimesException)
         {
             query.AddError("from", ExecutionsApi.RangeTooLongMessage);
-            return query.Refusal!;
+            return query.ValidationError!;
         }
     }
 
@@ -48,13 +48,13 @@ internal static class WhyApi
             answer.Job.Definition.Name.Value,
             answer.Job.Definition.Schedule.Text,
             answer.Job.Definition.Schedule.TimeZone ?? "UTC",
-            answer.Next,
-            answer.Now,
-            answer.At,
-            answer.NothingDue,
+            answer.NextDueTime,
+            answer.CurrentBlockers,
+            answer.RequestedInstant,
+            answer.NothingDueReasons,
             [.. answer.Entries.Select(entry => entry.ToResponse())]
         )
         {
-            Finding = JobFindings.Evaluate(answer.Job, blockers.Find(answer.Job))?.Finding.ToResponse(),
+            Finding = JobFindings.Evaluate(answer.Job, blockers.FindBlockingProblem(answer.Job))?.Finding.ToResponse(),
         };
 }

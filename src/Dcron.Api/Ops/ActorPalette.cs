@@ -28,7 +28,7 @@ internal static class ActorPalette
 
     private static IEnumerable<string> FormatSubtree(ActorTree actor, int depth)
     {
-        var waiting = actor.PendingMessages > 0 ? $", {actor.PendingMessages} messages pending" : "";
+        var waiting = actor.MailboxLength > 0 ? $", {actor.MailboxLength} messages pending" : "";
         yield return $"{new string(' ', depth * 2)}{(depth == 0 ? "/" : "")}{actor.Name} [{actor.Type?.Name}]{waiting}";
         var children = actor.Children.OrderBy(child => child.Name, StringComparer.Ordinal).ToList();
         foreach (var child in children.Take(MaxChildrenShown))

@@ -19,26 +19,26 @@ internal static class ClusterPalette
                     .Create("show", "list nodes with their status, roles and load", async (_, cancel) =>
                         FormatNodes(await client.ListNodesAsync(cancel))
                     )
-                    .Needs(Right.See),
+                    .WithRequiredPermission(Right.See),
                 OpsCommand
                     .Create("status", "show the active scheduler and cluster health", async (_, cancel) =>
-                        FormatStatus(await client.ShowClusterAsync(cancel))
+                        FormatStatus(await client.GetClusterStatusAsync(cancel))
                     )
-                    .Needs(Right.See),
-                .. MemberCommands.MembershipCommands(nodes),
+                    .WithRequiredPermission(Right.See),
+                .. MemberCommands.CreateMembershipCommands(nodes),
                 new OpsCommand("tail", "follow membership changes and failovers", [], (_, cancel) =>
-                    OpsTail.FollowAsync(updates, updates.LastNumber, FormatUpdate, cancel)
+                    OpsTail.FollowAsync(updates, updates.LastSequenceNumber, FormatUpdate, cancel)
                 )
                 {
-                    IsEndless = true,
-                }.Needs(Right.See),
+                    RunsUntilCancelled = true,
+                }.WithRequiredPermission(Right.See),
             ]
         );
 
     private static IEnumerable<string> FormatNodes(IEnumerable<NodeView> nodes) =>
-        OpsTable.Format(["NODE", "ADDRESS", "STATUS", "ROLES", "TAGS", "ARMED", "RUNNING"], nodes.Select(ToRow));
+        OpsTable.Format(["NODE", "ADDRESS", "STATUS", "ROLES", "TAGS", "ARMED", "RUNNING"], nodes.Select(ToTableRow));
 
-    private static string[] ToRow(NodeView node)
+    private static string[] ToTableRow(NodeView node)
     {
         var status = node.Status.ToWireName() + (node.Drain is null ? "" : ", drained");
         var tags = string.Join(' ', node.Tags.Select(tag => $"{tag.Key}={tag.Value}"));
@@ -57,7 +57,7 @@ internal static class ClusterPalette
     private static IEnumerable<string> FormatStatus(ClusterView cluster)
     {
         yield return $"{cluster.SchedulerNode} ({cluster.SchedulerAddress}) is the active scheduler in term {cluster.Term}, "
-            + $"since {Instants.Text(cluster.Since)}";
+            + $"since {Instants.Format(cluster.Since)}";
         var up = cluster.Members.Count(m => m.Status == NodeStatus.Up);
         var writing = cluster.Partitions - cluster.PartitionsDown;
         yield return $"{up} of {cluster.Members.Length} nodes are up, {writing} of {cluster.Partitions} partitions can write";
@@ -78,5 +78,5 @@ internal static class ClusterPalette
             _ => null,
         };
 
-    private static string FormatTime(Update update) => Instants.TextInMilliseconds(update.At);
+    private static string FormatTime(Update update) => Instants.FormatWithMilliseconds(update.At);
 }

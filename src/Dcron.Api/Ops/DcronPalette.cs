@@ -10,7 +10,7 @@ namespace Dcron.Api.Ops;
 /// <summary>Ops commands for jobs and the scheduler.</summary>
 public static class DcronPalette
 {
-    private static readonly OpsArgument Job = new("job", "-j", "job name");
+    private static readonly OpsArgument JobArgument = new("job", "-j", "job name");
 
     public static OpsPalette Create(IDcronClient client, NodeService nodes) =>
         new(
@@ -18,11 +18,16 @@ public static class DcronPalette
             "manage jobs",
             [
                 new OpsCommand("jobs", "list all jobs with their state and next due time", [], (_, cancel) =>
-                    ListAsync(client, cancel)
-                ).Needs(Right.See),
+                    ListJobsAsync(client, cancel)
+                ).WithRequiredPermission(Right.See),
                 OpsCommand
-                    .Create("run", "run a job now", (values, cancel) => RunAsync(client, values, cancel), Job)
-                    .Needs(Right.Operate),
+                    .Create(
+                        "run",
+                        "run a job now",
+                        (values, cancel) => RunJobAsync(client, values, cancel),
+                        JobArgument
+                    )
+                    .WithRequiredPermission(Right.Operate),
                 OpsCommand
                     .Create(
                         "pause",
@@ -30,69 +35,72 @@ public static class DcronPalette
                         (values, cancel) =>
                             SendCommandAsync(
                                 client,
-                                new JobCommand.Pause(ParseJob(values), values.Find("reason") ?? "") { By = "ops" },
+                                new JobCommand.Pause(ParseJob(values), values.GetOptional("reason") ?? "")
+                                {
+                                    By = "ops",
+                                },
                                 "paused",
                                 cancel
                             ),
-                        Job,
+                        JobArgument,
                         new OpsArgument("reason", "-r", "reason for the pause", Required: false)
                     )
-                    .Needs(Right.Operate),
+                    .WithRequiredPermission(Right.Operate),
                 OpsCommand
                     .Create(
                         "resume",
                         "resume a paused job",
                         (values, cancel) =>
                             SendCommandAsync(client, new JobCommand.Resume(ParseJob(values)), "resumed", cancel),
-                        Job
+                        JobArgument
                     )
-                    .Needs(Right.Operate),
+                    .WithRequiredPermission(Right.Operate),
                 OpsCommand
                     .Create(
                         "why",
                         "show a job's recent due times and anything that prevents it from running",
-                        (values, cancel) => ExplainAsync(client, ParseJob(values), cancel),
-                        Job
+                        (values, cancel) => ExplainRunsAsync(client, ParseJob(values), cancel),
+                        JobArgument
                     )
-                    .Needs(Right.See),
+                    .WithRequiredPermission(Right.See),
                 OpsCommand
                     .Create("leader", "show the active scheduler", async (_, cancel) =>
-                        [(await client.ShowClusterAsync(cancel)).SchedulerNode]
+                        [(await client.GetClusterStatusAsync(cancel)).SchedulerNode]
                     )
-                    .Needs(Right.See),
-                .. MemberCommands.DrainCommands(client, nodes),
+                    .WithRequiredPermission(Right.See),
+                .. MemberCommands.CreateDrainCommands(client, nodes),
             ]
         );
 
     private static JobId ParseJob(OpsValues values) =>
-        JobId.TryOf(values["job"], out var job)
+        JobId.TryParse(values["job"], out var job)
             ? job
             : throw new OpsRefusedException(
                 $"'{values["job"]}' is not a valid job name: it must be {JobId.WhyInvalid(values["job"])}."
             );
 
-    private static IAsyncEnumerable<string> ListAsync(IDcronClient client, CancellationToken cancel) =>
+    private static IAsyncEnumerable<string> ListJobsAsync(IDcronClient client, CancellationToken cancel) =>
         Paging
             .ReadJobPagesAsync(after => client.ListJobsAsync(after, Parameter.MaxLimit, cancel))
-            .Select(page => OpsTable.Format(["JOB", "SCHEDULE", "STATE", "NEXT DUE"], page.Items.Select(ToRow)))
+            .Select(page => OpsTable.Format(["JOB", "SCHEDULE", "STATE", "NEXT DUE"], page.Items.Select(ToTableRow)))
             .SelectMany((lines, pageIndex) => pageIndex == 0 ? lines : lines.Skip(1));
 
-    private static string[] ToRow(JobView job) =>
+    private static string[] ToTableRow(JobView job) =>
         [
             job.Definition.Name.Value,
             job.Definition.Schedule.Text,
             job.State,
-            job.Next.IsEmpty ? "" : FormatTime(job.Next[0]),
+            job.NextDueTimes.IsEmpty ? "" : FormatTime(job.NextDueTimes[0]),
         ];
 
-    private static async Task<IEnumerable<string>> RunAsync(
+    private static async Task<IEnumerable<string>> RunJobAsync(
         IDcronClient client,
         OpsValues values,
         CancellationToken cancel
     )
     {
-        var run = new JobCommand.Run(ParseJob(values), RunSuffix.Manual()) { By = "ops" };
-        var reply = await SchedulerUnavailableException.SendOnceAsync(
+        var run = new JobCommand.Run(ParseJob(values), RunSuffix.CreateForManualRun()) { By = "ops" };
+        var reply = await SchedulerUnavailableException.SendNonIdempotentAsync(
             () => client.SendAsync(run, cancel),
             $"Job '{run.Job}' may or may not have started, so retrying could run it twice. Check 'dcron job history {run.Job}' first."
         );
@@ -120,24 +128,24 @@ public static class DcronPalette
             ];
     }
 
-    private static async Task<IEnumerable<string>> ExplainAsync(
+    private static async Task<IEnumerable<string>> ExplainRunsAsync(
         IDcronClient client,
         JobId job,
         CancellationToken cancel
     )
     {
         var answer = await client.ExplainRunsAsync(job, new WhyQuestion(null, null, null), cancel)
-            ?? throw RefusalException.NotFound(job);
+            ?? throw RefusalException.JobNotFound(job);
         var rows = answer.Entries.Select(e => (string[])[FormatTime(e.Due), $"{e.Outcome}", e.Node ?? "", e.Reason]);
         var table = answer.Entries.IsEmpty
             ? ["no due times yet"]
             : OpsTable.Format(["DUE", "OUTCOME", "NODE", "WHY"], rows);
         // Earlier releases stored reasons with control characters, which a terminal would interpret.
         return answer
-            .Now.Select(reason => "now: " + reason)
+            .CurrentBlockers.Select(reason => "now: " + reason)
             .Concat(table)
             .Select(line => OperatorNote.Sanitize(line, line.Length));
     }
 
-    private static string FormatTime(DateTimeOffset time) => Instants.Text(time);
+    private static string FormatTime(DateTimeOffset time) => Instants.Format(time);
 }

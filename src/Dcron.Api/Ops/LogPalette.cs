@@ -3,7 +3,7 @@ namespace Dcron.Api.Ops;
 /// <summary>Ops commands that read this node's log.</summary>
 internal static class LogPalette
 {
-    private const int DefaultPeekLines = 50;
+    private const int DefaultLineCount = 50;
 
     public static OpsPalette Create(LogRing log) =>
         new(
@@ -12,11 +12,12 @@ internal static class LogPalette
             [
                 OpsCommand.Create(
                     "peek",
-                    $"show the most recent lines (default {DefaultPeekLines})",
+                    $"show the most recent lines (default {DefaultLineCount})",
                     (values, cancel) =>
                         Task.FromResult(
                             log.ReadAfter(
-                                    log.LastNumber - values.GetNumber("lines", DefaultPeekLines, LogRing.Capacity),
+                                    log.LastSequenceNumber
+                                        - values.GetNumber("lines", DefaultLineCount, LogRing.Capacity),
                                     LogRing.Capacity,
                                     out _,
                                     out _
@@ -26,10 +27,10 @@ internal static class LogPalette
                     new OpsArgument("lines", "-n", "number of lines", Required: false)
                 ),
                 new OpsCommand("tail", "follow the log", [], (_, cancel) =>
-                    OpsTail.FollowAsync(log, log.LastNumber, line => line.Text, cancel)
+                    OpsTail.FollowAsync(log, log.LastSequenceNumber, line => line.Text, cancel)
                 )
                 {
-                    IsEndless = true,
+                    RunsUntilCancelled = true,
                 },
             ]
         );

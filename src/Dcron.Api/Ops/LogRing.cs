@@ -22,11 +22,12 @@ public sealed class LogRing() : NumberedRing<LogLine>(Capacity), ILogEventSink
     public void Emit(LogEvent logEvent)
     {
         using var text = new StringWriter(CultureInfo.InvariantCulture);
-        text.Write($"{Instants.TextInMilliseconds(logEvent.Timestamp)} ");
+        text.Write($"{Instants.FormatWithMilliseconds(logEvent.Timestamp)} ");
         formatter.Format(logEvent, text);
-        var line = Redaction.HideInText(text.ToString().TrimEnd());
-        Add([line.Length > MaxLineLength ? Excerpt.First(line, MaxLineLength) + "..." : line], (number, one) =>
-            new LogLine(number, one)
+        var line = Redaction.RedactText(text.ToString().TrimEnd());
+        Add(
+            [line.Length > MaxLineLength ? Excerpt.TakeWholeCharacters(line, MaxLineLength) + "..." : line],
+            (number, one) => new LogLine(number, one)
         );
     }
 }

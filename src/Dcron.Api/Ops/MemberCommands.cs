@@ -7,10 +7,10 @@ namespace Dcron.Api.Ops;
 /// <summary>Ops commands for membership and draining. Only the CLI's <c>--force</c> overrides safety checks.</summary>
 internal static class MemberCommands
 {
-    private static readonly OpsArgument Node = new("node", "-n", "node name");
-    private static readonly OpsArgument Reason = new("reason", "-r", "reason for the action", Required: false);
+    private static readonly OpsArgument NodeArgument = new("node", "-n", "node name");
+    private static readonly OpsArgument ReasonArgument = new("reason", "-r", "reason for the action", Required: false);
 
-    public static ImmutableArray<OpsCommand> MembershipCommands(NodeService nodes) =>
+    public static ImmutableArray<OpsCommand> CreateMembershipCommands(NodeService nodes) =>
         [
             OpsCommand.Create(
                 "join",
@@ -22,38 +22,38 @@ internal static class MemberCommands
                 "leave",
                 "shut a node down gracefully and remove it",
                 (values, cancel) => LeaveAsync(nodes, values, cancel),
-                Node,
-                Reason
+                NodeArgument,
+                ReasonArgument
             ),
             OpsCommand.Create(
                 "down",
                 "mark an unreachable node as down",
                 (values, cancel) => DownAsync(nodes, values, cancel),
-                Node,
-                Reason
+                NodeArgument,
+                ReasonArgument
             ),
             OpsCommand.Create(
                 "down-unreachable",
                 "mark all unreachable nodes as down",
                 (values, cancel) => DownAsync(nodes, values, cancel),
-                Reason
+                ReasonArgument
             ),
         ];
 
-    public static ImmutableArray<OpsCommand> DrainCommands(IDcronClient client, NodeService nodes) =>
+    public static ImmutableArray<OpsCommand> CreateDrainCommands(IDcronClient client, NodeService nodes) =>
         [
             OpsCommand.Create(
                 "drain",
                 "drain a node; running attempts will finish",
                 (values, cancel) => DrainAsync(nodes, values, cancel),
-                Node,
-                Reason
+                NodeArgument,
+                ReasonArgument
             ),
             OpsCommand.Create(
                 "undrain",
                 "let a drained node accept work again",
                 (values, cancel) => UndrainAsync(client, values["node"], cancel),
-                Node
+                NodeArgument
             ),
         ];
 
@@ -81,7 +81,7 @@ internal static class MemberCommands
         CancellationToken cancel
     )
     {
-        await nodes.LeaveAsync(values["node"], CreateNote(values), force: false, cancel);
+        await nodes.LeaveAsync(values["node"], CreateOperatorNote(values), force: false, cancel);
         return [$"{values["node"]} is leaving"];
     }
 
@@ -90,7 +90,7 @@ internal static class MemberCommands
         OpsValues values,
         CancellationToken cancel
     ) =>
-        (await nodes.DownAsync(values.Find("node"), CreateNote(values), force: false, cancel))
+        (await nodes.MarkDownAsync(values.GetOptional("node"), CreateOperatorNote(values), force: false, cancel))
             .Select(node => $"{node} is marked as down")
             .DefaultIfEmpty("all nodes are reachable");
 
@@ -100,12 +100,12 @@ internal static class MemberCommands
         CancellationToken cancel
     )
     {
-        var (_, pinned) = await nodes.DrainAsync(values["node"], CreateNote(values), cancel);
+        var (_, pinned) = await nodes.DrainAsync(values["node"], CreateOperatorNote(values), cancel);
         var message = $"drained {values["node"]}; run 'cluster show' to see its remaining attempts";
         return PinnedJobs.GetDrainWarning(values["node"], [.. (pinned ?? []).Select(job => job.Value)]) is { } warning
             ? [message, warning]
             : [message];
     }
 
-    private static OperatorNote CreateNote(OpsValues values) => new(values.Find("reason") ?? "", "ops");
+    private static OperatorNote CreateOperatorNote(OpsValues values) => new(values.GetOptional("reason") ?? "", "ops");
 }

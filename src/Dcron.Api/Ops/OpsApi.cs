@@ -14,11 +14,11 @@ internal static class OpsApi
 {
     public static void Map(IEndpointRouteBuilder api)
     {
-        api.MapGet("/ops", List)
+        api.MapGet("/ops", ListCommands)
             .Needs(Right.See)
             .Describe("listOpsCommands", "Lists the operator commands and their arguments, grouped into palettes.")
             .ReturnsList("OpsPalette");
-        api.MapPost("/ops", RunAsync)
+        api.MapPost("/ops", RunCommandAsync)
             .DisableRateLimiting()
             .Needs(Right.See)
             .Describe("runOpsCommand", "Runs an operator command and streams its human-readable output line by line.")
@@ -39,10 +39,10 @@ internal static class OpsApi
         ]);
     }
 
-    private static IResult List(HttpContext http, OpsConsole console) =>
-        QueryReader.ValidateNoParameters(http.Request) ?? JsonReply.List(console.Palettes.Select(ToResponse));
+    private static IResult ListCommands(HttpContext http, OpsConsole console) =>
+        QueryReader.ValidateNoParameters(http.Request) ?? JsonReply.CreateList(console.Palettes.Select(ToResponse));
 
-    private static async Task<IResult> RunAsync(
+    private static async Task<IResult> RunCommandAsync(
         HttpContext http,
         CallerContext access,
         OpsConsole console,
@@ -51,18 +51,23 @@ internal static class OpsApi
     {
         if (QueryReader.ValidateNoParameters(http.Request) is { } refusal)
             return refusal;
-        var body = await TextMembers.ReadAsync(http.Request, "line");
-        if (body.Refusal is { } badBody)
+        var body = await StringFieldsBody.ReadAsync(http.Request, "line");
+        if (body.Error is { } badBody)
             return badBody;
         if (body["line"] is not { } line)
             return ApiProblem.InvalidDocument([new Problem("line", "is missing", "cluster show")]);
         try
         {
             var (command, values) = console.Parse(line);
-            access.Demand(command.Right, new Change("request", $"ops/{command.Name}"));
-            return await OpsOutputStream.BeginAsync(command, values, http.RequestAborted, lifetime.ApplicationStopping);
+            access.RequirePermission(command.RequiredPermission, new Change("request", $"ops/{command.Name}"));
+            return await OpsOutputStream.StartCommandAsync(
+                command,
+                values,
+                http.RequestAborted,
+                lifetime.ApplicationStopping
+            );
         }
-        catch (RefusalException refused) when (!refused.IsDenial)
+        catch (RefusalException refused) when (!refused.IsAccessDenied)
         {
             return new ApiProblem(ProblemKind.OpsRefused, refused.Message);
         }
@@ -75,11 +80,11 @@ internal static class OpsApi
         new(
             command.Name,
             command.Description,
-            command.IsEndless,
+            command.RunsUntilCancelled,
             [
                 .. command.Arguments.Select(argument => new OpsArgumentItem(
                     argument.Name,
-                    argument.Switch,
+                    argument.ShortOption,
                     argument.Description,
                     argument.Required
                 )),

@@ -5,7 +5,7 @@ namespace Dcron.Api.Ops;
 /// <summary>Parses ops command lines.</summary>
 internal sealed class OpsConsole(ImmutableArray<OpsPalette> palettes)
 {
-    private const string Help = "help";
+    private const string HelpCommandName = "help";
 
     public ImmutableArray<OpsPalette> Palettes { get; } = palettes;
 
@@ -14,7 +14,7 @@ internal sealed class OpsConsole(ImmutableArray<OpsPalette> palettes)
     public (OpsCommand Command, OpsValues Values) Parse(string line)
     {
         var words = SplitWords(line);
-        if (words is [] or [Help, ..])
+        if (words is [] or [HelpCommandName, ..])
             return (
                 CreateHelpCommand(words.ElementAtOrDefault(1)),
                 new OpsValues(ImmutableDictionary<string, string>.Empty)
@@ -26,7 +26,7 @@ internal sealed class OpsConsole(ImmutableArray<OpsPalette> palettes)
             );
         var command = palette.Commands.FirstOrDefault(c => c.Name == words[1])
             ?? throw new OpsRefusedException(
-                $"'{palette.Name}' has no command '{words[1]}'{Suggest(words[1], palette.Commands.Select(c => c.Name))}."
+                $"'{palette.Name}' has no command '{words[1]}'{FormatSuggestion(words[1], palette.Commands.Select(c => c.Name))}."
             );
         return (command, ParseArguments(palette, command, words.AsSpan()[2..]));
     }
@@ -49,10 +49,10 @@ internal sealed class OpsConsole(ImmutableArray<OpsPalette> palettes)
     private OpsPalette GetPalette(string name) =>
         Palettes.FirstOrDefault(p => p.Name == name)
         ?? throw new OpsRefusedException(
-            $"Unknown command group '{name}'{Suggest(name, Palettes.Select(p => p.Name))}."
+            $"Unknown command group '{name}'{FormatSuggestion(name, Palettes.Select(p => p.Name))}."
         );
 
-    private static string Suggest(string word, IEnumerable<string> known)
+    private static string FormatSuggestion(string word, IEnumerable<string> known)
     {
         var all = known.ToList();
         return NearestWord.Find(word, all) is { } near
@@ -67,7 +67,7 @@ internal sealed class OpsConsole(ImmutableArray<OpsPalette> palettes)
         {
             var word = words[i];
             var named = command.Arguments.FirstOrDefault(a =>
-                a.Switch.Equals(word, StringComparison.OrdinalIgnoreCase) || "--" + a.Name == word
+                a.ShortOption.Equals(word, StringComparison.OrdinalIgnoreCase) || "--" + a.Name == word
             );
             if (named is not null && ++i == words.Length)
                 throw UsageError($"Option {word} requires a value");
@@ -93,7 +93,9 @@ internal sealed class OpsConsole(ImmutableArray<OpsPalette> palettes)
             ' ',
             command
                 .Arguments.Select(a =>
-                    a.Required ? $"{a.Switch} {a.Name.ToUpperInvariant()}" : $"[{a.Switch} {a.Name.ToUpperInvariant()}]"
+                    a.Required
+                        ? $"{a.ShortOption} {a.Name.ToUpperInvariant()}"
+                        : $"[{a.ShortOption} {a.Name.ToUpperInvariant()}]"
                 )
                 .Prepend($"{palette.Name} {command.Name}")
         );
@@ -112,6 +114,8 @@ internal sealed class OpsConsole(ImmutableArray<OpsPalette> palettes)
             lines.AddRange(usages.Select(u => "  " + u.Usage.PadRight(width) + u.Command.Description));
         }
 
-        return OpsCommand.Create(Help, "", (_, _) => Task.FromResult<IEnumerable<string>>(lines)).Needs(Right.See);
+        return OpsCommand
+            .Create(HelpCommandName, "", (_, _) => Task.FromResult<IEnumerable<string>>(lines))
+            .WithRequiredPermission(Right.See);
     }
 }

@@ -5,15 +5,15 @@ namespace Dcron.Api.Ops;
 /// <summary>Streams an ops command's output as plain text, line by line.</summary>
 internal sealed class OpsOutputStream : IResult
 {
-    private readonly CancellationTokenSource ended;
+    private readonly CancellationTokenSource cancellation;
     private readonly IAsyncEnumerator<string> lines;
-    private readonly bool isEndless;
+    private readonly bool runsUntilCancelled;
 
     private OpsOutputStream(OpsCommand command, OpsValues values, CancellationTokenSource ended)
     {
-        this.ended = ended;
-        isEndless = command.IsEndless;
-        lines = command.Run(values, ended.Token).GetAsyncEnumerator(ended.Token);
+        this.cancellation = ended;
+        runsUntilCancelled = command.RunsUntilCancelled;
+        lines = command.Handler(values, ended.Token).GetAsyncEnumerator(ended.Token);
     }
 
     /// <summary>
@@ -21,7 +21,7 @@ internal sealed class OpsOutputStream : IResult
     /// instead of a truncated one.
     /// </summary>
     /// <exception cref="OpsRefusedException">The command cannot be executed.</exception>
-    public static async Task<IResult> BeginAsync(
+    public static async Task<IResult> StartCommandAsync(
         OpsCommand command,
         OpsValues values,
         CancellationToken aborted,
@@ -36,13 +36,13 @@ internal sealed class OpsOutputStream : IResult
         var hasOutput = false;
         try
         {
-            hasOutput = answer.isEndless || await answer.lines.MoveNextAsync();
+            hasOutput = answer.runsUntilCancelled || await answer.lines.MoveNextAsync();
             return hasOutput ? answer : Results.Text("");
         }
         finally
         {
             if (!hasOutput)
-                answer.ended.Dispose();
+                answer.cancellation.Dispose();
         }
     }
 
@@ -53,29 +53,29 @@ internal sealed class OpsOutputStream : IResult
         response.Headers["X-Accel-Buffering"] = "no"; // Disables nginx buffering.
         try
         {
-            if (isEndless)
-                await response.Body.FlushAsync(ended.Token);
+            if (runsUntilCancelled)
+                await response.Body.FlushAsync(cancellation.Token);
             else
-                await response.WriteAsync(lines.Current + "\n", ended.Token);
+                await response.WriteAsync(lines.Current + "\n", cancellation.Token);
             while (await lines.MoveNextAsync())
             {
-                await response.WriteAsync(lines.Current + "\n", ended.Token);
-                if (isEndless)
-                    await response.Body.FlushAsync(ended.Token);
+                await response.WriteAsync(lines.Current + "\n", cancellation.Token);
+                if (runsUntilCancelled)
+                    await response.Body.FlushAsync(cancellation.Token);
             }
         }
         catch (SchedulerUnavailableException e)
         {
-            await response.WriteAsync($"Output interrupted: {e.Message}\n", ended.Token);
+            await response.WriteAsync($"Output interrupted: {e.Message}\n", cancellation.Token);
         }
-        catch (OperationCanceledException) when (ended.IsCancellationRequested)
+        catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
         {
             // The client disconnected or the node is stopping.
         }
         finally
         {
             await lines.DisposeAsync();
-            ended.Dispose();
+            cancellation.Dispose();
         }
     }
 }

@@ -5,21 +5,21 @@ namespace Dcron.Api.Ops;
 /// <summary>A group of ops commands, defined once for all clients. The term comes from Petabridge.Cmd.</summary>
 public sealed record OpsPalette(string Name, string Description, ImmutableArray<OpsCommand> Commands);
 
-/// <param name="Run">Streams the output lines. Throws <see cref="OpsRefusedException"/> if the command cannot be
+/// <param name="Handler">Streams the output lines. Throws <see cref="OpsRefusedException"/> if the command cannot be
 /// executed.</param>
 public sealed record OpsCommand(
     string Name,
     string Description,
     ImmutableArray<OpsArgument> Arguments,
-    Func<OpsValues, CancellationToken, IAsyncEnumerable<string>> Run
+    Func<OpsValues, CancellationToken, IAsyncEnumerable<string>> Handler
 )
 {
-    public bool IsEndless { get; init; }
+    public bool RunsUntilCancelled { get; init; }
 
     /// <summary>Defaults to the highest permission.</summary>
-    public Right Right { get; private init; } = Right.Administer;
+    public Right RequiredPermission { get; private init; } = Right.Administer;
 
-    public OpsCommand Needs(Right right) => this with { Right = right };
+    public OpsCommand WithRequiredPermission(Right right) => this with { RequiredPermission = right };
 
     /// <summary>Creates a command that returns all of its output at once.</summary>
     public static OpsCommand Create(
@@ -36,9 +36,9 @@ public sealed record OpsCommand(
     }
 }
 
-/// <param name="Switch">An option such as <c>-j</c>, followed by the value. Values without one are matched by
+/// <param name="ShortOption">An option such as <c>-j</c>, followed by the value. Values without one are matched by
 /// position.</param>
-public sealed record OpsArgument(string Name, string Switch, string Description, bool Required = true);
+public sealed record OpsArgument(string Name, string ShortOption, string Description, bool Required = true);
 
 /// <summary>The argument values of one command invocation.</summary>
 public sealed class OpsValues(IReadOnlyDictionary<string, string> values)
@@ -46,12 +46,12 @@ public sealed class OpsValues(IReadOnlyDictionary<string, string> values)
     /// <summary>The value of a required argument.</summary>
     public string this[string name] => values[name];
 
-    public string? Find(string name) => values.GetValueOrDefault(name);
+    public string? GetOptional(string name) => values.GetValueOrDefault(name);
 
     /// <exception cref="OpsRefusedException">The value is not a number from 1 to <paramref name="most"/>.</exception>
     public int GetNumber(string name, int otherwise, int most)
     {
-        if (Find(name) is not { } text)
+        if (GetOptional(name) is not { } text)
             return otherwise;
         return int.TryParse(text, out var number) && number >= 1 && number <= most
             ? number

@@ -6,10 +6,13 @@ using Dcron.Core.Trust;
 namespace Dcron.Api.SignIn;
 
 /// <summary>Authenticates a user by a client certificate from the CA that is configured for users.</summary>
-internal sealed class CertificateAuthenticator(ClientCertificateSettings settings, NodeOrigin site, TimeProvider clock)
-    : IAuthenticator
+internal sealed class CertificateAuthenticator(
+    ClientCertificateSettings settings,
+    NodeOrigin nodeOrigin,
+    TimeProvider clock
+) : IAuthenticator
 {
-    private static readonly Dictionary<string, string> Attributes = new()
+    private static readonly Dictionary<string, string> SubjectAttributeNamesByOid = new()
     {
         ["2.5.4.3"] = "CN",
         ["2.5.4.10"] = "O",
@@ -34,50 +37,56 @@ internal sealed class CertificateAuthenticator(ClientCertificateSettings setting
 
     public ValueTask<AuthenticationResult?> AuthenticateAsync(HttpContext http) =>
         new(
-            http.Connection.ClientCertificate is { } shown && !site.IsCrossOrigin(http.Request)
+            http.Connection.ClientCertificate is { } shown && !nodeOrigin.IsCrossOrigin(http.Request)
                 ? Authenticate(shown)
                 : null
         );
 
     private AuthenticationResult Authenticate(X509Certificate2 certificate)
     {
-        var name = Chains.NameOf(certificate);
-        if (WhyInvalid(certificate) is { } problem)
+        var name = CertificateChains.GetSubjectName(certificate);
+        if (GetValidationError(certificate) is { } problem)
             return AuthenticationResult.Refused(
                 $"The client '{name}' could not be authenticated: {problem}. Use another certificate or an API token."
             );
         var groups = certificate
             .SubjectName.EnumerateRelativeDistinguishedNames()
-            .Where(part => !part.HasMultipleElements && Attributes.ContainsKey(part.GetSingleElementType().Value!))
-            .Select(part => $"{Attributes[part.GetSingleElementType().Value!]}={part.GetSingleElementValue()}")
+            .Where(part =>
+                !part.HasMultipleElements && SubjectAttributeNamesByOid.ContainsKey(part.GetSingleElementType().Value!)
+            )
+            .Select(part =>
+                $"{SubjectAttributeNamesByOid[part.GetSingleElementType().Value!]}={part.GetSingleElementValue()}"
+            )
             .ToList();
         return settings.Roles.FindGrants(groups) is [var grant, ..]
             ? AuthenticationResult.Success(
                 grant.ToCaller(CallerKind.Certificate, name, certificate.Subject) with
                 {
-                    ExpiresAt = Chains.ValidUntil(certificate),
+                    ExpiresAt = CertificateChains.ValidUntil(certificate),
                 }
             )
             : AuthenticationResult.Refused(settings.Roles.ExplainNoRole(name, "the certificate's subject", groups));
     }
 
-    private string? WhyInvalid(X509Certificate2 certificate)
+    private string? GetValidationError(X509Certificate2 certificate)
     {
         if (
-            Chains.Validate(
+            CertificateChains.Validate(
                 certificate,
-                settings.Authorities.Where(Chains.IsRoot),
-                settings.Authorities,
+                settings.CaCertificates.Where(CertificateChains.IsRoot),
+                settings.CaCertificates,
                 clock.GetUtcNow()
             ) is
             { } problem
         )
             return problem;
-        if (settings.Revoked.Contains(ClientCertificateSettings.NormalizeSerial(certificate.SerialNumber)))
+        if (settings.RevokedSerialNumbers.Contains(ClientCertificateSettings.NormalizeSerial(certificate.SerialNumber)))
             return "its certificate is revoked";
         var uses = certificate.Extensions.OfType<X509EnhancedKeyUsageExtension>().FirstOrDefault()?.EnhancedKeyUsages;
         // Node certificates have both usages, so they are rejected even if users share their CA.
-        return uses?[Chains.ClientAuthOid.Value!] is null || uses[Chains.ServerAuthOid.Value!] is not null
+        return
+            uses?[CertificateChains.ClientAuthOid.Value!] is null
+            || uses[CertificateChains.ServerAuthOid.Value!] is not null
             ? "a user certificate must have the extended key usage clientAuth but not serverAuth, which is reserved for nodes"
             : null;
     }

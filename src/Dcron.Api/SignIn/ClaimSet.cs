@@ -4,12 +4,12 @@ using System.Text.Json;
 namespace Dcron.Api.SignIn;
 
 /// <summary>A user's identity provider claims. The first document that has a claim supplies it.</summary>
-internal sealed class ClaimSet(params IReadOnlyList<JsonElement> documents)
+internal sealed class ClaimSet(params IReadOnlyList<JsonElement> claimDocuments)
 {
     /// <param name="payload">The payload segment of a validated JWT.</param>
-    public static ClaimSet FromPayload(string payload) => new(JsonElement.Parse(Base64Url.DecodeFromChars(payload)));
+    public static ClaimSet FromJwtPayload(string payload) => new(JsonElement.Parse(Base64Url.DecodeFromChars(payload)));
 
-    public ClaimSet WithDocument(JsonElement document) => new([.. documents, document.Clone()]);
+    public ClaimSet WithDocument(JsonElement document) => new([.. claimDocuments, document.Clone()]);
 
     /// <summary>Returns the first value of any of these claims, or an empty string.</summary>
     public string GetFirstValue(params IEnumerable<string> claims) =>
@@ -17,14 +17,14 @@ internal sealed class ClaimSet(params IReadOnlyList<JsonElement> documents)
 
     /// <param name="claim">A claim name, or a path such as <c>realm_access.roles</c>.</param>
     public IReadOnlyList<string> GetValues(string claim) =>
-        documents.Select(document => ReadClaim(document, claim)).FirstOrDefault(found => found.Count > 0) ?? [];
+        claimDocuments.Select(document => ReadClaim(document, claim)).FirstOrDefault(found => found.Count > 0) ?? [];
 
     private static List<string> ReadClaim(JsonElement document, string claim)
     {
         // Many providers let users enter any email address, so only a verified one is trusted.
         if (claim == "email" && ReadClaim(document, "email_verified") is not ["true"])
             return [];
-        var values = Find(document, claim) is { } found ? ToStrings(found) : [];
+        var values = FindByPath(document, claim) is { } found ? ToStrings(found) : [];
         return
         [
             .. (claim is "scope" or "scp" ? values.SelectMany(value => value.Split(' ')) : values).Where(value =>
@@ -34,14 +34,14 @@ internal sealed class ClaimSet(params IReadOnlyList<JsonElement> documents)
     }
 
     // Try the whole path as a name first: claim names that are URLs contain dots.
-    private static JsonElement? Find(JsonElement within, string path)
+    private static JsonElement? FindByPath(JsonElement within, string path)
     {
         if (within.ValueKind != JsonValueKind.Object)
             return null;
         if (within.TryGetProperty(path, out var whole))
             return whole;
         return path.Split('.', 2) is [var first, var rest] && within.TryGetProperty(first, out var inner)
-            ? Find(inner, rest)
+            ? FindByPath(inner, rest)
             : null;
     }
 

@@ -19,7 +19,7 @@ public static class DcronSignIn
         services.AddSingleton(s => ActivatorUtilities.CreateInstance<SessionCookie>(s, cluster));
         if (settings.Issuer is { } issuer)
             services.AddSingleton(s => ActivatorUtilities.CreateInstance<OidcProvider>(s, issuer));
-        if (settings.People is { } people)
+        if (settings.UserOidc is { } people)
         {
             services
                 .AddSingleton(people)
@@ -31,7 +31,7 @@ public static class DcronSignIn
         }
 
         // Explicit credentials take precedence over those that a browser sends automatically.
-        if (settings.Machines is { } machines)
+        if (settings.MachineJwt is { } machines)
             services.AddSingleton(machines).AddSingleton<IAuthenticator, JwtAuthenticator>();
         services.AddSingleton<IAuthenticator>(s => s.GetRequiredService<SessionCookie>());
         if (settings.Certificates is not { } certificates)

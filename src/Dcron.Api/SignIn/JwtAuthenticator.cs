@@ -13,10 +13,10 @@ internal sealed class JwtAuthenticator(JwtSettings settings, OidcProvider provid
     // How far the provider's clock may be ahead.
     private static readonly TimeSpan MaxClockSkew = TimeSpan.FromMinutes(5);
 
-    private readonly KeyRefreshingTokenHandler handler = new(provider.Discovery);
+    private readonly KeyRefreshingTokenHandler tokenHandler = new(provider.Discovery);
 
     // The lifetime is validated separately, with the node's TimeProvider.
-    private readonly TokenValidationParameters rules = new()
+    private readonly TokenValidationParameters validationParameters = new()
     {
         ConfigurationManager = provider.Discovery,
         ValidAudience = settings.Audience,
@@ -32,15 +32,15 @@ internal sealed class JwtAuthenticator(JwtSettings settings, OidcProvider provid
         )
             return null;
         // A provider outage is not the caller's fault, so report a retryable error.
-        if (await provider.WhyUnavailableAsync(http.RequestAborted) is { } problem)
+        if (await provider.GetUnavailableReasonAsync(http.RequestAborted) is { } problem)
             throw new SchedulerUnavailableException(problem);
-        var result = await handler.ValidateTokenAsync(text, rules);
+        var result = await tokenHandler.ValidateTokenAsync(text, validationParameters);
         if (!result.IsValid || result.SecurityToken is not JsonWebToken jwt)
             return AuthenticationResult.Refused(await ExplainFailureAsync(result.Exception, http.RequestAborted));
-        if (WhyNotNow(jwt) is { } lifetimeError)
+        if (GetLifetimeError(jwt) is { } lifetimeError)
             return AuthenticationResult.Refused(lifetimeError);
 
-        var claims = ClaimSet.FromPayload(jwt.EncodedPayload);
+        var claims = ClaimSet.FromJwtPayload(jwt.EncodedPayload);
         var name = claims.GetFirstValue("sub", "client_id");
         var groups = claims.GetValues(settings.RoleClaim);
         if (name.Length == 0)
@@ -59,7 +59,7 @@ internal sealed class JwtAuthenticator(JwtSettings settings, OidcProvider provid
                     name,
                     $"the claim '{settings.RoleClaim}'",
                     groups,
-                    new MissingClaim().Explain(claims, settings.RoleClaim)
+                    new MissingClaim().ExplainWhyMissing(claims, settings.RoleClaim)
                 )
             );
     }
@@ -70,7 +70,7 @@ internal sealed class JwtAuthenticator(JwtSettings settings, OidcProvider provid
             SecurityTokenInvalidAudienceException =>
                 $"The JWT has the wrong audience. Request a token with the audience '{settings.Audience}'.",
             SecurityTokenInvalidIssuerException wrong =>
-                $"The JWT has the issuer '{Sanitize(wrong.InvalidIssuer)}', but this cluster expects "
+                $"The JWT has the issuer '{SanitizeIssuer(wrong.InvalidIssuer)}', but this cluster expects "
                     + $"'{(await provider.Discovery.GetConfigurationAsync(cancel)).Issuer}' (dcron.auth.oidc.issuer). Request the token from that issuer. "
                     + "With Entra ID, set requestedAccessTokenVersion to 2 in the manifest of the API.",
             SecurityTokenInvalidSignatureException =>
@@ -79,7 +79,7 @@ internal sealed class JwtAuthenticator(JwtSettings settings, OidcProvider provid
                 "The JWT cannot be read: it is truncated, corrupt or encrypted. Send a complete token that is signed but not encrypted.",
         };
 
-    private string? WhyNotNow(JsonWebToken jwt)
+    private string? GetLifetimeError(JsonWebToken jwt)
     {
         var now = clock.GetUtcNow();
         var issued = AsUtc(jwt.IssuedAt);
@@ -88,9 +88,9 @@ internal sealed class JwtAuthenticator(JwtSettings settings, OidcProvider provid
         if (end == default || issued == default)
             return "The JWT has no lifetime. Configure the identity provider to include 'iat' and 'exp'.";
         if (end <= now)
-            return $"The JWT expired at {Instants.Text(end)}; this node's time is {Instants.Text(now)}. Request a new token.";
+            return $"The JWT expired at {Instants.Format(end)}; this node's time is {Instants.Format(now)}. Request a new token.";
         if (start > now + MaxClockSkew)
-            return $"The JWT is not valid before {Instants.Text(start)}; this node's time is {Instants.Text(now)}. Check for clock skew.";
+            return $"The JWT is not valid before {Instants.Format(start)}; this node's time is {Instants.Format(now)}. Check for clock skew.";
         return end - issued > settings.MaxLifetime
             ? $"The JWT is valid for {(end - issued).TotalMinutes:0} minutes. JWTs cannot be revoked, so the limit is {settings.MaxLifetime.TotalMinutes:0} "
                 + "minutes (dcron.auth.oidc.machines.max-lifetime). Configure a shorter token lifetime at the identity provider."
@@ -98,7 +98,7 @@ internal sealed class JwtAuthenticator(JwtSettings settings, OidcProvider provid
     }
 
     // The issuer of a rejected token is untrusted input.
-    private static string Sanitize(string? issuer) =>
+    private static string SanitizeIssuer(string? issuer) =>
         (issuer ?? "").KeepFirst(MaxIssuerLength).ReplaceControlCharacters('?');
 
     private static DateTimeOffset AsUtc(DateTime time) => new(time.Ticks, TimeSpan.Zero);

@@ -8,7 +8,7 @@ namespace Dcron.Api.SignIn;
 internal sealed record MissingClaim(string? AccessToken = null, bool UserInfoFailed = false)
 {
     /// <returns>A clause with the cause and the remedy, or null if the cause is unknown.</returns>
-    public string? Explain(ClaimSet claims, string claim)
+    public string? ExplainWhyMissing(ClaimSet claims, string claim)
     {
         if (claims.GetValues("_claim_names." + claim).Count > 0)
             return $"the provider sent a link in place of the claim '{claim}', as Entra ID does beyond 200 groups; "
@@ -25,7 +25,7 @@ internal sealed record MissingClaim(string? AccessToken = null, bool UserInfoFai
         try
         {
             return AccessToken?.Split('.') is [_, var payload, _]
-                && ClaimSet.FromPayload(payload).GetValues(claim).Count > 0;
+                && ClaimSet.FromJwtPayload(payload).GetValues(claim).Count > 0;
         }
         catch (Exception e) when (e is FormatException or JsonException)
         {

@@ -10,7 +10,7 @@ public sealed class NodeOrigin(ApiSettings settings)
 {
     private const int MaxReturnPathLength = 1000;
 
-    private readonly BrowserGuard guard = new(settings);
+    private readonly BrowserGuard browserGuard = new(settings);
 
     public bool IsBehindHttps => settings.PublicUrl?.Scheme == Uri.UriSchemeHttps;
 
@@ -23,7 +23,7 @@ public sealed class NodeOrigin(ApiSettings settings)
     {
         if (request.Headers.Origin is not [{ } origin])
             return false;
-        if (guard.IsPublicOrigin(origin))
+        if (browserGuard.IsPublicOrigin(origin))
             return true;
         var isDowngrade = request.IsHttps && !origin.StartsWith("https:", StringComparison.Ordinal);
         return BrowserGuard.IsSameHost(origin, request.Host) && !isDowngrade;
@@ -34,7 +34,7 @@ public sealed class NodeOrigin(ApiSettings settings)
     /// <summary>
     /// Prevents open redirects: returns the requested path and query, or <c>/</c> if they could lead to another site.
     /// </summary>
-    public static string SafeReturnPath(string? to) =>
+    public static string SanitizeReturnPath(string? to) =>
         to is ['/', not '/', ..] and { Length: <= MaxReturnPathLength }
         && to.All(c => c is > ' ' and <= '~' and not '\\')
             ? to

@@ -11,7 +11,11 @@ namespace Dcron.Api.SignIn;
 /// <param name="ReturnUrl">The page that the user originally requested.</param>
 /// <param name="Roles">The identities that the user may assume, each with the group that grants it. Empty if access is
 /// denied.</param>
-public sealed record OidcResult(string? ReturnUrl, IReadOnlyList<(string Group, Caller Caller)> Roles, string? Refusal);
+public sealed record OidcResult(
+    string? ReturnUrl,
+    IReadOnlyList<(string Group, Caller Caller)> Roles,
+    string? FailureReason
+);
 
 /// <summary>
 /// The authorization code flow with PKCE. Two routes call ASP.NET's handler directly instead of as middleware, because
@@ -21,33 +25,33 @@ public sealed class OidcFlow(
     OidcSettings settings,
     OidcProvider provider,
     Sessions sessions,
-    NodeOrigin site,
+    NodeOrigin nodeOrigin,
     TimeProvider clock,
     ILogger<OidcFlow> log
 ) : IConfigureOptions<OpenIdConnectOptions>
 {
     public const string CallbackPath = "/sign-in/callback";
 
-    private const string GroupItem = "group";
+    private const string GroupPropertyKey = "group";
 
     private static readonly AuthenticationScheme Scheme = new(Options.DefaultName, null, typeof(OpenIdConnectHandler));
     private static readonly TimeSpan SignInTimeout = TimeSpan.FromMinutes(15);
 
     /// <summary>Redirects the browser to the provider. Returns an error message if it cannot.</summary>
     /// <param name="group">Selects the role of a user who has several. Null if none was selected.</param>
-    public async Task<string?> BeginAsync(HttpContext http, string to, string? group)
+    public async Task<string?> RedirectToProviderAsync(HttpContext http, string to, string? group)
     {
         if (sessions.SharedKey.IsEmpty)
             return "This node has not connected to the active scheduler yet. Try again in a moment.";
-        if (await provider.WhyUnavailableAsync(http.RequestAborted) is { } problem)
+        if (await provider.GetUnavailableReasonAsync(http.RequestAborted) is { } problem)
             return problem;
         await (await CreateHandlerAsync(http)).ChallengeAsync(
-            new AuthenticationProperties { RedirectUri = to, Items = { [GroupItem] = group } }
+            new AuthenticationProperties { RedirectUri = to, Items = { [GroupPropertyKey] = group } }
         );
         return null;
     }
 
-    public static async Task<OidcResult> FinishAsync(HttpContext http)
+    public static async Task<OidcResult> HandleCallbackAsync(HttpContext http)
     {
         await (await CreateHandlerAsync(http)).HandleRequestAsync();
         return http.Features.Get<OidcResult>()
@@ -80,19 +84,21 @@ public sealed class OidcFlow(
         foreach (var cookie in new[] { options.NonceCookie, options.CorrelationCookie })
         {
             cookie.SameSite = SameSiteMode.Lax;
-            cookie.SecurePolicy = site.IsBehindHttps ? CookieSecurePolicy.Always : CookieSecurePolicy.SameAsRequest;
+            cookie.SecurePolicy = nodeOrigin.IsBehindHttps
+                ? CookieSecurePolicy.Always
+                : CookieSecurePolicy.SameAsRequest;
         }
         options.Events = new OpenIdConnectEvents
         {
             OnRedirectToIdentityProvider = sent =>
             {
-                sent.ProtocolMessage.RedirectUri = site.GetBaseUrl(sent.Request) + CallbackPath;
+                sent.ProtocolMessage.RedirectUri = nodeOrigin.GetBaseUrl(sent.Request) + CallbackPath;
                 return Task.CompletedTask;
             },
             OnTokenValidated = told =>
-                SetFeature(told.HttpContext, ClaimSet.FromPayload(told.SecurityToken.RawPayload)),
+                SetHttpFeature(told.HttpContext, ClaimSet.FromJwtPayload(told.SecurityToken.RawPayload)),
             OnUserInformationReceived = told =>
-                SetFeature(
+                SetHttpFeature(
                     told.HttpContext,
                     told.HttpContext.Features.Get<ClaimSet>()!.WithDocument(told.User.RootElement)
                 ),
@@ -108,7 +114,7 @@ public sealed class OidcFlow(
         var name = claims.GetFirstValue(settings.NameClaim, "email", "sub");
         var groups = claims.GetValues(settings.RoleClaim);
         var grants = settings.Roles.FindGrants(groups);
-        if (grants.FirstOrDefault(grant => grant.Group == ticket.Properties?.GetString(GroupItem)) is { } chosen)
+        if (grants.FirstOrDefault(grant => grant.Group == ticket.Properties?.GetString(GroupPropertyKey)) is { } chosen)
             grants = [chosen];
         var roles = grants.Select(grant =>
             (
@@ -123,9 +129,9 @@ public sealed class OidcFlow(
                     name,
                     $"the claim '{settings.RoleClaim}'",
                     groups,
-                    ticket.HttpContext.Features.Get<MissingClaim>()?.Explain(claims, settings.RoleClaim)
+                    ticket.HttpContext.Features.Get<MissingClaim>()?.ExplainWhyMissing(claims, settings.RoleClaim)
                 );
-        return SetFeature(ticket.HttpContext, new OidcResult(ticket.ReturnUri, [.. roles], refusal));
+        return SetHttpFeature(ticket.HttpContext, new OidcResult(ticket.ReturnUri, [.. roles], refusal));
     }
 
     private Task HandleFailure(RemoteFailureContext failed)
@@ -133,7 +139,7 @@ public sealed class OidcFlow(
         failed.HandleResponse();
         log.LogWarning(
             "Sign-in with {Provider} failed: {Reason}",
-            settings.Title,
+            settings.ProviderName,
             failed.Failure?.Message.ReplaceLineEndings(" ")
         );
         // The handler has no exception type for a missing correlation cookie.
@@ -142,15 +148,15 @@ public sealed class OidcFlow(
             !hasValidState
                 ? "This sign-in has expired, or was started in another browser or before a scheduler failover. Sign in again."
             : failed.Request.Query["error"] == "access_denied"
-                ? $"{settings.Title} denied access. Sign in again, or contact its administrator."
-            : $"Sign-in with {settings.Title} failed. Try again. If the problem persists, ask an administrator to check this node's log.";
-        return SetFeature(
+                ? $"{settings.ProviderName} denied access. Sign in again, or contact its administrator."
+            : $"Sign-in with {settings.ProviderName} failed. Try again. If the problem persists, ask an administrator to check this node's log.";
+        return SetHttpFeature(
             failed.HttpContext,
             new OidcResult(hasValidState ? failed.Properties?.RedirectUri : null, [], why)
         );
     }
 
-    private static Task SetFeature<T>(HttpContext http, T found)
+    private static Task SetHttpFeature<T>(HttpContext http, T found)
     {
         http.Features.Set(found);
         return Task.CompletedTask;

@@ -12,11 +12,11 @@ namespace Dcron.Api.SignIn;
 /// FS, and Entra ID with an API scope, reject the access token there.</summary>
 public sealed class OidcHandler(
     IOptionsMonitor<OpenIdConnectOptions> options,
-    ILoggerFactory logs,
-    HtmlEncoder html,
-    UrlEncoder urls,
+    ILoggerFactory loggerFactory,
+    HtmlEncoder htmlEncoder,
+    UrlEncoder urlEncoder,
     OidcSettings settings
-) : OpenIdConnectHandler(options, logs, html, urls)
+) : OpenIdConnectHandler(options, loggerFactory, htmlEncoder, urlEncoder)
 {
     protected override async Task<HandleRequestResult> GetUserInformationAsync(
         OpenIdConnectMessage message,
@@ -42,7 +42,7 @@ public sealed class OidcHandler(
         {
             Logger.LogWarning(
                 "The ID token of {Provider} lacks {Claims}, and its user info endpoint failed: {Reason}",
-                settings.Title,
+                settings.ProviderName,
                 string.Join(" and ", missing),
                 e.Message
             );

@@ -35,7 +35,7 @@ public sealed class OidcProvider : IDisposable
     public OidcDiscovery Discovery { get; }
 
     /// <summary>Returns null if the provider is available.</summary>
-    public async Task<string?> WhyUnavailableAsync(CancellationToken cancel)
+    public async Task<string?> GetUnavailableReasonAsync(CancellationToken cancel)
     {
         try
         {

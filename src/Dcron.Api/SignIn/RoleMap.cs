@@ -4,21 +4,21 @@ namespace Dcron.Api.SignIn;
 /// <param name="Group">A claim value, or a part of a certificate's subject.</param>
 public sealed record Grant(string Group, Role Role, ImmutableArray<JobLabel> Labels)
 {
-    private const int MaxNameLength = 100;
+    private const int MaxCallerNameLength = 100;
 
     public bool Includes(Grant other) => Role >= other.Role && Labels.All(other.Labels.Contains);
 
     /// <param name="name">Untrusted input, which is sanitized for logs and lists.</param>
     public Caller ToCaller(CallerKind kind, string name, string subject) =>
-        new(kind, name.KeepFirst(MaxNameLength).ReplaceControlCharacters('?'), Role, Labels)
+        new(kind, name.KeepFirst(MaxCallerNameLength).ReplaceControlCharacters('?'), Role, Labels)
         {
             Subject = $"{kind}:{subject}",
         };
 }
 
 /// <summary>Maps groups to roles.</summary>
-/// <param name="Key">The configuration key, for error messages.</param>
-public sealed record RoleMap(string Key, ImmutableArray<Grant> Grants)
+/// <param name="ConfigKey">The configuration key, for error messages.</param>
+public sealed record RoleMap(string ConfigKey, ImmutableArray<Grant> Grants)
 {
     private const int MaxGroupsInMessage = 10;
 
@@ -49,7 +49,7 @@ public sealed record RoleMap(string Key, ImmutableArray<Grant> Grants)
             string.Join(", ", groups.Take(MaxGroupsInMessage))
             + (groups.Count > MaxGroupsInMessage ? $" and {groups.Count - MaxGroupsInMessage} more" : "");
         var found = groups.Count == 0 ? whyEmpty ?? $"{source} is missing or empty" : $"{source} contains only {named}";
-        return $"'{name}' has no role in this cluster: {found}. Ask an administrator to assign one in {Key}.".ReplaceLineEndings(
+        return $"'{name}' has no role in this cluster: {found}. Ask an administrator to assign one in {ConfigKey}.".ReplaceLineEndings(
             " "
         );
     }

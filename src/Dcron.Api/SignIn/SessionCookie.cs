@@ -8,59 +8,63 @@ namespace Dcron.Api.SignIn;
 /// Holds a browser's session token. It authenticates reads and the UI's own requests; a change through the API needs a
 /// header.
 /// </summary>
-/// <param name="cluster">Part of the cookie name. Cookies ignore ports, so two clusters on one host would otherwise
+/// <param name="clusterName">Part of the cookie name. Cookies ignore ports, so two clusters on one host would otherwise
 /// sign each other out.</param>
-public sealed class SessionCookie(string cluster, NodeOrigin site, FailedAttempts failed, TimeProvider clock)
-    : IAuthenticator
+public sealed class SessionCookie(
+    string clusterName,
+    NodeOrigin nodeOrigin,
+    AuthenticationFailures authenticationFailures,
+    TimeProvider clock
+) : IAuthenticator
 {
     public const string SignInPath = "/sign-in";
     public const string SignOutPath = "/sign-out";
 
-    private readonly string name = "dcron-session-" + cluster;
+    private readonly string cookieName = "dcron-session-" + clusterName;
 
     public async ValueTask<AuthenticationResult?> AuthenticateAsync(HttpContext http)
     {
-        if (http.Request.Cookies[name] is not { Length: > 0 } text || !IsAcceptedFor(http.Request))
+        if (http.Request.Cookies[cookieName] is not { Length: > 0 } text || !IsAcceptedFor(http.Request))
             return null;
         var result = await http.RequestServices.GetRequiredService<RequestAuthentication>().CheckTokenAsync(http, text);
         if (result.Caller is not null)
             return result;
         // An expired or revoked session is not a failed attempt: many open tabs may still send it.
-        if (result.Refusal == TokenState.UnknownTokenMessage)
-            failed.RecordFailure(http);
+        if (result.FailureReason == TokenState.UnknownTokenMessage)
+            authenticationFailures.RecordFailure(http);
         Remove(http);
         return null;
     }
 
-    public bool Challenge(HttpContext http)
+    public bool TryRedirectToSignIn(HttpContext http)
     {
         var request = http.Request;
         if (!HttpMethods.IsGet(request.Method) || http.GetEndpoint()?.Metadata.GetMetadata<RedirectsToSignIn>() is null)
             return false;
-        var to = NodeOrigin.SafeReturnPath(request.Path + request.QueryString);
+        var to = NodeOrigin.SanitizeReturnPath(request.Path + request.QueryString);
         var query = to == "/" ? QueryString.Empty : QueryString.Create("to", to);
         http.Response.Redirect(
             request.PathBase.Add(SignInPath)
-                + (request.Cookies.ContainsKey(name) ? query.Add("session", "ended") : query)
+                + (request.Cookies.ContainsKey(cookieName) ? query.Add("session", "ended") : query)
         );
         return true;
     }
 
     public void Set(HttpContext http, IssuedToken session) =>
         http.Response.Cookies.Append(
-            name,
-            session.Text,
+            cookieName,
+            session.PlaintextToken,
             CreateOptions(http.Request, session.Token.ExpiresAt - clock.GetUtcNow())
         );
 
-    public void Remove(HttpContext http) => http.Response.Cookies.Delete(name, CreateOptions(http.Request, null));
+    public void Remove(HttpContext http) => http.Response.Cookies.Delete(cookieName, CreateOptions(http.Request, null));
 
     private bool IsAcceptedFor(HttpRequest request)
     {
         if (HttpMethods.IsGet(request.Method) || HttpMethods.IsHead(request.Method))
-            return !site.IsCrossOrigin(request);
+            return !nodeOrigin.IsCrossOrigin(request);
         var path = request.Path;
-        return site.IsSameOrigin(request)
+        return nodeOrigin.IsSameOrigin(request)
             && (
                 path.StartsWithSegments("/_blazor", StringComparison.Ordinal)
                 || path == SignInPath
@@ -72,7 +76,7 @@ public sealed class SessionCookie(string cluster, NodeOrigin site, FailedAttempt
         new()
         {
             HttpOnly = true,
-            Secure = request.IsHttps || site.IsBehindHttps,
+            Secure = request.IsHttps || nodeOrigin.IsBehindHttps,
             SameSite = SameSiteMode.Lax,
             Path = request.PathBase.HasValue ? request.PathBase.ToUriComponent() : "/",
             MaxAge = lasts,

@@ -6,16 +6,16 @@ namespace Dcron.Api.SignIn;
 /// <param name="Issuer">The OpenID Connect provider, for both users and machine clients.</param>
 public sealed record SignInSettings(
     Uri? Issuer,
-    OidcSettings? People,
-    JwtSettings? Machines,
+    OidcSettings? UserOidc,
+    JwtSettings? MachineJwt,
     ClientCertificateSettings? Certificates
 );
 
 /// <summary><c>dcron.auth.oidc</c>.</summary>
-/// <param name="Title">The provider's name on the sign-in page.</param>
+/// <param name="ProviderName">The provider's name on the sign-in page.</param>
 /// <param name="ClientSecret">Empty for a public client.</param>
 public sealed record OidcSettings(
-    string Title,
+    string ProviderName,
     string ClientId,
     string ClientSecret,
     ImmutableArray<string> Scopes,
@@ -28,11 +28,11 @@ public sealed record OidcSettings(
 public sealed record JwtSettings(string Audience, TimeSpan MaxLifetime, string RoleClaim, RoleMap Roles);
 
 /// <summary><c>dcron.auth.certificates</c>.</summary>
-/// <param name="Authorities">Root and intermediate CA certificates.</param>
-/// <param name="Revoked">Serial numbers, normalized by <see cref="NormalizeSerial"/>.</param>
+/// <param name="CaCertificates">Root and intermediate CA certificates.</param>
+/// <param name="RevokedSerialNumbers">Serial numbers, normalized by <see cref="NormalizeSerial"/>.</param>
 public sealed record ClientCertificateSettings(
-    ImmutableArray<X509Certificate2> Authorities,
-    ImmutableHashSet<string> Revoked,
+    ImmutableArray<X509Certificate2> CaCertificates,
+    ImmutableHashSet<string> RevokedSerialNumbers,
     RoleMap Roles
 )
 {

@@ -26,7 +26,7 @@ internal static class CalendarResponses
     public static CalendarPreviewResponse ToResponse(this CalendarPreview preview) =>
         new(
             preview.TimeZone,
-            [.. preview.Days.Select(day => new PreviewDay(day.Day, day.Reason))],
-            [.. preview.Windows.Select(window => new PreviewWindow(window.Start, window.End))]
+            [.. preview.ExcludedDays.Select(day => new PreviewDay(day.Day, day.Reason))],
+            [.. preview.ExcludedWindows.Select(window => new PreviewWindow(window.Start, window.End))]
         );
 }

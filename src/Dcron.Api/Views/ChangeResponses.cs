@@ -14,13 +14,13 @@ internal static class ChangeResponses
         new(
             proposal.Title,
             undoes?.PendingItems ?? proposal.Steps.Length,
-            GetChangedNames(proposal),
-            undoes is null ? proposal.Fingerprint() : null,
+            GetChangedResourceNames(proposal),
+            undoes is null ? proposal.ComputeFingerprint() : null,
             undoes?.Header.Id,
             [.. impacts.Select(ToResponse)],
-            ToRemarks(proposal.LeftOut),
-            spread?.Before,
-            spread?.After
+            ToRemarks(proposal.SkippedJobs),
+            spread?.LoadPerMinuteBefore,
+            spread?.LoadPerMinuteAfter
         );
 
     public static MadeChangeResponse ToResponse(this ChangeSummary change)
@@ -46,15 +46,21 @@ internal static class ChangeResponses
             JsonNamingPolicy.KebabCaseLower.ConvertName(impact.Kind.ToString()),
             impact.Text,
             impact.IsHarmful,
-            impact.Jobs,
-            impact.Runs,
-            [.. impact.ListedJobs.Select(job => new ForecastJob(job.Name.Value, job.Before, job.After))]
+            impact.JobCount,
+            impact.RunCount,
+            [
+                .. impact.ListedJobs.Select(job => new ForecastJob(
+                    job.Name.Value,
+                    job.FirstRunBeforeChange,
+                    job.FirstRunAfterChange
+                )),
+            ]
         );
 
     // A step that would be rejected appears in both the steps and the remarks, so exclude it.
-    private static string[] GetChangedNames(Proposal proposal)
+    private static string[] GetChangedResourceNames(Proposal proposal)
     {
-        var unchanged = proposal.LeftOut.Where(remark => !remark.IsPartial).Select(remark => remark.Thing);
+        var unchanged = proposal.SkippedJobs.Where(remark => !remark.IsPartial).Select(remark => remark.Thing);
         return
         [
             .. proposal

@@ -19,7 +19,7 @@ internal static class ClusterResponses
             node.Running,
             node.Queued,
             node.MaxRunning,
-            node.ClockOffset?.InMilliseconds(),
+            node.ClockOffset?.FormatMilliseconds(),
             node.Version,
             node.Warning,
             node.Drain?.ToResponse()
@@ -51,7 +51,15 @@ internal static class ClusterResponses
     public static DrainedResponse ToResponse(this Drain drain) => new(drain.At, drain.Reason, drain.By);
 
     public static NodeGroupResponse ToResponse(this NodeGroup group) =>
-        new(group.Value, group.Nodes, group.Up, group.Drained, group.Armed, group.Running, group.Queued);
+        new(
+            group.TagValue,
+            group.NodeCount,
+            group.UpNodeCount,
+            group.DrainedNodeCount,
+            group.ArmedAttemptCount,
+            group.RunningAttemptCount,
+            group.QueuedAttemptCount
+        );
 
     public static ClusterResponse ToResponse(
         this ClusterView cluster,
@@ -72,17 +80,17 @@ internal static class ClusterResponses
             stall.Cause,
             stall.Since,
             stall.Detail,
-            stall.Jobs.Names(),
+            stall.Jobs.ToNameArray(),
             stall.Remedy
         ));
-        var terms = cluster.Terms.Select(term => new ClusterTerm(term.Term, term.Node, term.Since));
+        var terms = cluster.Terms.Select(term => new ClusterTerm(term.Term, term.Node, term.StartedAt));
         var journals = cluster.Journals.Select(journal => new ClusterJournal(
             journal.Id,
             journal.SequenceNr,
             journal.Snapshot,
-            journal.LastWrite?.InMilliseconds()
+            journal.LastWrite?.FormatMilliseconds()
         ));
-        var observers = seen.Select(view => new ClusterObserver(view.By, view.Members));
+        var observers = seen.Select(view => new ClusterObserver(view.ObserverNode, view.StatusByMemberName));
         return new(
             scheduler,
             [.. members],
@@ -100,7 +108,14 @@ internal static class ClusterResponses
             Awaited =
                 awaited.Count == 0
                     ? null
-                    : [.. awaited.Select(node => new ClusterAwaitedNode(node.Name, node.Until, node.Attempts))],
+                    :
+                    [
+                        .. awaited.Select(node => new ClusterAwaitedNode(
+                            node.Name,
+                            node.AwaitedUntil,
+                            node.AttemptCount
+                        )),
+                    ],
         };
     }
 
@@ -120,7 +135,7 @@ internal static class ClusterResponses
             attempt.Id.Execution.Job.Value,
             attempt.Id.Number,
             attempt.State.ToWireName(),
-            attempt.StartAt,
+            attempt.PlannedStartAt,
             attempt.StartedAt
         );
 }

@@ -17,16 +17,16 @@ internal static class ExecutionResponses
             execution.InPlaceOf?.ToString(),
             execution.Request.By,
             execution.Request.Forced,
-            execution.Request.Overrides.Masked().Environment,
+            execution.Request.Overrides.WithSecretsMasked().Environment,
             execution.Request.Overrides.Arguments,
             [.. execution.Attempts.Select(attempt => ToResponse(attempt, withOutput))]
         )
         {
-            Marked = StoredReason.IsMark(execution.Outcome, execution.Reason),
+            Marked = StoredReason.IsMarkedSucceeded(execution.Outcome, execution.Reason),
         };
 
     /// <summary>The short form that is embedded in a job response.</summary>
-    public static OpenExecutionResponse ToOpenResponse(ExecutionView execution)
+    public static OpenExecutionResponse ToOpenExecutionResponse(ExecutionView execution)
     {
         var full = execution.ToResponse(withOutput: false);
         return new(
@@ -43,7 +43,7 @@ internal static class ExecutionResponses
 
     /// <summary>A due time that was marked as succeeded is reported as Skipped, as in the history.</summary>
     public static LastOutcomeResponse ToResponse(this LastOutcome last) =>
-        StoredReason.IsMark(last.Outcome, last.Reason)
+        StoredReason.IsMarkedSucceeded(last.Outcome, last.Reason)
             ? new(last.Execution.ToString(), nameof(Outcome.Skipped), last.Reason, last.At) { Marked = true }
             : new(last.Execution.ToString(), last.Outcome.ToString(), last.Reason, last.At);
 
@@ -56,7 +56,7 @@ internal static class ExecutionResponses
             entry.Node,
             entry.Execution?.ToString(),
             entry.StartedAt,
-            entry.Lateness?.InMilliseconds(),
+            entry.Lateness?.FormatMilliseconds(),
             entry.DecidedAt,
             entry.Candidates?.ToResponse()
         );
@@ -69,7 +69,8 @@ internal static class ExecutionResponses
             [.. candidates.Others.Select(other => new IneligibleNode(other.Node, other.Reason))]
         );
 
-    public static string InMilliseconds(this TimeSpan duration) => $"{(long)Math.Round(duration.TotalMilliseconds)}ms";
+    public static string FormatMilliseconds(this TimeSpan duration) =>
+        $"{(long)Math.Round(duration.TotalMilliseconds)}ms";
 
     /// <exception cref="ArgumentOutOfRangeException">The trigger has no API name.</exception>
     public static string ToApiName(Trigger trigger) =>
@@ -92,7 +93,7 @@ internal static class ExecutionResponses
             attempt.Id.Node,
             attempt.Id.Number,
             attempt.State.ToWireName(),
-            attempt.StartAt,
+            attempt.PlannedStartAt,
             attempt.StartedAt,
             attempt.Result?.FinishedAt,
             attempt.Result?.Outcome.ToString(),
@@ -101,7 +102,7 @@ internal static class ExecutionResponses
             (long?)attempt.Result?.Usage?.Cpu.TotalMilliseconds,
             attempt.Result?.Usage?.PeakMemory,
             withOutput ? attempt.Output : null,
-            withOutput ? attempt.OutputCut : null,
-            attempt.AwaitedUntil
+            withOutput ? attempt.TruncatedOutputBytes : null,
+            attempt.NodeRestartDeadline
         );
 }

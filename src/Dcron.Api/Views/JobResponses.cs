@@ -15,15 +15,15 @@ internal static class JobResponses
             job.CreatedAt,
             job.UpdatedAt,
             job.State,
-            job.Fault,
+            job.QuarantineReason,
             job.Pause?.ToResponse(),
-            job.Next,
-            [.. job.NextExcluded.Select(excluded => new ExcludedResponse(excluded.Due, excluded.Reason))],
-            [.. job.Open.Select(ExecutionResponses.ToOpenResponse)],
-            [.. job.Last.Select(last => last.ToResponse())],
-            [.. job.Recent.Select(outcome => outcome.ToString())],
-            job.Dependents.Names(),
-            [.. job.Waiting.Select(ToResponse)],
+            job.NextDueTimes,
+            [.. job.NextExcludedDueTimes.Select(excluded => new ExcludedResponse(excluded.Due, excluded.Reason))],
+            [.. job.OpenExecutions.Select(ExecutionResponses.ToOpenExecutionResponse)],
+            [.. job.LastOutcomes.Select(last => last.ToResponse())],
+            [.. job.RecentOutcomes.Select(outcome => outcome.ToString())],
+            job.Dependents.ToNameArray(),
+            [.. job.WaitingJoins.Select(ToResponse)],
             job.Backfill?.ToResponse(),
             warnings,
             accepted?.Change.ToApiName(),
@@ -39,21 +39,21 @@ internal static class JobResponses
     public static DeletedJobResponse ToResponse(this DeletedJob job) =>
         new(
             job.Name.Value,
-            job.At,
-            job.KeptUntil,
+            job.DeletedAt,
+            job.PurgeAt,
             job.Definitions[0].Revision,
             job.Pause?.ToResponse(),
             job.Definitions[0].ToResponse().Definition
         );
 
-    public static DueTimeResponse DueTimeAt(this JobDefinition job, DateTimeOffset due) =>
+    public static DueTimeResponse ToDueTimeResponse(this JobDefinition job, DateTimeOffset due) =>
         new(due, job.GetPlannedStart(due), job.WhyExcluded(due));
 
-    public static DueTimeResponse DueTimeAt(this JobView job, DateTimeOffset due) =>
-        job.Definition.DueTimeAt(due) is var time && time.Excluded is null && due < job.CooldownUntil
+    public static DueTimeResponse ToDueTimeResponse(this JobView job, DateTimeOffset due) =>
+        job.Definition.ToDueTimeResponse(due) is var time && time.Excluded is null && due < job.CooldownUntil
             ? time with
             {
-                Excluded = $"cooldown until {Instants.Text(job.CooldownUntil.Value)}",
+                Excluded = $"cooldown until {Instants.Format(job.CooldownUntil.Value)}",
             }
             : time;
 
@@ -61,7 +61,7 @@ internal static class JobResponses
     public static BackfillResponse ToResponse(this Backfill backfill, BackfillPlan? plan = null) =>
         new(
             backfill.Id,
-            GetState(backfill),
+            GetBackfillState(backfill),
             backfill.From,
             backfill.To,
             backfill.MaxParallel,
@@ -73,20 +73,20 @@ internal static class JobResponses
             backfill.Cancelled,
             backfill.At,
             backfill.EndedAt,
-            plan?.Executed,
-            plan?.Unknown,
-            plan?.Pending
+            plan?.ExecutedCount,
+            plan?.UnknownCount,
+            plan?.PendingCount
         );
 
     public static BackfillPlanResponse ToResponse(this BackfillPlan plan) =>
-        new(DryRun: true, plan.Missing, plan.Executed, plan.Unknown, plan.Pending);
+        new(DryRun: true, plan.MissingDueTimes, plan.ExecutedCount, plan.UnknownCount, plan.PendingCount);
 
     public static PauseResponse ToResponse(this PauseRule rule) =>
         new(rule.Id, rule.Label?.ToString(), rule.At, rule.Reason, rule.By, rule.Until, Change: null, Unreached: []);
 
     public static string ToApiName(this JobChange change) => change.ToString().ToLowerInvariant();
 
-    public static string[] Names(this IEnumerable<JobId> jobs) => [.. jobs.Select(job => job.Value)];
+    public static string[] ToNameArray(this IEnumerable<JobId> jobs) => [.. jobs.Select(job => job.Value)];
 
     private static PausedResponse ToResponse(this Pause pause) =>
         new(pause.At, pause.Reason, pause.By, pause.Until, pause.Rule);
@@ -96,10 +96,10 @@ internal static class JobResponses
             join.Due,
             join.Suffix,
             join.Ends.ToDictionary(end => end.Parent.Value, end => end.Outcome.ToString()),
-            join.Missing.Names()
+            join.Missing.ToNameArray()
         );
 
-    private static string GetState(Backfill backfill)
+    private static string GetBackfillState(Backfill backfill)
     {
         var isCancelled = backfill.Cancelled > 0;
         if (backfill.EndedAt is null)

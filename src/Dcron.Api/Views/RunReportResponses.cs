@@ -9,21 +9,21 @@ internal static class RunReportResponses
 {
     public static NightResponse ToResponse(this RunReport report) =>
         new(
-            report.Question.Window.From,
-            report.Question.Window.To,
-            RunReportText.Subject(report),
+            report.Query.Window.From,
+            report.Query.Window.To,
+            RunReportText.FormatSubject(report),
             report.IsAllClear,
             report.IsComplete,
             ToResponse(report.Counts),
             report.Notes,
-            [.. report.Groups.Select(ToResponse)]
+            [.. report.CauseGroups.Select(ToResponse)]
         )
         {
             Alerts =
             [
                 .. report.Alerts.Select(alert => new NightAlertResponse(
                     alert.Kind.ToName(),
-                    alert.Jobs.Names(),
+                    alert.Jobs.ToNameArray(),
                     alert.Cause,
                     alert.IsFiring
                 )),
@@ -31,11 +31,11 @@ internal static class RunReportResponses
         };
 
     public static RerunResponse ToResponse(this Rerun rerun) =>
-        new(rerun.DueTime.ToString(), rerun.Execution?.ToString(), rerun.Refusal) { Queued = rerun.IsQueued };
+        new(rerun.DueTime.ToString(), rerun.Execution?.ToString(), rerun.RejectionReason) { Queued = rerun.IsQueued };
 
     private static NightCountsResponse ToResponse(RunReportCounts counts) =>
         new(
-            counts.Due,
+            counts.TotalDueTimes,
             counts[Fate.Ran],
             counts[Fate.Failed],
             counts[Fate.NeverRan],
@@ -49,39 +49,39 @@ internal static class RunReportResponses
 
     private static NightGroupResponse ToResponse(RunReportGroup group) =>
         new(
-            JsonNamingPolicy.CamelCase.ConvertName(group.Root.Fate.ToString()),
+            JsonNamingPolicy.CamelCase.ConvertName(group.PrimaryFailure.Fate.ToString()),
             group.NeedsAttention,
-            group.Sentence(),
+            group.FormatSummary(),
             group.Cause,
-            group.Since,
-            group.Jobs.Names(),
-            group.Roots.Length,
-            group.Downstream.Select(due => due.Job).Distinct().Names(),
-            group.Downstream.Length,
-            group.Root.Due,
-            group.Root.Entry.Execution?.ToString(),
-            [.. group.Reruns.Select(due => due.ToString())],
+            group.LaterEventsText,
+            group.Jobs.ToNameArray(),
+            group.RootFailures.Length,
+            group.DownstreamDueTimes.Select(due => due.Job).Distinct().ToNameArray(),
+            group.DownstreamDueTimes.Length,
+            group.PrimaryFailure.Due,
+            group.PrimaryFailure.Entry.Execution?.ToString(),
+            [.. group.RerunTargets.Select(due => due.ToString())],
             [
-                .. group.Chain.Select(step => new ChainStepResponse(
+                .. group.WorkflowSteps.Select(step => new ChainStepResponse(
                     step.Job.Value,
                     step.Depth,
                     step.ApiState,
-                    step.Due?.Entry.Execution?.ToString()
+                    step.Result?.Entry.Execution?.ToString()
                 )),
             ],
-            group.Comparison is { } comparison ? ToResponse(comparison) : null
+            group.LastSuccessComparison is { } comparison ? ToResponse(comparison) : null
         );
 
     private static RunComparisonResponse ToResponse(RunComparison comparison) =>
         new(
-            comparison.LastGood?.ToString(),
+            comparison.LastSuccessfulRun?.ToString(),
             [.. comparison.Differences.Select(ToResponse)],
-            [.. comparison.Edits.Select(ToResponse)],
-            comparison.Authors,
+            [.. comparison.EditedFields.Select(ToResponse)],
+            comparison.EditAuthors,
             comparison.EditedAt,
-            comparison.Lines
+            comparison.OutputExcerpt
         );
 
     private static RunDifferenceResponse ToResponse(Difference difference) =>
-        new(difference.What, difference.Before, difference.After);
+        new(difference.PropertyName, difference.Before, difference.After);
 }

@@ -2,14 +2,14 @@ using System.Net;
 
 namespace Dcron.Application.Access;
 
-public sealed record AccessSettings(bool Required)
+public sealed record AccessSettings(bool IsAuthenticationRequired)
 {
-    public static readonly AccessSettings Open = new(Required: false);
+    public static readonly AccessSettings NoAuthentication = new(IsAuthenticationRequired: false);
 
-    public bool OpenMetrics { get; init; }
+    public bool AllowsAnonymousMetrics { get; init; }
 
     /// <summary>Client addresses that these proxies forward are accepted.</summary>
-    public ImmutableArray<IPNetwork> Proxies { get; init; } = [];
+    public ImmutableArray<IPNetwork> TrustedProxies { get; init; } = [];
 
     public Restrictions Restrictions { get; init; } = Restrictions.None;
 }

@@ -10,17 +10,17 @@ namespace Dcron.Application.Access;
 /// </summary>
 public static class AdminTokenFile
 {
-    private const string Prefix = "admin-token.";
+    private const string FileNamePrefix = "admin-token.";
     private const int IdLength = 12;
 
     /// <summary>Creates a token and writes its hash. The return value is the only copy of the token.</summary>
     /// <param name="fingerprint">The fingerprint of the cluster's CA, or null if it has none.</param>
-    public static string Write(string dataDir, string? fingerprint)
+    public static string CreateTokenAndWriteHash(string dataDir, string? fingerprint)
     {
-        var token = Token.New(TokenFactory.KindOf(TokenUse.Api), fingerprint);
-        var draft = Path.Combine(dataDir, $".{Prefix}{token.Id}");
+        var token = Token.New(TokenFactory.GetKindName(TokenUse.Api), fingerprint);
+        var draft = Path.Combine(dataDir, $".{FileNamePrefix}{token.Id}");
         using var file = new FileStream(draft, FileMode.CreateNew);
-        file.Write(Encoding.ASCII.GetBytes(token.Hash + "\n"));
+        file.Write(Encoding.ASCII.GetBytes(token.SecretHash + "\n"));
 
         // The hash is not secret, and the service account must be able to read a file that root wrote.
         if (!OperatingSystem.IsWindows())
@@ -32,16 +32,16 @@ public static class AdminTokenFile
         return token.Text;
     }
 
-    public static string GetPath(string dataDir, string id) => Path.Combine(dataDir, Prefix + id);
+    public static string GetPath(string dataDir, string id) => Path.Combine(dataDir, FileNamePrefix + id);
 
     /// <summary>
     /// Returns the ids of the tokens to import. Job output files, which end in <c>.log</c>, never match.
     /// </summary>
-    public static IReadOnlyList<string> ListPending(string dataDir) =>
+    public static IReadOnlyList<string> ListPendingTokenIds(string dataDir) =>
         [
             .. Directory
-                .GetFiles(dataDir, Prefix + "*", new EnumerationOptions())
-                .Select(path => Path.GetFileName(path)[Prefix.Length..])
+                .GetFiles(dataDir, FileNamePrefix + "*", new EnumerationOptions())
+                .Select(path => Path.GetFileName(path)[FileNamePrefix.Length..])
                 .Where(id => id.Length == IdLength && id.All(char.IsAsciiLetterOrDigit)),
         ];
 

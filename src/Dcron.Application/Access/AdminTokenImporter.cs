@@ -8,10 +8,10 @@ namespace Dcron.Application.Access;
 /// Sends each <see cref="AdminTokenFile"/> on a scheduler node to the token store, and deletes the file once the token
 /// is in the journal.
 /// </summary>
-/// <param name="tokenClient">Resolved lazily, because it does not exist until the actors have started.</param>
+/// <param name="getTokenClient">Resolved lazily, because it does not exist until the actors have started.</param>
 public sealed class AdminTokenImporter(
     string dataDir,
-    Func<ITokenClient> tokenClient,
+    Func<ITokenClient> getTokenClient,
     TimeProvider clock,
     ILogger<AdminTokenImporter> log
 ) : BackgroundService
@@ -29,7 +29,7 @@ public sealed class AdminTokenImporter(
             return;
         try
         {
-            await tokenClient().SendAsync(await AdminTokenFile.ReadAsync(dataDir, id, cancel), cancel);
+            await getTokenClient().SendAsync(await AdminTokenFile.ReadAsync(dataDir, id, cancel), cancel);
             File.Delete(path);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)
@@ -50,7 +50,7 @@ public sealed class AdminTokenImporter(
         {
             try
             {
-                foreach (var id in AdminTokenFile.ListPending(dataDir))
+                foreach (var id in AdminTokenFile.ListPendingTokenIds(dataDir))
                     await ImportAsync(id, stoppingToken);
             }
             catch (Exception e) when (e is SchedulerUnavailableException or IOException or OperationCanceledException)

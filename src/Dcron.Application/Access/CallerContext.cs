@@ -21,17 +21,17 @@ public sealed class CallerContext(
     private const string StaleTokensMessage =
         "This node cannot validate tokens because it has been out of contact with the scheduler for too long. Try another node.";
 
-    private readonly Lock gate = new();
-    private SignInWatch? watch;
+    private readonly Lock watcherLock = new();
+    private SignInWatch? expiryWatcher;
     private bool disposed;
 
     /// <summary>Null if the caller is not authenticated.</summary>
-    public Caller? Caller { get; private set; } = settings.Required ? null : Caller.Anonymous;
+    public Caller? Caller { get; private set; } = settings.IsAuthenticationRequired ? null : Caller.Anonymous;
 
     public string RemoteAddress { get; private set; } = "";
 
     /// <summary>The interface that the caller uses: <c>api</c>, <c>dkron</c>, <c>ops</c> or <c>ui</c>.</summary>
-    public string Interface { get; private set; } = "";
+    public string ClientInterface { get; private set; } = "";
 
     /// <summary>
     /// Cancelled when the caller's credentials expire or are revoked. Use it to end work that outlives a request.
@@ -40,17 +40,17 @@ public sealed class CallerContext(
     {
         get
         {
-            if (!settings.Required)
+            if (!settings.IsAuthenticationRequired)
                 return CancellationToken.None;
-            lock (gate)
+            lock (watcherLock)
                 return disposed
                     ? new CancellationToken(canceled: true)
-                    : (watch ??= new SignInWatch(AreCredentialsInvalid, tokens, clock)).Ended;
+                    : (expiryWatcher ??= new SignInWatch(AreCredentialsInvalid, tokens, clock)).SignInEndedToken;
         }
     }
 
-    /// <inheritdoc cref="TokenState.FindCreator"/>
-    public string? TokenCreator => Caller is { } caller ? tokens.Tokens.FindCreator(caller) : null;
+    /// <inheritdoc cref="TokenState.FindCreatorName"/>
+    public string? TokenCreator => Caller is { } caller ? tokens.Tokens.FindCreatorName(caller) : null;
 
     public Restrictions Restrictions => settings.Restrictions;
 
@@ -60,21 +60,21 @@ public sealed class CallerContext(
     {
         Caller = caller;
         RemoteAddress = from;
-        Interface = door;
+        ClientInterface = door;
     }
 
-    public bool May(Right right) => Caller?.HasRight(right) == true && !AreCredentialsInvalid();
+    public bool HasPermission(Right right) => Caller?.HasRight(right) == true && !AreCredentialsInvalid();
 
     /// <param name="change">The change to audit if access is denied. If null, only the permission is recorded.</param>
     /// <exception cref="RefusalException">The caller lacks the permission, or the credentials are no longer
     /// valid.</exception>
-    public Caller Demand(Right right, Change? change = null)
+    public Caller RequirePermission(Right right, Change? change = null)
     {
         if (Caller is not { } caller)
             throw Deny(UnauthenticatedMessage, ProblemKind.Unauthenticated);
-        if (IsStale(caller))
+        if (IsTokenCacheStale(caller))
             throw new SchedulerUnavailableException(StaleTokensMessage);
-        if (tokens.Tokens.WhyNotValid(caller, clock.GetUtcNow()) is { } ended)
+        if (tokens.Tokens.GetInvalidCallerReason(caller, clock.GetUtcNow()) is { } ended)
             throw Deny(ended, ProblemKind.Unauthenticated);
         return caller.HasRight(right) ? caller : throw Deny(caller.DescribeMissingRight(right), ProblemKind.Forbidden);
 
@@ -83,11 +83,16 @@ public sealed class CallerContext(
     }
 
     /// <summary>Authorizes, audits and runs a change. Every change by a caller must go through this method.</summary>
-    /// <inheritdoc cref="Demand"/>
-    public async Task<T> ChangeAsync<T>(Right right, Change change, Func<Task<T>> act, CancellationToken cancel)
+    /// <inheritdoc cref="RequirePermission"/>
+    public async Task<T> RunAuthorizedChangeAsync<T>(
+        Right right,
+        Change change,
+        Func<Task<T>> act,
+        CancellationToken cancel
+    )
     {
-        Demand(right, change);
-        return await (observer is null ? act() : observer.ChangeAsync(this, change, act, cancel));
+        RequirePermission(right, change);
+        return await (observer is null ? act() : observer.InterceptChangeAsync(this, change, act, cancel));
     }
 
     /// <summary>Audits a denial and returns the exception to throw.</summary>
@@ -110,32 +115,33 @@ public sealed class CallerContext(
     }
 
     /// <exception cref="RefusalException">The note is invalid.</exception>
-    public OperatorNote Sign(OperatorNote note)
+    public OperatorNote WithCallerAsAuthor(OperatorNote note)
     {
-        var signed = note with { By = FormatAuthor(note.By) };
+        var signed = note with { Author = FormatAuthor(note.Author) };
         RefusalException.ThrowIfAny(signed.Validate(Now));
         return signed;
     }
 
-    internal CallerContext Unaudited() =>
+    internal CallerContext CopyWithoutAuditing() =>
         new(settings, tokens, clock)
         {
             Caller = Caller,
             RemoteAddress = RemoteAddress,
-            Interface = Interface,
+            ClientInterface = ClientInterface,
         };
 
     public void Dispose()
     {
-        lock (gate)
+        lock (watcherLock)
         {
             disposed = true;
-            watch?.Dispose();
+            expiryWatcher?.Dispose();
         }
     }
 
-    private bool IsStale(Caller caller) => caller.TokenId is not null && !tokens.IsFresh;
+    private bool IsTokenCacheStale(Caller caller) => caller.TokenId is not null && !tokens.IsFresh;
 
     private bool AreCredentialsInvalid() =>
-        Caller is { } caller && (IsStale(caller) || tokens.Tokens.WhyNotValid(caller, clock.GetUtcNow()) is not null);
+        Caller is { } caller
+        && (IsTokenCacheStale(caller) || tokens.Tokens.GetInvalidCallerReason(caller, clock.GetUtcNow()) is not null);
 }

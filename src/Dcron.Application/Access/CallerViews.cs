@@ -11,12 +11,12 @@ namespace Dcron.Application.Access;
 /// no authentication.
 /// </summary>
 /// <param name="Client">A client with the viewer role.</param>
-public sealed record CallerView(IDcronClient Client, IJobProjection Jobs, Timeline Timeline, JobWarner Warner);
+public sealed record CallerView(IDcronClient Client, IJobProjection Jobs, Timeline Timeline, JobWarner WarningProvider);
 
 /// <summary>Shares views among callers with the same visibility, so that filtering is done once.</summary>
 public sealed class CallerViews(
-    [FromKeyedServices(Unguarded.Key)] IDcronClient client,
-    [FromKeyedServices(Unguarded.Key)] IJobProjection jobs,
+    [FromKeyedServices(Unguarded.ServiceKey)] IDcronClient client,
+    [FromKeyedServices(Unguarded.ServiceKey)] IJobProjection jobs,
     TokenCopy tokens,
     TimeProvider clock
 )
@@ -45,7 +45,7 @@ public sealed class CallerViews(
             caller.HasRight(Right.SeeValues) && !caller.IsLimitedToLabels
                 ? jobs
                 : new JobReadModelFilter(jobs, caller.FilterVisible, caller.FilterVisible);
-        var access = new CallerContext(AccessSettings.Open, tokens, clock);
+        var access = new CallerContext(AccessSettings.NoAuthentication, tokens, clock);
         access.SetCaller(Caller.Anonymous with { Role = Role.Viewer, Labels = caller.Labels }, from: "", door: "");
         var reader = new GuardedClient(client, jobs, visible, access);
         return new CallerView(

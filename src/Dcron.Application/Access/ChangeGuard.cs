@@ -24,7 +24,8 @@ internal sealed class ChangeGuard(
     {
         if (command is JobCommand.Put { Definition: var job } put)
         {
-            var denial = LabelLimits.WhyNotInScope(caller, job) ?? await WhyUpstreamForbiddenAsync(caller, job, cancel);
+            var denial = LabelLimits.GetScopeViolation(caller, job)
+                ?? await WhyUpstreamForbiddenAsync(caller, job, cancel);
             if (denial is not null)
                 throw access.RecordDenial(change, denial);
             if (put.Restores is null && await WhyMaskedAsync(caller, job, cancel) is { } masked)
@@ -41,14 +42,14 @@ internal sealed class ChangeGuard(
     /// <param name="label">Null if the caller gave only the id, or for the cluster-wide pause.</param>
     public async Task<Caller> AuthorizePauseAsync(Change change, string id, JobLabel? label, CancellationToken cancel)
     {
-        var caller = access.Demand(RequiredRights.ForPause(id), change);
+        var caller = access.RequirePermission(RequiredRights.ForPause(id), change);
         var isOwn = caller.Labels.All(own => label is null ? PauseRule.GetId(own) == id : own == label);
-        if (isOwn && !access.Restrictions.PausesCanRestrict(caller))
+        if (isOwn && !access.Restrictions.IsSubjectToPauseRestrictions(caller))
             return caller;
         var rule = (await unguarded.ListPausesAsync(cancel)).FirstOrDefault(one => one.Id == id);
         var name = (label ?? rule?.Label) is { } known ? $"the pause of {known}" : "that pause";
         var why = isOwn
-            ? access.Restrictions.WhyNotChangeRule(caller, rule)
+            ? access.Restrictions.GetPauseRuleChangeDenialReason(caller, rule)
             : $"'{caller.Name}' has the role {caller.RoleDescription}, and {name} may also affect other jobs. "
                 + "Pause and resume jobs individually.";
         return why is null ? caller : throw access.RecordDenial(change, why);
@@ -70,7 +71,7 @@ internal sealed class ChangeGuard(
     }
 
     public async Task<bool> IsJobOrTrashVisibleAsync(JobId job, CancellationToken cancel) =>
-        await client.FindJobAsync(job, cancel) is not null || await client.FindDeletedAsync(job, cancel) is not null;
+        await client.FindJobAsync(job, cancel) is not null || await client.FindDeletedJobAsync(job, cancel) is not null;
 
     // The partition enforces the same rule, but its reply hides the job, so the audit log could not recognize it as a
     // denial.
@@ -93,7 +94,7 @@ internal sealed class ChangeGuard(
         var reply = LabelLimits.CheckScope(
             signed,
             present?.Definition,
-            present is null ? await unguarded.FindDeletedAsync(signed.Job, cancel) : null
+            present is null ? await unguarded.FindDeletedJobAsync(signed.Job, cancel) : null
         );
         if (reply is not null)
             AuditOutsideLabels(caller, change);
@@ -113,11 +114,15 @@ internal sealed class ChangeGuard(
             JobCommand.Pause pause => pause with
             {
                 Caller = caller.Kind == CallerKind.Anonymous ? null : caller,
-                By = access.Sign(new OperatorNote(pause.Reason, pause.By, pause.Until)).By,
+                By = access.WithCallerAsAuthor(new OperatorNote(pause.Reason, pause.By, pause.Until)).Author,
             },
             _ when caller.Kind == CallerKind.Anonymous => command,
             JobCommand.Run run => run with { Caller = caller, By = access.FormatAuthor(run.By) },
-            JobCommand.MarkSucceeded mark => mark with { Caller = caller, By = access.FormatAuthor(mark.By) },
+            JobCommand.MarkSucceeded mark => mark with
+            {
+                Caller = caller,
+                RequestedBy = access.FormatAuthor(mark.RequestedBy),
+            },
             _ => command with { Caller = caller },
         };
 
@@ -129,27 +134,30 @@ internal sealed class ChangeGuard(
         {
             // A job is restored from the trash unchanged, so restores are exempt.
             JobCommand.Put { Restores: null } put
-                when rules.WhyNotPut(caller, put.Definition, stored: null) is not null => rules.WhyNotPut(
-                caller,
-                put.Definition,
-                (await client.FindJobAsync(put.Job, cancel))?.Definition
-            ),
-            JobCommand.Pause or JobCommand.Resume when rules.PausesCanRestrict(caller) => rules.WhyNotChangePause(
-                caller,
-                (await client.FindJobAsync(command.Job, cancel))?.Pause
-            ),
+                when rules.GetSaveDenialReason(caller, put.Definition, stored: null) is not null =>
+                rules.GetSaveDenialReason(
+                    caller,
+                    put.Definition,
+                    (await client.FindJobAsync(put.Job, cancel))?.Definition
+                ),
+            JobCommand.Pause or JobCommand.Resume when rules.IsSubjectToPauseRestrictions(caller) =>
+                rules.GetPauseChangeDenialReason(caller, (await client.FindJobAsync(command.Job, cancel))?.Pause),
             JobCommand.Run
             or JobCommand.MarkSucceeded
-                when rules.PausesCanRestrict(caller) && await client.FindJobAsync(command.Job, cancel) is { } job =>
-                rules.WhyNotRun(caller, job, await unguarded.ListPausesAsync(cancel)),
+                when rules.IsSubjectToPauseRestrictions(caller)
+                    && await client.FindJobAsync(command.Job, cancel) is { } job => rules.GetRunDenialReason(
+                caller,
+                job,
+                await unguarded.ListPausesAsync(cancel)
+            ),
             _ => null,
         };
     }
 
     private async Task<string?> WhyMaskedAsync(Caller caller, JobDefinition job, CancellationToken cancel) =>
-        Masking.WhyNotSavable(caller, job, stored: null) is null
+        Masking.GetMaskedValueError(caller, job, stored: null) is null
             ? null
-            : Masking.WhyNotSavable(caller, job, (await client.FindJobAsync(job.Name, cancel))?.Definition);
+            : Masking.GetMaskedValueError(caller, job, (await client.FindJobAsync(job.Name, cancel))?.Definition);
 
     // A dependent job learns its upstream jobs' results, so new upstream jobs must be in the caller's scope. Existing
     // dependencies stay allowed.
@@ -174,10 +182,10 @@ internal sealed class ChangeGuard(
         foreach (var name in (job.Schedule as AfterSchedule)?.Jobs ?? [])
         {
             // Using the read model saves one request per dependency in a bulk apply.
-            var parent = jobs.Current is { Complete: true } known
+            var parent = jobs.Current is { IsComplete: true } known
                 ? known.Find(name)
                 : await client.FindJobAsync(name, cancel);
-            if (parent is not null && WatchedJobs.WhyNoDependents(parent.Definition) is { } why)
+            if (parent is not null && WatchedJobs.WhyDependentJobsRefused(parent.Definition) is { } why)
                 return why;
         }
 
@@ -185,11 +193,11 @@ internal sealed class ChangeGuard(
     }
 
     private async Task<bool> HasTrashOutsideScopeAsync(Caller caller, JobId job, CancellationToken cancel) =>
-        await unguarded.FindDeletedAsync(job, cancel) is { } deleted
-        && deleted.Entries().Any(one => !caller.Covers(one.Definitions[0]));
+        await unguarded.FindDeletedJobAsync(job, cancel) is { } deleted
+        && deleted.FlattenWithPredecessors().Any(one => !caller.CanAccessRevision(one.Definitions[0]));
 
     public async Task<bool> HasOnlyTrashOutsideScopeAsync(Caller caller, JobId job, CancellationToken cancel) =>
         caller.IsLimitedToLabels
-        && await unguarded.FindDeletedAsync(job, cancel) is { } deleted
-        && !deleted.Entries().Any(one => caller.Covers(one.Definitions[0]));
+        && await unguarded.FindDeletedJobAsync(job, cancel) is { } deleted
+        && !deleted.FlattenWithPredecessors().Any(one => caller.CanAccessRevision(one.Definitions[0]));
 }

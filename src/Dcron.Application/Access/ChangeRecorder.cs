@@ -8,27 +8,27 @@ namespace Dcron.Application.Access;
 /// <summary>
 /// Records one caller's commands for undo, and groups them into changes. In the UI, each command is a separate change.
 /// </summary>
-public sealed class ChangeRecorder(ChangeLog log, CallerContext access)
+public sealed class ChangeRecorder(ChangeLog changeLog, CallerContext callerContext)
 {
     private const int IdLength = 10;
 
     private string? groupKey;
-    private ChangeHeader? bulkChange;
-    private int steps;
+    private ChangeHeader? bulkChangeHeader;
+    private int stepCount;
 
-    public int Steps => Volatile.Read(ref steps);
+    public int RecordedStepCount => Volatile.Read(ref stepCount);
 
     /// <summary>Makes all commands of this request one change.</summary>
     /// <param name="key">Requests by one caller with the same key form one change. If null or empty, the request is a
     /// change by itself.</param>
-    public void GroupBy(string? key) => groupKey = string.IsNullOrEmpty(key) ? NewId() : key;
+    public void GroupIntoOneChange(string? key) => groupKey = string.IsNullOrEmpty(key) ? NewId() : key;
 
     internal static string NewId() => RandomNumberGenerator.GetHexString(IdLength, lowercase: true);
 
     internal static ChangeHeader NewHeader(string id, CallerContext access, string by, string title) =>
         new(
             id,
-            access.Demand(Right.Operate) with
+            access.RequirePermission(Right.Operate) with
             {
                 TokenId = null,
                 ExpiresAt = null,
@@ -39,9 +39,12 @@ public sealed class ChangeRecorder(ChangeLog log, CallerContext access)
         );
 
     internal ChangeRecorder AsOneChange() =>
-        groupKey is null && bulkChange is null ? new ChangeRecorder(log, access) { groupKey = NewId() } : this;
+        groupKey is null && bulkChangeHeader is null
+            ? new ChangeRecorder(changeLog, callerContext) { groupKey = NewId() }
+            : this;
 
-    internal ChangeRecorder For(ChangeHeader header) => new(log, access) { bulkChange = header };
+    internal ChangeRecorder ForBulkChange(ChangeHeader header) =>
+        new(changeLog, callerContext) { bulkChangeHeader = header };
 
     /// <summary>
     /// Stores the expected steps while the command runs, so the usual case needs one write and no extra wait. If the
@@ -55,20 +58,20 @@ public sealed class ChangeRecorder(ChangeLog log, CallerContext access)
         Func<T, IReadOnlyList<RecordedStep>> actual
     )
     {
-        var header = bulkChange is null
-            ? NewHeader(GetChangeId(access.Caller!), access, by: "", title: "")
-            : bulkChange with
+        var header = bulkChangeHeader is null
+            ? NewHeader(GetChangeId(callerContext.Caller!), callerContext, by: "", title: "")
+            : bulkChangeHeader with
             {
-                At = access.Now,
+                At = callerContext.Now,
             };
-        var ahead = new ChangeUpdate(header) { Steps = [.. expected.Select(WithId)] };
-        var stored = Add(ahead);
+        var ahead = new ChangeUpdate(header) { Steps = [.. expected.Select(WithRandomId)] };
+        var stored = AppendToChangeLogAsync(ahead);
         var answer = await send();
         if (actual(answer) is var made && !made.SequenceEqual(expected))
-            stored = Add(
+            stored = AppendToChangeLogAsync(
                 new ChangeUpdate(header)
                 {
-                    Steps = [.. made.Select(WithId)],
+                    Steps = [.. made.Select(WithRandomId)],
                     Withdrawn = [.. ahead.Steps.Select(step => step.Id)],
                 }
             );
@@ -76,12 +79,12 @@ public sealed class ChangeRecorder(ChangeLog log, CallerContext access)
         return answer;
     }
 
-    private static RecordedStep WithId(RecordedStep step) => step with { Id = Random.Shared.NextInt64() };
+    private static RecordedStep WithRandomId(RecordedStep step) => step with { Id = Random.Shared.NextInt64() };
 
-    private Task Add(ChangeUpdate update)
+    private Task AppendToChangeLogAsync(ChangeUpdate update)
     {
-        Interlocked.Add(ref steps, update.Steps.Length - update.Withdrawn.Length);
-        return update is { Steps: [], Withdrawn: [] } ? Task.CompletedTask : log.AddAsync(update);
+        Interlocked.Add(ref stepCount, update.Steps.Length - update.Withdrawn.Length);
+        return update is { Steps: [], Withdrawn: [] } ? Task.CompletedTask : changeLog.AddAsync(update);
     }
 
     private string GetChangeId(Caller caller) =>

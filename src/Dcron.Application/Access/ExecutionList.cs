@@ -7,8 +7,8 @@ namespace Dcron.Application.Access;
 public sealed class ExecutionList(IDcronClient client, IJobProjection jobs)
 {
     // A cursor's prefix says which part of the list it points into.
-    private const string OpenPrefix = "open ";
-    private const string HistoryPrefix = "ended ";
+    private const string OpenCursorPrefix = "open ";
+    private const string HistoryCursorPrefix = "ended ";
 
     /// <param name="position"><see cref="Page{T}.Next"/> of the same query, or null for the first page.</param>
     /// <exception cref="SchedulerUnavailableException">The history does not respond, or this node has not received the
@@ -22,12 +22,16 @@ public sealed class ExecutionList(IDcronClient client, IJobProjection jobs)
         CancellationToken cancel
     )
     {
-        var all = await jobs.FreshAsync(cancel);
+        var all = await jobs.GetWithLocalChangesAsync(cancel);
         var found = new List<ExecutionView>();
-        if (open && query.Outcomes.IsEmpty && position?.StartsWith(HistoryPrefix, StringComparison.Ordinal) != true)
+        if (
+            open
+            && query.Outcomes.IsEmpty
+            && position?.StartsWith(HistoryCursorPrefix, StringComparison.Ordinal) != true
+        )
         {
-            var after = position is null ? (ExecutionId?)null : ExecutionId.Parse(position[OpenPrefix.Length..]);
-            var rest = FindOpen(all, query)
+            var after = position is null ? (ExecutionId?)null : ExecutionId.Parse(position[OpenCursorPrefix.Length..]);
+            var rest = FindUnfinishedExecutions(all, query)
                 .Where(o => after is not { } last || CompareNewestFirst(o.Id, last) > 0)
                 .OrderBy(o => o.Id, Comparer<ExecutionId>.Create(CompareNewestFirst))
                 .Take(limit + 1)
@@ -36,28 +40,30 @@ public sealed class ExecutionList(IDcronClient client, IJobProjection jobs)
                 rest.Take(limit).Select(o => ExecutionViews.MergeWithRecord(o, recorded: null, withOutput: false))
             );
             if (rest.Count > limit)
-                return new Page<ExecutionView>([.. found], OpenPrefix + found[^1].Id);
+                return new Page<ExecutionView>([.. found], OpenCursorPrefix + found[^1].Id);
             position = null;
         }
 
         if (!ended)
             return new Page<ExecutionView>([.. found], null);
         if (found.Count == limit)
-            return new Page<ExecutionView>([.. found], HistoryPrefix);
+            return new Page<ExecutionView>([.. found], HistoryCursorPrefix);
         var cursor =
-            position is null || position.Length == HistoryPrefix.Length ? null : position[HistoryPrefix.Length..];
+            position is null || position.Length == HistoryCursorPrefix.Length
+                ? null
+                : position[HistoryCursorPrefix.Length..];
         var page = await client.FindExecutionsAsync(query, cursor, limit - found.Count, cancel);
 
         // An execution that awaits a retry is also in the history. It was already listed as open, unless it is newer
         // than the read model.
-        found.AddRange(page.Items.Where(e => !all.IsOpen(e.Id) && (open || e.Outcome is not null)));
-        return new Page<ExecutionView>([.. found], page.Next is null ? null : HistoryPrefix + page.Next);
+        found.AddRange(page.Items.Where(e => !all.IsExecutionOpen(e.Id) && (open || e.Outcome is not null)));
+        return new Page<ExecutionView>([.. found], page.Next is null ? null : HistoryCursorPrefix + page.Next);
     }
 
     /// <summary>Returns the matching armed, running and waiting executions, unsorted.</summary>
-    private static IEnumerable<ExecutionView> FindOpen(JobReadModel all, ExecutionQuery query)
+    private static IEnumerable<ExecutionView> FindUnfinishedExecutions(JobReadModel all, ExecutionQuery query)
     {
-        return (query.Job is { } job ? all.GetOpenExecutions(job) : all.Open).Where(open => Matches(open));
+        return (query.Job is { } job ? all.GetOpenExecutions(job) : all.OpenExecutions).Where(open => Matches(open));
 
         bool Matches(ExecutionView open)
         {

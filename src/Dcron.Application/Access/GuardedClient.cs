@@ -15,8 +15,8 @@ namespace Dcron.Application.Access;
 /// <param name="allJobs">For dry runs only, because the scheduler's rules consider every job.</param>
 /// <param name="recorder">If null, commands cannot be undone.</param>
 public sealed class GuardedClient(
-    [FromKeyedServices(Unguarded.Key)] IDcronClient unguarded,
-    [FromKeyedServices(Unguarded.Key)] IJobProjection allJobs,
+    [FromKeyedServices(Unguarded.ServiceKey)] IDcronClient unguarded,
+    [FromKeyedServices(Unguarded.ServiceKey)] IJobProjection allJobs,
     IJobProjection jobs,
     CallerContext access,
     ChangeRecorder? recorder = null
@@ -32,12 +32,12 @@ public sealed class GuardedClient(
 
     private ChangeGuard Guard => new(this, unguarded, jobs, access);
 
-    private Caller AuthorizedReader => access.Demand(Right.See);
+    private Caller AuthorizedReader => access.RequirePermission(Right.See);
 
     /// <summary>Creates a client for one dry run. It changes nothing and writes no audit entries.</summary>
     /// <param name="known">Jobs that need not be read from the scheduler. If null, every job is read.</param>
     public GuardedClient DryRun(JobReadModel? known = null) =>
-        new(unguarded, allJobs, jobs, access.Unaudited())
+        new(unguarded, allJobs, jobs, access.CopyWithoutAuditing())
         {
             simulation = new SchedulerSimulation(unguarded, allJobs, access.Now),
             dryRunJobs = known,
@@ -71,9 +71,9 @@ public sealed class GuardedClient(
 
     public async Task<JobReply> SendAsync(JobCommand command, CancellationToken cancel)
     {
-        var right = RequiredRights.For(command);
+        var right = RequiredRights.ForCommand(command);
         var change = new Change(GetAuditAction(command), $"job/{command.Job}", command);
-        var caller = access.Demand(right, change);
+        var caller = access.RequirePermission(right, change);
         if (await Guard.CheckCommandAsync(caller, command, change, cancel) is { } reason)
             return new JobReply.Refused(reason);
         var signed = Guard.WithCaller(command, caller);
@@ -87,7 +87,7 @@ public sealed class GuardedClient(
             right,
             change,
             () => sender.SendAsync(signed, present, cancel),
-            dry => dry.DecideAsync(signed, present, cancel),
+            dry => dry.SimulateCommandAsync(signed, present, cancel),
             cancel
         );
     }
@@ -95,7 +95,7 @@ public sealed class GuardedClient(
     public async Task<bool> DeleteHistoryAsync(JobId job, CancellationToken cancel)
     {
         var change = new Change("job.delete-history", $"job/{job}");
-        var caller = access.Demand(Right.Edit, change);
+        var caller = access.RequirePermission(Right.Edit, change);
         if (!await Guard.MayDeleteHistoryAsync(caller, job, change, cancel))
             return false;
         return await ApplyAsync(Right.Edit, change, DeleteAsync, simulate: null, cancel);
@@ -115,13 +115,15 @@ public sealed class GuardedClient(
         async Task<bool> IsOwnAsync(Caller by) =>
             await unguarded.SendAsync(Guard.WithCaller(new JobCommand.ResetCounters(job), by), cancel)
                 is JobReply.Accepted
-            || (await FindDeletedAsync(job, cancel) is not null && await unguarded.FindJobAsync(job, cancel) is null);
+            || (
+                await FindDeletedJobAsync(job, cancel) is not null && await unguarded.FindJobAsync(job, cancel) is null
+            );
     }
 
     public async Task<DeletedOutput?> DeleteOutputAsync(JobId job, ExecutionId? execution, CancellationToken cancel)
     {
         var change = new Change("job.delete-output", $"job/{job}", execution?.ToString() ?? "all executions");
-        var caller = access.Demand(Right.Edit, change);
+        var caller = access.RequirePermission(Right.Edit, change);
         // Executions of an earlier job with this name may be another team's.
         if (
             caller.IsLimitedToLabels
@@ -154,13 +156,13 @@ public sealed class GuardedClient(
         var caller = await Guard.AuthorizePauseAsync(change, id, pause.Label, cancel);
         var signed = pause with
         {
-            By = access.Sign(new OperatorNote(pause.Reason, pause.By, pause.Until)).By,
+            By = access.WithCallerAsAuthor(new OperatorNote(pause.Reason, pause.By, pause.Until)).Author,
             ByAdministrator = caller.Kind != CallerKind.Anonymous && caller.HasRight(Right.Administer),
         };
         return await ApplyAsync(right, change, () => sender.PauseJobsAsync(signed, cancel), SimulatePause, cancel);
     }
 
-    public async Task<PauseAnswer> LiftPauseAsync(string id, CancellationToken cancel)
+    public async Task<PauseAnswer> RemovePauseAsync(string id, CancellationToken cancel)
     {
         var change = new Change("pause.lift", $"pause/{id}");
         await Guard.AuthorizePauseAsync(change, id, label: null, cancel);
@@ -186,24 +188,24 @@ public sealed class GuardedClient(
             Right.EditAll,
             change,
             () => sender.SendAsync(command, cancel),
-            dry => dry.DecideAsync(command, cancel),
+            dry => dry.SimulateCommandAsync(command, cancel),
             cancel
         );
     }
 
-    public Task<bool> LeaveAsync(string node, bool rejoin, string why, CancellationToken cancel)
+    public Task<bool> RequestNodeLeaveAsync(string node, bool rejoin, string why, CancellationToken cancel)
     {
         var change = new Change(rejoin ? "node.rejoin" : "node.leave", $"node/{node}", why);
         return ApplyAsync(
             Right.Administer,
             change,
-            () => unguarded.LeaveAsync(node, rejoin, why, cancel),
+            () => unguarded.RequestNodeLeaveAsync(node, rejoin, why, cancel),
             simulate: null,
             cancel
         );
     }
 
-    public Task DownAsync(IReadOnlyCollection<string> nodes, string why, CancellationToken cancel)
+    public Task DownNodesAsync(IReadOnlyCollection<string> nodes, string why, CancellationToken cancel)
     {
         return ApplyAsync(
             Right.Administer,
@@ -215,7 +217,7 @@ public sealed class GuardedClient(
 
         async Task<bool> DownNodesAsync()
         {
-            await unguarded.DownAsync(nodes, why, cancel);
+            await unguarded.DownNodesAsync(nodes, why, cancel);
             return true;
         }
     }
@@ -223,9 +225,9 @@ public sealed class GuardedClient(
     public async Task<DrainAnswer> DrainNodeAsync(DrainNode drain, CancellationToken cancel)
     {
         var change = new Change("node.drain", $"node/{drain.Node}", drain);
-        access.Demand(Right.Administer, change);
-        var signed = drain with { By = access.Sign(new OperatorNote(drain.Reason, drain.By)).By };
-        var node = (await unguarded.ListNodesAsync(cancel)).GetByName(drain.Node, jobs);
+        access.RequirePermission(Right.Administer, change);
+        var signed = drain with { By = access.WithCallerAsAuthor(new OperatorNote(drain.Reason, drain.By)).Author };
+        var node = (await unguarded.ListNodesAsync(cancel)).GetNodeByName(drain.Node, jobs);
         if (!node.Roles.Contains(NodeRoles.Executor))
             throw new RefusalException(
                 ProblemKind.ClusterRefused,
@@ -287,7 +289,7 @@ public sealed class GuardedClient(
         Func<SchedulerSimulation, Task<T>>? simulate,
         CancellationToken cancel
     ) =>
-        access.ChangeAsync(
+        access.RunAuthorizedChangeAsync(
             right,
             change,
             simulation is { } dry
@@ -306,11 +308,14 @@ public sealed class GuardedClient(
     internal async Task<JobView?> FindUnfilteredJobAsync(JobId job, CancellationToken cancel) =>
         dryRunJobs?.Find(job) ?? await unguarded.FindJobAsync(job, cancel);
 
-    public async Task<DeletedJob?> FindDeletedAsync(JobId job, CancellationToken cancel) =>
-        AuthorizedReader.FilterVisible(await unguarded.FindDeletedAsync(job, cancel));
+    public async Task<DeletedJob?> FindDeletedJobAsync(JobId job, CancellationToken cancel) =>
+        AuthorizedReader.FilterVisible(await unguarded.FindDeletedJobAsync(job, cancel));
 
-    public async Task<ImmutableArray<EarlierDefinition>?> ListEarlierAsync(JobId job, CancellationToken cancel) =>
-        await MaySeeAsync(job, cancel) && await unguarded.ListEarlierAsync(job, cancel) is { } earlier
+    public async Task<ImmutableArray<EarlierDefinition>?> ListEarlierDefinitionsAsync(
+        JobId job,
+        CancellationToken cancel
+    ) =>
+        await MaySeeAsync(job, cancel) && await unguarded.ListEarlierDefinitionsAsync(job, cancel) is { } earlier
             ? AuthorizedReader.FilterVisible(earlier)
             : null;
 
@@ -324,29 +329,39 @@ public sealed class GuardedClient(
             cancel
         );
 
-    public Task<Page<DeletedJob>> ListDeletedAsync(JobId? after, int limit, CancellationToken cancel) =>
-        ListFilteredAsync(unguarded.ListDeletedAsync, Visibility.FilterVisible, job => job.Name, after, limit, cancel);
+    public Task<Page<DeletedJob>> ListDeletedJobsAsync(JobId? after, int limit, CancellationToken cancel) =>
+        ListFilteredAsync(
+            unguarded.ListDeletedJobsAsync,
+            Visibility.FilterVisible,
+            job => job.Name,
+            after,
+            limit,
+            cancel
+        );
 
-    public async Task<QueueShown> ShowQueueAsync(int limit, CancellationToken cancel)
+    public async Task<QueueShown> GetQueueAsync(int limit, CancellationToken cancel)
     {
         if (!AuthorizedReader.IsLimitedToLabels)
-            return await unguarded.ShowQueueAsync(limit, cancel);
-        var queue = await unguarded.ShowQueueAsync(FilteredPageSize, cancel);
-        var visibleJobs = await jobs.FreshAsync(cancel);
+            return await unguarded.GetQueueAsync(limit, cancel);
+        var queue = await unguarded.GetQueueAsync(FilteredPageSize, cancel);
+        var visibleJobs = await jobs.GetWithLocalChangesAsync(cancel);
         return queue with
         {
-            Waiting = [.. queue.Waiting.Where(one => visibleJobs.Includes(one.Execution)).Take(limit)],
+            Waiting = [.. queue.Waiting.Where(one => visibleJobs.IncludesOpenExecution(one.Execution)).Take(limit)],
         };
     }
 
-    public async Task<NodeAttempts?> ShowAttemptsAsync(string node, CancellationToken cancel)
+    public async Task<NodeAttempts?> GetNodeAttemptsAsync(string node, CancellationToken cancel)
     {
         var caller = AuthorizedReader;
-        var attempts = await unguarded.ShowAttemptsAsync(node, cancel);
+        var attempts = await unguarded.GetNodeAttemptsAsync(node, cancel);
         if (attempts is null || !caller.IsLimitedToLabels)
             return attempts;
         var visibleJobs = jobs.Current;
-        return attempts with { Items = [.. attempts.Items.Where(one => visibleJobs.Includes(one.Id.Execution))] };
+        return attempts with
+        {
+            Items = [.. attempts.Items.Where(one => visibleJobs.IncludesOpenExecution(one.Id.Execution))],
+        };
     }
 
     public Task<ImmutableArray<PauseRule>> ListPausesAsync(CancellationToken cancel) =>
@@ -358,10 +373,10 @@ public sealed class GuardedClient(
     public Task<ImmutableArray<CalendarSummary>> ListCalendarsAsync(CancellationToken cancel) =>
         ReadUnfilteredAsync(unguarded.ListCalendarsAsync, cancel);
 
-    public async Task<ClusterView> ShowClusterAsync(CancellationToken cancel)
+    public async Task<ClusterView> GetClusterStatusAsync(CancellationToken cancel)
     {
         var caller = AuthorizedReader;
-        var cluster = await unguarded.ShowClusterAsync(cancel);
+        var cluster = await unguarded.GetClusterStatusAsync(cancel);
         if (!caller.IsLimitedToLabels)
             return cluster;
         cluster = cluster with { Members = caller.FilterVisible(cluster.Members) };
@@ -382,19 +397,19 @@ public sealed class GuardedClient(
         };
     }
 
-    public Task<ImmutableArray<HistoryHealth>> CheckHistoryAsync(CancellationToken cancel) =>
-        ReadUnfilteredAsync(unguarded.CheckHistoryAsync, cancel);
+    public Task<ImmutableArray<HistoryHealth>> CheckHistoryHealthAsync(CancellationToken cancel) =>
+        ReadUnfilteredAsync(unguarded.CheckHistoryHealthAsync, cancel);
 
     public async Task<ImmutableArray<NodeView>> ListNodesAsync(CancellationToken cancel) =>
         AuthorizedReader.FilterVisible(await unguarded.ListNodesAsync(cancel));
 
-    public Task<ImmutableArray<MembersSeen>> CompareMembersAsync(CancellationToken cancel) =>
-        ReadUnfilteredAsync(unguarded.CompareMembersAsync, cancel);
+    public Task<ImmutableArray<MembersSeen>> GetMembershipViewsAsync(CancellationToken cancel) =>
+        ReadUnfilteredAsync(unguarded.GetMembershipViewsAsync, cancel);
 
     // For data that needs no filtering, only read permission.
     private async Task<T> ReadUnfilteredAsync<T>(Func<CancellationToken, Task<T>> read, CancellationToken cancel)
     {
-        access.Demand(Right.See);
+        access.RequirePermission(Right.See);
         return await read(cancel);
     }
 
@@ -467,7 +482,7 @@ public sealed class GuardedClient(
         var found = new List<ExecutionView>();
         if (query.Job is { } job && !await MaySeeAsync(job, cancel))
             return new Page<ExecutionView>([], null);
-        var visibleJobs = caller.IsLimitedToLabels ? await jobs.FreshAsync(cancel) : null;
+        var visibleJobs = caller.IsLimitedToLabels ? await jobs.GetWithLocalChangesAsync(cancel) : null;
         for (var pages = 1; ; pages++)
         {
             var page = await unguarded.FindExecutionsAsync(query, cursor, limit - found.Count, cancel);
@@ -481,7 +496,7 @@ public sealed class GuardedClient(
         }
     }
 
-    public async Task<HistoryChart> ChartAsync(
+    public async Task<HistoryChart> GetHistoryChartAsync(
         DateTimeOffset from,
         DateTimeOffset to,
         TimeSpan step,
@@ -490,7 +505,7 @@ public sealed class GuardedClient(
     )
     {
         if (!AuthorizedReader.IsLimitedToLabels)
-            return await unguarded.ChartAsync(from, to, step, job, cancel);
+            return await unguarded.GetHistoryChartAsync(from, to, step, job, cancel);
         var charts = new ScopedChartReader(unguarded, access, from, to, step);
         if (job is not { } name)
             return await charts.ReadJobsAsync(jobs, cancel);
@@ -521,18 +536,18 @@ public sealed class GuardedClient(
             : null;
     }
 
-    public async Task<ImmutableArray<JobSummary>?> SummarizeAsync(
+    public async Task<ImmutableArray<JobSummary>?> SummarizeExecutionsAsync(
         DateTimeOffset after,
         DateTimeOffset through,
         CancellationToken cancel
     )
     {
         if (!AuthorizedReader.IsLimitedToLabels)
-            return await unguarded.SummarizeAsync(after, through, cancel);
-        if (await unguarded.SummarizeAsync(after, through, cancel) is not { } all)
+            return await unguarded.SummarizeExecutionsAsync(after, through, cancel);
+        if (await unguarded.SummarizeExecutionsAsync(after, through, cancel) is not { } all)
             return null;
         var caller = AuthorizedReader;
-        var visibleJobs = await jobs.FreshAsync(cancel);
+        var visibleJobs = await jobs.GetWithLocalChangesAsync(cancel);
         return
         [
             .. all.Select(summary => caller.FilterVisible(summary, visibleJobs.Find(summary.Job))).OfType<JobSummary>(),
@@ -571,7 +586,7 @@ public sealed class GuardedClient(
             yield break;
         await foreach (var part in read().WithCancellation(cancel))
         {
-            access.Demand(Right.See);
+            access.RequirePermission(Right.See);
             if (job is not null && !await IsStillVisibleAsync(job, cancel))
                 throw access.RecordDenial(
                     new Change("request", "output"),
@@ -590,7 +605,7 @@ public sealed class GuardedClient(
             return true;
         if (await unguarded.FindJobAsync(name, cancel) is { } present)
             return AuthorizedReader.CanAccess(present.Definition);
-        return await unguarded.FindDeletedAsync(name, cancel) is not { } deleted
-            || AuthorizedReader.Covers(deleted.Definitions[0]);
+        return await unguarded.FindDeletedJobAsync(name, cancel) is not { } deleted
+            || AuthorizedReader.CanAccessRevision(deleted.Definitions[0]);
     }
 }

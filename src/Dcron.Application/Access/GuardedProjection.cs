@@ -3,16 +3,18 @@ using Dcron.Actors.Projection;
 namespace Dcron.Application.Access;
 
 /// <summary>The job read model, filtered to what the current caller may see.</summary>
-public sealed class GuardedProjection(CallerContext access, CallerViews views) : IJobProjection
+public sealed class GuardedProjection(CallerContext callerContext, CallerViews views) : IJobProjection
 {
-    public JobReadModel Current => Visible.Current;
+    public JobReadModel Current => VisibleProjection.Current;
 
-    private IJobProjection Visible => views.GetView(access.Demand(Right.See)).Jobs;
+    private IJobProjection VisibleProjection => views.GetView(callerContext.RequirePermission(Right.See)).Jobs;
 
-    public async Task<JobReadModel> NextAsync(JobReadModel seen, CancellationToken cancel) =>
-        await Visible.NextAsync(seen, cancel);
+    public async Task<JobReadModel> WaitForNewerAsync(JobReadModel seen, CancellationToken cancel) =>
+        await VisibleProjection.WaitForNewerAsync(seen, cancel);
 
-    public async Task<JobReadModel> FreshAsync(CancellationToken cancel) => await Visible.FreshAsync(cancel);
+    public async Task<JobReadModel> GetWithLocalChangesAsync(CancellationToken cancel) =>
+        await VisibleProjection.GetWithLocalChangesAsync(cancel);
 
-    public async Task<JobReadModel> LatestAsync(CancellationToken cancel) => await Visible.LatestAsync(cancel);
+    public async Task<JobReadModel> GetSyncedWithSchedulerAsync(CancellationToken cancel) =>
+        await VisibleProjection.GetSyncedWithSchedulerAsync(cancel);
 }

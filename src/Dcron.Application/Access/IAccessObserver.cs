@@ -10,7 +10,7 @@ public sealed record Change(string Action, string Resource, object? Command = nu
 public interface IAccessObserver
 {
     /// <summary>Called after authorization. The observer makes the change by calling <paramref name="act"/>.</summary>
-    Task<T> ChangeAsync<T>(CallerContext access, Change change, Func<Task<T>> act, CancellationToken cancel);
+    Task<T> InterceptChangeAsync<T>(CallerContext access, Change change, Func<Task<T>> act, CancellationToken cancel);
 
     void OnDenied(CallerContext access, string action, string thing, string reason);
 }

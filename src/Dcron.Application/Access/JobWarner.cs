@@ -8,12 +8,12 @@ namespace Dcron.Application.Access;
 /// Computes <see cref="JobWarnings"/> from the nodes and jobs that this node knows. All of a node's interfaces share
 /// it.
 /// </summary>
-/// <param name="all">Unfiltered, because an administrator may have given the caller's job an upstream job that the
+/// <param name="unfilteredJobs">Unfiltered, because an administrator may have given the caller's job an upstream job that the
 /// caller cannot see.</param>
 public sealed class JobWarner(
     IDcronClient client,
     IJobProjection jobs,
-    [FromKeyedServices(Unguarded.Key)] IJobProjection all,
+    [FromKeyedServices(Unguarded.ServiceKey)] IJobProjection unfilteredJobs,
     TimeProvider clock
 )
 {
@@ -23,7 +23,7 @@ public sealed class JobWarner(
     // Short, so that job lists stay responsive during a failover.
     private static readonly TimeSpan NodeListTimeout = TimeSpan.FromMilliseconds(500);
 
-    private volatile CachedNodes nodes = new([], DateTimeOffset.MinValue);
+    private volatile CachedNodes cachedNodes = new([], DateTimeOffset.MinValue);
 
     /// <summary>
     /// Returns the warnings of one job, which may have just been saved. Upstream jobs are read from the scheduler,
@@ -32,7 +32,9 @@ public sealed class JobWarner(
     public async Task<ImmutableArray<string>> GetWarningsAsync(JobDefinition job, CancellationToken cancel)
     {
         if (job.Crontab is not null)
-            return jobs.Current.Find(job.Name) is { } watched ? (await CreateStoredJobCheckAsync(cancel))(watched) : [];
+            return jobs.Current.Find(job.Name) is { } watched
+                ? (await CreateJobWarningCheckAsync(cancel))(watched)
+                : [];
         var parents = job.Schedule is AfterSchedule after
             ? await Task.WhenAll(after.Jobs.Select(parent => client.FindJobAsync(parent, cancel)))
             : [];
@@ -43,7 +45,7 @@ public sealed class JobWarner(
         return
         [
             .. warnings,
-            .. WarnIfPassed(job.Name, job.Schedule),
+            .. GetPastOneOffWarnings(job.Name, job.Schedule),
             .. SecretReferences.GetWarnings(job.Work),
             .. GetHealthWarnings(jobs.Current.Find(job.Name)),
         ];
@@ -57,7 +59,7 @@ public sealed class JobWarner(
                 && IsHidden(name)
             );
 
-        bool IsHidden(JobId name) => jobs.Current.Find(name) is null && all.Current.Find(name) is not null;
+        bool IsHidden(JobId name) => jobs.Current.Find(name) is null && unfilteredJobs.Current.Find(name) is not null;
     }
 
     /// <summary>
@@ -66,13 +68,13 @@ public sealed class JobWarner(
     /// </summary>
     /// <param name="exists">Overrides whether a job exists. If it is null or returns null, the read model
     /// decides.</param>
-    public async Task<Func<Target, Schedule, ImmutableArray<string>>> CreateTargetCheckAsync(
+    public async Task<Func<Target, Schedule, ImmutableArray<string>>> CreateTargetWarningCheckAsync(
         CancellationToken cancel,
         Func<JobId, bool?>? exists = null
     )
     {
         var known = await GetCachedNodesAsync(cancel);
-        var readModel = all.Current;
+        var readModel = unfilteredJobs.Current;
         return (target, schedule) =>
             JobWarnings.Collect(target, schedule, known, parent =>
                 exists?.Invoke(parent) ?? readModel.Find(parent) is not null
@@ -80,9 +82,9 @@ public sealed class JobWarner(
     }
 
     /// <summary>Returns a function that computes all warnings of a stored job. Call it once per list.</summary>
-    public async Task<Func<JobView, ImmutableArray<string>>> CreateStoredJobCheckAsync(CancellationToken cancel)
+    public async Task<Func<JobView, ImmutableArray<string>>> CreateJobWarningCheckAsync(CancellationToken cancel)
     {
-        var warn = await CreateTargetCheckAsync(cancel);
+        var warn = await CreateTargetWarningCheckAsync(cancel);
         var known = await GetCachedNodesAsync(cancel);
         var availability = new NodeAvailability(known, clock.GetUtcNow());
         return view =>
@@ -93,7 +95,7 @@ public sealed class JobWarner(
                 : JobWarnings.ForWatchedJob(view, availability);
             warnings = warnings
                 .AddRange(JobWarnings.ForOldExecutors(job, known))
-                .AddRange(WarnIfPassed(job.Name, job.Schedule));
+                .AddRange(GetPastOneOffWarnings(job.Name, job.Schedule));
             return [.. warnings, .. SecretReferences.GetWarnings(job.Work), .. GetHealthWarnings(view)];
         };
     }
@@ -103,46 +105,51 @@ public sealed class JobWarner(
         CreateBlockers(await GetCachedNodesAsync(cancel));
 
     /// <summary>Returns at once, and refreshes the cached nodes in the background for the next call.</summary>
-    public JobBlockers LatestBlockers()
+    public JobBlockers GetBlockersFromCache()
     {
         _ = GetCachedNodesAsync(CancellationToken.None);
-        return CreateBlockers(nodes.All);
+        return CreateBlockers(cachedNodes.Nodes);
     }
 
     public JobBlockers CreateBlockers(ImmutableArray<NodeView> known)
     {
-        var readModel = all.Current;
+        var readModel = unfilteredJobs.Current;
         return new JobBlockers(known, parent => readModel.Find(parent) is not null, clock.GetUtcNow());
     }
 
     /// <summary>Warns about a one-off job whose time had already passed when it was saved.</summary>
-    public ImmutableArray<string> WarnIfPassed(JobId job, Schedule schedule) =>
-        schedule is OnceSchedule ? OneOffs.Warnings(schedule, jobs.Current.Find(job), clock.GetUtcNow()) : [];
+    public ImmutableArray<string> GetPastOneOffWarnings(JobId job, Schedule schedule) =>
+        schedule is OnceSchedule
+            ? OneOffs.GetPastTimeWarnings(schedule, jobs.Current.Find(job), clock.GetUtcNow())
+            : [];
 
     // Omits problems that job lists already show as the last outcome or as the state.
     private static IEnumerable<string> GetHealthWarnings(JobView? job) =>
-        job is { Pause: null, Fault: null }
+        job is { Pause: null, QuarantineReason: null }
         && JobFindings.Evaluate(job, null) is { Finding: { Code: not ("failed" or "lost" or "no-node") } finding }
             ? [$"health: {finding.Cause}"]
             : [];
 
     private async Task<ImmutableArray<NodeView>> GetCachedNodesAsync(CancellationToken cancel)
     {
-        var before = nodes;
+        var before = cachedNodes;
         var now = clock.GetUtcNow();
-        if (now - before.At < NodeCacheLifetime && now >= before.At)
-            return before.All;
+        if (now - before.CachedAt < NodeCacheLifetime && now >= before.CachedAt)
+            return before.Nodes;
         try
         {
-            nodes = new CachedNodes(await client.ListNodesAsync(cancel).WaitAsync(NodeListTimeout, clock, cancel), now);
+            cachedNodes = new CachedNodes(
+                await client.ListNodesAsync(cancel).WaitAsync(NodeListTimeout, clock, cancel),
+                now
+            );
         }
         catch (Exception e) when (e is SchedulerUnavailableException or TimeoutException)
         {
-            nodes = before with { At = now };
+            cachedNodes = before with { CachedAt = now };
         }
 
-        return nodes.All;
+        return cachedNodes.Nodes;
     }
 
-    private sealed record CachedNodes(ImmutableArray<NodeView> All, DateTimeOffset At);
+    private sealed record CachedNodes(ImmutableArray<NodeView> Nodes, DateTimeOffset CachedAt);
 }

@@ -8,16 +8,16 @@ namespace Dcron.Application.Access;
 public static class Lookups
 {
     /// <exception cref="RefusalException">No node has that name.</exception>
-    public static NodeView GetByName(this ImmutableArray<NodeView> nodes, string name, IJobProjection jobs)
+    public static NodeView GetNodeByName(this ImmutableArray<NodeView> nodes, string name, IJobProjection jobs)
     {
         if (nodes.FirstOrDefault(node => node.Name == name) is { } found)
             return found;
         var remedy = jobs.Current.AwaitedNodes.FirstOrDefault(node => node.Name == name) is { } awaited
-            ? $"it is away, and its attempts are awaited until {Instants.Text(awaited.Until)}. Start dcrond on it."
-            : Suggestion(name, nodes);
+            ? $"it is away, and its attempts are awaited until {Instants.Format(awaited.AwaitedUntil)}. Start dcrond on it."
+            : FormatUnknownNodeHint(name, nodes);
         throw new RefusalException(
             ProblemKind.NodeNotFound,
-            $"Node '{Excerpt.Shorten(name)}' is not in the cluster; {remedy}"
+            $"Node '{Excerpt.TruncateForErrorMessage(name)}' is not in the cluster; {remedy}"
         );
     }
 
@@ -31,7 +31,7 @@ public static class Lookups
         return CalendarCatalogue.Create(0, found.OfType<CalendarDefinition>());
     }
 
-    private static string Suggestion(string name, ImmutableArray<NodeView> nodes)
+    private static string FormatUnknownNodeHint(string name, ImmutableArray<NodeView> nodes)
     {
         const string listNodes = "list nodes with dcron node list or GET /api/nodes";
         if (NearestWord.Find(name, [.. nodes.Select(node => node.Name)]) is not { } near)

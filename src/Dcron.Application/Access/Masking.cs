@@ -10,26 +10,26 @@ namespace Dcron.Application.Access;
 /// </summary>
 public static class Masking
 {
-    private const string Mask = SecretNames.Mask;
+    private const string MaskText = SecretNames.Mask;
 
     // Cached per definition, because a job's view changes with every run but its definition does not.
-    private static readonly ConditionalWeakTable<JobDefinition, JobDefinition> Cache = [];
+    private static readonly ConditionalWeakTable<JobDefinition, JobDefinition> MaskedDefinitionCache = [];
 
     public static JobDefinition Apply(JobDefinition job) =>
-        GetSecretValues(job).Any() ? Cache.GetValue(job, Hide) : job;
+        GetSecretValues(job).Any() ? MaskedDefinitionCache.GetValue(job, MaskSecrets) : job;
 
     public static JobView Apply(JobView job) =>
         job with
         {
             Definition = Apply(job.Definition),
-            Open = [.. job.Open.Select(Apply)],
+            OpenExecutions = [.. job.OpenExecutions.Select(Apply)],
         };
 
     public static ExecutionView Apply(ExecutionView run) =>
         run.Request.Overrides is { Environment.IsEmpty: false } given
             ? run with
             {
-                Request = run.Request with { Overrides = Hide(given) },
+                Request = run.Request with { Overrides = MaskSecrets(given) },
             }
             : run;
 
@@ -47,57 +47,59 @@ public static class Masking
     /// the job may be saved.
     /// </summary>
     /// <param name="caller">Without authentication nothing is masked, so the mask text is an ordinary value.</param>
-    public static string? WhyNotSavable(Caller caller, JobDefinition job, JobDefinition? stored)
+    public static string? GetMaskedValueError(Caller caller, JobDefinition job, JobDefinition? stored)
     {
         if (caller.Kind == CallerKind.Anonymous)
             return null;
-        var masked = GetSecretValues(job).Where(one => one.Value == Mask);
+        var masked = GetSecretValues(job).Where(one => one.Value == MaskText);
         var fields = masked.Except(stored is null ? [] : GetSecretValues(stored)).Select(one => one.Field).ToList();
         if (fields.Count == 0)
             return null;
-        return $"job '{job.Name}' has the masked value '{Mask}' for {string.Join(", ", fields)}, as shown to viewers and operators; "
+        return $"job '{job.Name}' has the masked value '{MaskText}' for {string.Join(", ", fields)}, as shown to viewers and operators; "
             + "supply the real values, or export the job as an editor";
     }
 
-    private static JobDefinition Hide(JobDefinition job) =>
+    private static JobDefinition MaskSecrets(JobDefinition job) =>
         DkronExtraFields
             .FromDefinition(job)
             .WithoutSecrets()
             .StoreIn(
-                JobFields.Secret.WithTexts(
+                JobFields.Secret.ReplaceTextValues(
                     job with
                     {
-                        Work = Hide(job.Work),
-                        Inputs = [.. job.Inputs.Select(Hide)],
+                        Work = MaskSecrets(job.Work),
+                        Inputs = [.. job.Inputs.Select(MaskSecrets)],
                     },
-                    Mask
+                    MaskText
                 )
             );
 
-    private static JobInput Hide(JobInput input) => HasSecret(input) ? input with { Default = Mask } : input;
+    private static JobInput MaskSecrets(JobInput input) => HasSecret(input) ? input with { Default = MaskText } : input;
 
     // Inputs stay visible, like arguments: operators supply them and need to see what a run was for.
-    private static RunOverrides Hide(RunOverrides given) =>
+    private static RunOverrides MaskSecrets(RunOverrides given) =>
         given with
         {
-            Environment = Hide(given.Environment).SetItems(given.OnlyInputs().Masked().Environment),
+            Environment = MaskSecrets(given.Environment)
+                .SetItems(given.WithOnlyInputVariables().WithSecretsMasked().Environment),
         };
 
-    private static WorkSpec Hide(WorkSpec work) =>
+    private static WorkSpec MaskSecrets(WorkSpec work) =>
         work switch
         {
-            ConnectorWork connector => connector.WithConfidential(_ => Mask),
-            ForeignWork foreign => foreign with { Reason = DkronHttp.WithoutCredentials(foreign.Reason) },
+            ConnectorWork connector => connector.WithConfidential(_ => MaskText),
+            ForeignWork foreign => foreign with { Reason = DkronHttp.RedactCredentials(foreign.Reason) },
             _ => work,
         };
 
-    private static ImmutableSortedDictionary<string, string> Hide(ImmutableSortedDictionary<string, string> values) =>
-        values.SetItems(values.Keys.Select(name => KeyValuePair.Create(name, Mask)));
+    private static ImmutableSortedDictionary<string, string> MaskSecrets(
+        ImmutableSortedDictionary<string, string> values
+    ) => values.SetItems(values.Keys.Select(name => KeyValuePair.Create(name, MaskText)));
 
     private static IEnumerable<(string Field, string Value)> GetSecretValues(JobDefinition job) =>
         ((job.Work as ConnectorWork)?.Confidential() ?? [])
             .Select(one => ($"work.{one.Key}", one.Value))
-            .Concat(JobFields.Secret.Texts(job))
+            .Concat(JobFields.Secret.GetTextValues(job))
             .Concat(job.Inputs.Where(HasSecret).Select(input => ($"inputs.{input.Name}.default", input.Default!)));
 
     // Only text inputs are masked: for other kinds, the mask would not parse as a value.

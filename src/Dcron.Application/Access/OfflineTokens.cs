@@ -10,26 +10,26 @@ namespace Dcron.Application.Access;
 /// down.</summary>
 public sealed class OfflineTokens(string dataDir, TimeProvider clock)
 {
-    private readonly Lock gate = new();
+    private readonly Lock fileLock = new();
     private readonly string path = Path.Combine(dataDir, "keys", "token-hashes");
 
     public void SaveOnChange(TokenCopy copy) =>
         copy.Changed += (_, _) =>
             _ = Task.Run(() =>
             {
-                lock (gate)
+                lock (fileLock)
                     Save(copy.Tokens);
             });
 
     public void Save(TokenState tokens)
     {
         var valid = tokens.All.Where(token =>
-            token.Use == TokenUse.Api && token.WhyNotValid(clock.GetUtcNow()) is null
+            token.Use == TokenUse.Api && token.GetInvalidReason(clock.GetUtcNow()) is null
         );
         var text = string.Concat(
             valid.Select(token => $"{token.Hash} {(token.ExpiresAt ?? DateTimeOffset.MaxValue).ToUnixTimeSeconds()}\n")
         );
-        if (text == Read())
+        if (text == ReadFileOrEmpty())
             return;
         try
         {
@@ -47,13 +47,13 @@ public sealed class OfflineTokens(string dataDir, TimeProvider clock)
         }
     }
 
-    public bool Accepts(string? text)
+    public bool IsValidToken(string? text)
     {
         if (!Token.TryParse(text, out var token, out _))
             return false;
-        foreach (var line in Read().Split('\n'))
+        foreach (var line in ReadFileOrEmpty().Split('\n'))
         {
-            if (line.Split(' ') is not [var hash, var expiry] || !token.Matches(hash))
+            if (line.Split(' ') is not [var hash, var expiry] || !token.MatchesSecretHash(hash))
                 continue;
             if (
                 long.TryParse(expiry, CultureInfo.InvariantCulture, out var seconds)
@@ -65,7 +65,7 @@ public sealed class OfflineTokens(string dataDir, TimeProvider clock)
         return false;
     }
 
-    private string Read()
+    private string ReadFileOrEmpty()
     {
         try
         {

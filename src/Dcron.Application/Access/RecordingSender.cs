@@ -43,7 +43,9 @@ internal sealed class RecordingSender(IDcronClient unguarded, ChangeRecorder? re
         var before = await unguarded.FindCalendarAsync(command.Calendar, cancel);
         var decision = CalendarRules.Decide(CalendarCatalogue.Create(0, before is null ? [] : [before]), command);
         var steps =
-            decision.Change == JobChange.None ? [] : RecordedStep.ForCalendar(command.Calendar, before, decision.Put);
+            decision.Change == JobChange.None
+                ? []
+                : RecordedStep.ForCalendar(command.Calendar, before, decision.CalendarToSave);
         return await recorder.RecordAsync(
             steps,
             () => unguarded.SendAsync(command, cancel),
@@ -58,7 +60,7 @@ internal sealed class RecordingSender(IDcronClient unguarded, ChangeRecorder? re
         var before = new PauseRules(0, await unguarded.ListPausesAsync(cancel)).Find(PauseRule.GetId(pause.Label));
         var steps = RecordedStep.ForLabelPause(
             pause.Label,
-            Holds.FromRule(before),
+            PauseConversions.FromRule(before),
             new Pause(default, pause.Reason) { By = pause.By, Until = pause.Until }
         );
         return await recorder.RecordAsync(
@@ -71,23 +73,23 @@ internal sealed class RecordingSender(IDcronClient unguarded, ChangeRecorder? re
     public async Task<PauseAnswer> LiftPauseAsync(string id, CancellationToken cancel)
     {
         if (recorder is null)
-            return await unguarded.LiftPauseAsync(id, cancel);
+            return await unguarded.RemovePauseAsync(id, cancel);
         var before = new PauseRules(0, await unguarded.ListPausesAsync(cancel)).Find(id);
         return await recorder.RecordAsync(
             ToLiftSteps(before),
-            () => unguarded.LiftPauseAsync(id, cancel),
+            () => unguarded.RemovePauseAsync(id, cancel),
             answer => ToLiftSteps(answer.Rule)
         );
 
         static IReadOnlyList<RecordedStep> ToLiftSteps(PauseRule? rule) =>
-            RecordedStep.ForLabelPause(rule?.Label, Holds.FromRule(rule), null);
+            RecordedStep.ForLabelPause(rule?.Label, PauseConversions.FromRule(rule), null);
     }
 
     public Task<DrainAnswer> DrainNodeAsync(DrainNode drain, Drain? before, CancellationToken cancel)
     {
         var steps = RecordedStep.ForDrain(
             drain.Node,
-            Holds.FromDrain(before),
+            PauseConversions.FromDrain(before),
             new Pause(default, drain.Reason) { By = drain.By }
         );
         return recorder?.RecordAsync(
@@ -103,7 +105,7 @@ internal sealed class RecordingSender(IDcronClient unguarded, ChangeRecorder? re
         recorder?.RecordAsync(
             [],
             () => unguarded.UndrainNodeAsync(node, cancel),
-            answer => RecordedStep.ForDrain(node, Holds.FromDrain(answer.Drain), null)
+            answer => RecordedStep.ForDrain(node, PauseConversions.FromDrain(answer.Drain), null)
         )
         ?? unguarded.UndrainNodeAsync(node, cancel);
 }

@@ -9,15 +9,15 @@ namespace Dcron.Application.Access;
 /// gigabyte of them.
 /// </summary>
 /// <param name="jobs">All jobs, regardless of the caller's labels.</param>
-internal sealed class SchedulerSimulation(IDcronClient unguarded, IJobProjection jobs, DateTimeOffset now)
+internal sealed class SchedulerSimulation(IDcronClient unguardedClient, IJobProjection jobs, DateTimeOffset now)
 {
-    private readonly Lock gate = new();
-    private readonly HashSet<JobId> created = [];
+    private readonly Lock stateLock = new();
+    private readonly HashSet<JobId> createdJobIds = [];
     private Task<CalendarCatalogue>? calendars;
     private Task<ImmutableArray<PauseRule>>? pauses;
     private Task<DependencyGraph>? dependencies;
 
-    public async Task<JobReply> DecideAsync(JobCommand command, JobView? present, CancellationToken cancel)
+    public async Task<JobReply> SimulateCommandAsync(JobCommand command, JobView? present, CancellationToken cancel)
     {
         var wanted = (command as JobCommand.Put)?.Definition;
         var context = new PlanningContext(now, TimeSpan.Zero, TimeSpan.Zero, [])
@@ -25,52 +25,52 @@ internal sealed class SchedulerSimulation(IDcronClient unguarded, IJobProjection
             Calendars = wanted?.Calendars.Any() == true ? await GetCalendarsAsync(cancel) : CalendarCatalogue.Empty,
             PauseRules =
                 command is JobCommand.Resume
-                    ? new(0, await ReadOnceAsync(ref pauses, () => unguarded.ListPausesAsync(cancel)))
+                    ? new(0, await GetCachedOrReadAsync(ref pauses, () => unguardedClient.ListPausesAsync(cancel)))
                     : PauseRules.None,
-            Fault = present?.Fault,
+            QuarantineReason = present?.QuarantineReason,
         };
         var graph =
             (wanted?.Schedule as AfterSchedule ?? present?.Definition.Schedule) is AfterSchedule && wanted is not null
-                ? await ReadOnceAsync(ref dependencies, () => ReadDependenciesAsync(cancel))
+                ? await GetCachedOrReadAsync(ref dependencies, () => ReadDependenciesAsync(cancel))
                 : null;
         var state = ToJobState(present);
         var reply = WatchedJobs.RefuseIfRestricted(command, state, hasDeclared: _ => true)
             ?? JobDecisions.Decide(state, command, context).Reply!;
-        lock (gate)
+        lock (stateLock)
         {
             if (wanted is null)
-                return created.Contains(command.Job) ? new JobReply.Accepted(JobChange.Updated, 1, []) : reply;
-            if (graph?.RefuseIfCyclic(wanted.Name, ParentsOf(wanted)) is { } cycle)
+                return createdJobIds.Contains(command.Job) ? new JobReply.Accepted(JobChange.Updated, 1, []) : reply;
+            if (graph?.RefuseIfCyclic(wanted.Name, GetUpstreamJobs(wanted)) is { } cycle)
                 return cycle;
             if (reply is JobReply.Accepted)
-                graph?.Commit(wanted.Name, 0, ParentsOf(wanted));
+                graph?.CommitDependencies(wanted.Name, 0, GetUpstreamJobs(wanted));
             if (reply is JobReply.Accepted { Change: JobChange.Created })
-                created.Add(wanted.Name);
+                createdJobIds.Add(wanted.Name);
             return reply;
         }
     }
 
-    public async Task<CalendarReply> DecideAsync(CalendarCommand command, CancellationToken cancel)
+    public async Task<CalendarReply> SimulateCommandAsync(CalendarCommand command, CancellationToken cancel)
     {
         var known = await GetCalendarsAsync(cancel);
         var decision = CalendarRules.Decide(known, command);
         if (decision.Change == JobChange.Deleted)
         {
-            var users = (await jobs.FreshAsync(cancel))
+            var users = (await jobs.GetWithLocalChangesAsync(cancel))
                 .Jobs.Select(job => job.Definition)
                 .Where(job => job.Calendars.Contains(command.Calendar))
                 .ToList();
-            if (CalendarRules.WhyNotDelete(command.Calendar, users.Count, users.Select(job => job.Name)) is { } why)
+            if (CalendarRules.WhyCannotDelete(command.Calendar, users.Count, users.Select(job => job.Name)) is { } why)
                 return new CalendarReply.Refused(why);
         }
 
-        if (decision.Put is { } put)
-            lock (gate)
-                calendars = Task.FromResult(known.With(0, [put], []));
+        if (decision.CalendarToSave is { } put)
+            lock (stateLock)
+                calendars = Task.FromResult(known.WithChanges(0, [put], []));
         return decision.Reply ?? new CalendarReply.Accepted(decision.Change, []);
     }
 
-    private static ImmutableArray<JobId> ParentsOf(JobDefinition job) =>
+    private static ImmutableArray<JobId> GetUpstreamJobs(JobDefinition job) =>
         job.Schedule is AfterSchedule after ? after.Jobs : [];
 
     private JobState? ToJobState(JobView? job) =>
@@ -83,26 +83,26 @@ internal sealed class SchedulerSimulation(IDcronClient unguarded, IJobProjection
                 CreatedAt = job.CreatedAt,
                 UpdatedAt = job.UpdatedAt,
                 Pause = job.Pause,
-                Cursor = Instants.Later(now, job.Cursor),
+                Cursor = Instants.Later(now, job.ScheduleCursor),
                 Backfill = job.Backfill,
             };
 
     private Task<CalendarCatalogue> GetCalendarsAsync(CancellationToken cancel) =>
-        ReadOnceAsync(ref calendars, () => unguarded.ReadCalendarsAsync(cancel));
+        GetCachedOrReadAsync(ref calendars, () => unguardedClient.ReadCalendarsAsync(cancel));
 
     private async Task<DependencyGraph> ReadDependenciesAsync(CancellationToken cancel)
     {
         var graph = new DependencyGraph();
-        foreach (var job in (await jobs.FreshAsync(cancel)).Jobs)
+        foreach (var job in (await jobs.GetWithLocalChangesAsync(cancel)).Jobs)
             if (job.Definition.Schedule is AfterSchedule after)
-                graph.Commit(job.Definition.Name, 0, after.Jobs);
+                graph.CommitDependencies(job.Definition.Name, 0, after.Jobs);
         return graph;
     }
 
     // A failed read is retried, so that a dry run survives a failover.
-    private Task<T> ReadOnceAsync<T>(ref Task<T>? known, Func<Task<T>> read)
+    private Task<T> GetCachedOrReadAsync<T>(ref Task<T>? known, Func<Task<T>> read)
     {
-        lock (gate)
+        lock (stateLock)
             return known is null or { IsFaulted: true } ? known = read() : known;
     }
 }

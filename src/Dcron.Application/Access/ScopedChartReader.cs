@@ -19,7 +19,7 @@ internal sealed class ScopedChartReader(
     public async Task<HistoryChart> ReadJobsAsync(IJobProjection visibleJobs, CancellationToken cancel)
     {
         var sum = new ChartBuilder(from, to, step).Build();
-        var jobs = (await visibleJobs.FreshAsync(cancel)).Jobs;
+        var jobs = (await visibleJobs.GetWithLocalChangesAsync(cancel)).Jobs;
         if (jobs.Count > MaxJobsCharted)
             throw access.RecordDenial(
                 new Change("request", "chart"),
@@ -37,7 +37,7 @@ internal sealed class ScopedChartReader(
     {
         var name = job.Definition.Name;
         var created = DateTimeOffset.FromUnixTimeSeconds(job.CreatedAt.ToUnixTimeSeconds());
-        var chart = await unguarded.ChartAsync(from, to, step, name, cancel);
+        var chart = await unguarded.GetHistoryChartAsync(from, to, step, name, cancel);
         if (!chart.Steps.Any(one => one.From <= created && one.Total > 0))
             return chart;
 
@@ -51,7 +51,9 @@ internal sealed class ScopedChartReader(
             To = split.AddSeconds(-1),
         };
         var early = await unguarded.FindExecutionsAsync(query, cursor: null, MaxEarlyRunsCharted, cancel);
-        var own = early.Items.Where(run => access.Demand(Right.See).FilterVisible(run, job) is not null).ToList();
+        var own = early
+            .Items.Where(run => access.RequirePermission(Right.See).FilterVisible(run, job) is not null)
+            .ToList();
         if (early.Next is null && own.Count == early.Items.Length)
             return chart;
 
@@ -62,7 +64,7 @@ internal sealed class ScopedChartReader(
         var steps = recount.Build().Steps;
         if (split < end)
         {
-            var rest = (await unguarded.ChartAsync(split, end, end - split, name, cancel)).Steps[0];
+            var rest = (await unguarded.GetHistoryChartAsync(split, end, end - split, name, cancel)).Steps[0];
             steps = steps.SetItem(last, AddOutcomes(rest with { From = steps[last].From }, steps[last]));
         }
 

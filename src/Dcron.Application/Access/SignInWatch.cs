@@ -8,20 +8,20 @@ internal sealed class SignInWatch : IDisposable
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
     // Not disposed: it holds no resources, and a check may still run after Dispose.
-    private readonly CancellationTokenSource ended = new();
-    private readonly Func<bool> hasEnded;
+    private readonly CancellationTokenSource signInEndedSource = new();
+    private readonly Func<bool> hasSignInEnded;
     private readonly TokenCopy tokens;
     private readonly ITimer timer;
 
     public SignInWatch(Func<bool> hasEnded, TokenCopy tokens, TimeProvider clock)
     {
-        this.hasEnded = hasEnded;
+        this.hasSignInEnded = hasEnded;
         this.tokens = tokens;
         tokens.Changed += CancelIfEnded;
         timer = clock.CreateTimer(_ => CancelIfEnded(this, EventArgs.Empty), null, TimeSpan.Zero, PollInterval);
     }
 
-    public CancellationToken Ended => ended.Token;
+    public CancellationToken SignInEndedToken => signInEndedSource.Token;
 
     public void Dispose()
     {
@@ -32,7 +32,7 @@ internal sealed class SignInWatch : IDisposable
     // Cancel asynchronously: this may be an actor's thread, which must not run the callbacks.
     private void CancelIfEnded(object? sender, EventArgs e)
     {
-        if (hasEnded())
-            _ = ended.CancelAsync();
+        if (hasSignInEnded())
+            _ = signInEndedSource.CancelAsync();
     }
 }

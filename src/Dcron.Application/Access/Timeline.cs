@@ -10,7 +10,7 @@ public sealed class Timeline(IDcronClient client, IJobProjection jobs, TimeProvi
     // Each calendar costs a request. They rarely change, and a chart may be slightly stale.
     private static readonly TimeSpan CalendarCacheLifetime = TimeSpan.FromSeconds(30);
 
-    private volatile CachedCalendars calendars = new(CalendarCatalogue.Empty, DateTimeOffset.MinValue);
+    private volatile CachedCalendars cachedCalendars = new(CalendarCatalogue.Empty, DateTimeOffset.MinValue);
 
     /// <param name="job">Null for all jobs.</param>
     /// <exception cref="ArgumentException">The range has no steps, or more than
@@ -23,16 +23,16 @@ public sealed class Timeline(IDcronClient client, IJobProjection jobs, TimeProvi
         CancellationToken cancel
     )
     {
-        var past = await client.ChartAsync(from, to, step, job, cancel);
+        var past = await client.GetHistoryChartAsync(from, to, step, job, cancel);
         var now = clock.GetUtcNow();
         var plan =
             past.Steps[^1].From + step > now
-                ? await PlanAsync(past, job, now, cancel)
+                ? await CountFutureDueTimesAsync(past, job, now, cancel)
                 : new DuePlan([.. new int[past.Steps.Length]], 0);
         return new TimelineView(
             step,
-            [.. past.Steps.Zip(plan.Counts, (s, due) => new TimelineStep(s, due))],
-            plan.JobsLeftOut
+            [.. past.Steps.Zip(plan.CountsPerStep, (s, due) => new TimelineStep(s, due))],
+            plan.OmittedJobCount
         );
     }
 
@@ -52,20 +52,27 @@ public sealed class Timeline(IDcronClient client, IJobProjection jobs, TimeProvi
         return await Task.Run(() => DuePlan.FindJobsDue(planned, from, to, now, limit, cancel), cancel);
     }
 
-    private async Task<DuePlan> PlanAsync(HistoryChart past, JobId? job, DateTimeOffset now, CancellationToken cancel)
+    private async Task<DuePlan> CountFutureDueTimesAsync(
+        HistoryChart past,
+        JobId? job,
+        DateTimeOffset now,
+        CancellationToken cancel
+    )
     {
         var planned = GetPlannedJobs(job, await GetCachedCalendarsAsync(now, cancel));
         return await Task.Run(
-            () => DuePlan.Compute(planned, past.Steps[0].From, past.Step, past.Steps.Length, now, cancel: cancel),
+            () => DuePlan.Compute(planned, past.Steps[0].From, past.StepLength, past.Steps.Length, now, cancel: cancel),
             cancel
         );
     }
 
     private IEnumerable<(JobDefinition Job, Pause? Pause)> GetPlannedJobs(JobId? job, CalendarCatalogue known) =>
-        SelectJobs(job).Where(v => v.Fault is null).Select(v => (v.Definition.BindCalendars(known), WithCooldown(v)));
+        SelectJobs(job)
+            .Where(v => v.QuarantineReason is null)
+            .Select(v => (v.Definition.BindCalendars(known), GetPauseIncludingCooldown(v)));
 
     // For planning, a cooldown is equivalent to a timed pause.
-    private static Pause? WithCooldown(JobView job) =>
+    private static Pause? GetPauseIncludingCooldown(JobView job) =>
         job.CooldownUntil is { } until && (job.Pause is null || job.Pause.Until < until)
             ? new Pause(job.UpdatedAt, "") { Until = until }
             : job.Pause;
@@ -80,32 +87,32 @@ public sealed class Timeline(IDcronClient client, IJobProjection jobs, TimeProvi
     // Keeps the previous calendars while no scheduler is available.
     private async Task<CalendarCatalogue> GetCachedCalendarsAsync(DateTimeOffset now, CancellationToken cancel)
     {
-        var before = calendars;
-        if (now >= before.At && now - before.At < CalendarCacheLifetime)
-            return before.All;
+        var before = cachedCalendars;
+        if (now >= before.CachedAt && now - before.CachedAt < CalendarCacheLifetime)
+            return before.Catalogue;
         try
         {
             var found = new List<CalendarDefinition>();
             foreach (var summary in await client.ListCalendarsAsync(cancel))
                 if (await client.FindCalendarAsync(summary.Name, cancel) is { } calendar)
                     found.Add(calendar);
-            calendars = new CachedCalendars(CalendarCatalogue.Create(0, found), now);
+            cachedCalendars = new CachedCalendars(CalendarCatalogue.Create(0, found), now);
         }
         catch (SchedulerUnavailableException)
         {
-            calendars = before with { At = now };
+            cachedCalendars = before with { CachedAt = now };
         }
 
-        return calendars.All;
+        return cachedCalendars.Catalogue;
     }
 
-    private sealed record CachedCalendars(CalendarCatalogue All, DateTimeOffset At);
+    private sealed record CachedCalendars(CalendarCatalogue Catalogue, DateTimeOffset CachedAt);
 }
 
-/// <param name="JobsLeftOut">Jobs omitted from the future counts because there were too many due times.</param>
-public sealed record TimelineView(TimeSpan Step, ImmutableArray<TimelineStep> Steps, int JobsLeftOut);
+/// <param name="OmittedJobCount">Jobs omitted from the future counts because there were too many due times.</param>
+public sealed record TimelineView(TimeSpan StepDuration, ImmutableArray<TimelineStep> Steps, int OmittedJobCount);
 
-public sealed record TimelineStep(ChartStep Past, int Planned)
+public sealed record TimelineStep(ChartStep PastExecutions, int FutureDueTimeCount)
 {
-    public DateTimeOffset From => Past.From;
+    public DateTimeOffset From => PastExecutions.From;
 }

@@ -4,16 +4,16 @@ using Dcron.Core.Trust;
 namespace Dcron.Application.Access;
 
 /// <summary>Generates new token secrets.</summary>
-/// <param name="fingerprint">Returns the fingerprint of the cluster's current CA, or null if it has none.</param>
-public sealed class TokenFactory(Func<string?> fingerprint)
+/// <param name="getCaFingerprint">Returns the fingerprint of the cluster's current CA, or null if it has none.</param>
+public sealed class TokenFactory(Func<string?> getCaFingerprint)
 {
-    public static string KindOf(TokenUse use) => use.ToString().ToLowerInvariant();
+    public static string GetKindName(TokenUse use) => use.ToString().ToLowerInvariant();
 
-    public Token New(TokenUse use) => Token.New(KindOf(use), fingerprint());
+    public Token Generate(TokenUse use) => Token.New(GetKindName(use), getCaFingerprint());
 }
 
-/// <param name="Text">The full token including its secret, which cannot be retrieved again.</param>
-public sealed record IssuedToken(string Text, AccessToken Token)
+/// <param name="PlaintextToken">The full token including its secret, which cannot be retrieved again.</param>
+public sealed record IssuedToken(string PlaintextToken, AccessToken Token)
 {
     public override string ToString() => Token.Id;
 }

@@ -5,7 +5,7 @@ using Dcron.Core.Trust;
 namespace Dcron.Application.Access;
 
 /// <summary>Token operations for the API and the UI. Each may throw <see cref="RefusalException"/>.</summary>
-public sealed class TokenService(CallerContext access, ITokenClient tokenClient, TokenFactory factory)
+public sealed class TokenService(CallerContext callerContext, ITokenClient tokenClient, TokenFactory factory)
 {
     /// <param name="lifetime">Null if the token never expires.</param>
     public async Task<IssuedToken> CreateAsync(
@@ -18,11 +18,11 @@ public sealed class TokenService(CallerContext access, ITokenClient tokenClient,
     {
         var request = new TokenRequest(name, role, labels, lifetime);
         RefusalException.ThrowIfAny(request.Validate());
-        var secret = factory.New(TokenUse.Api);
+        var secret = factory.Generate(TokenUse.Api);
         var change = new Change("token.create", $"token/{name}", request);
-        var answer = await ChangeAsync(
+        var answer = await SendAuditedCommandAsync(
             change,
-            by => new TokenCommand.Create(by, secret.Id, secret.Hash, request),
+            by => new TokenCommand.Create(by, secret.Id, secret.SecretHash, request),
             cancel
         );
         return new IssuedToken(secret.Text, answer.Tokens[0]);
@@ -31,7 +31,7 @@ public sealed class TokenService(CallerContext access, ITokenClient tokenClient,
     /// <summary>Includes sessions and recently expired or revoked tokens. Administrators see everyone's.</summary>
     public async Task<ImmutableArray<AccessToken>> ListAsync(CancellationToken cancel)
     {
-        var caller = access.Demand(Right.OwnTokens);
+        var caller = callerContext.RequirePermission(Right.OwnTokens);
         // Reports this node's recent token use first, so that the last-used times are current.
         await tokenClient.RefreshAsync(cancel);
         return (await tokenClient.SendAsync(new TokenCommand.List(caller), cancel)).EnsureAccepted().Tokens;
@@ -40,24 +40,26 @@ public sealed class TokenService(CallerContext access, ITokenClient tokenClient,
     public Task<TokenAnswer> RevokeAsync(string idOrName, CancellationToken cancel)
     {
         // The user may pass a whole leaked token. Keep its secret out of messages and the audit log.
-        var named = Token.TryParse(idOrName, out var token, out _) ? token.Id : Excerpt.Shorten(idOrName);
-        return ChangeAsync(
+        var named = Token.TryParse(idOrName, out var token, out _)
+            ? token.Id
+            : Excerpt.TruncateForErrorMessage(idOrName);
+        return SendAuditedCommandAsync(
             new Change("token.revoke", $"token/{named}"),
             by => new TokenCommand.Revoke(by, named),
             cancel
         );
     }
 
-    private async Task<TokenAnswer> ChangeAsync(
+    private async Task<TokenAnswer> SendAuditedCommandAsync(
         Change change,
         Func<Caller, TokenCommand> command,
         CancellationToken cancel
     ) =>
         (
-            await access.ChangeAsync(
+            await callerContext.RunAuthorizedChangeAsync(
                 Right.OwnTokens,
                 change,
-                () => tokenClient.SendAsync(command(access.Caller!), cancel),
+                () => tokenClient.SendAsync(command(callerContext.Caller!), cancel),
                 cancel
             )
         ).EnsureAccepted();

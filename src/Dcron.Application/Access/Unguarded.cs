@@ -11,5 +11,5 @@ namespace Dcron.Application.Access;
 public static class Unguarded
 {
     /// <summary>Resolving without this key returns the services of the current <see cref="CallerContext"/>.</summary>
-    public const string Key = "unguarded";
+    public const string ServiceKey = "unguarded";
 }

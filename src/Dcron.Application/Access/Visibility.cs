@@ -10,10 +10,10 @@ public static class Visibility
         if (job is null || !caller.CanAccess(job.Definition))
             return null;
         var own =
-            caller.IsLimitedToLabels && job.Open.Any(open => !OwnsRun(job, open))
+            caller.IsLimitedToLabels && job.OpenExecutions.Any(open => !ExecutionBelongsToJob(job, open))
                 ? job with
                 {
-                    Open = job.Open.RemoveAll(open => !OwnsRun(job, open)),
+                    OpenExecutions = job.OpenExecutions.RemoveAll(open => !ExecutionBelongsToJob(job, open)),
                 }
                 : job;
         return caller.HasRight(Right.SeeValues) ? own : Masking.Apply(own);
@@ -22,21 +22,21 @@ public static class Visibility
     /// <summary>
     /// Whether an open execution belongs to a job in the caller's read model, which may not list the execution yet.
     /// </summary>
-    public static bool Includes(this JobReadModel seen, ExecutionId id) =>
-        seen.Find(id.Job) is { } job && job.Includes(id);
+    public static bool IncludesOpenExecution(this JobReadModel seen, ExecutionId id) =>
+        seen.Find(id.Job) is { } job && job.IncludesOpenExecution(id);
 
     /// <summary>
     /// Whether an open execution belongs to this job. Also false for the job's own finished runs that were due before
     /// it was created.
     /// </summary>
-    public static bool Includes(this JobView job, ExecutionId id) =>
-        id.Due > job.CreatedAt || job.Open.Any(open => open.Id == id);
+    public static bool IncludesOpenExecution(this JobView job, ExecutionId id) =>
+        id.Due > job.CreatedAt || job.OpenExecutions.Any(open => open.Id == id);
 
     /// <param name="job">The execution's job as the caller sees it. Ignored unless the caller is
     /// label-restricted.</param>
     public static ExecutionView? FilterVisible(this Caller caller, ExecutionView? run, JobView? job)
     {
-        if (run is null || (caller.IsLimitedToLabels && (job is null || !OwnsRun(job, run))))
+        if (run is null || (caller.IsLimitedToLabels && (job is null || !ExecutionBelongsToJob(job, run))))
             return null;
         return caller.HasRight(Right.SeeValues) ? run : Masking.Apply(run);
     }
@@ -47,13 +47,13 @@ public static class Visibility
     ) =>
         [
             .. earlier
-                .Where(one => caller.Covers(one))
+                .Where(one => caller.CanAccessRevision(one))
                 .Select(one => caller.HasRight(Right.SeeValues) ? one : Masking.Apply(one))
                 .OfType<EarlierDefinition>(),
         ];
 
     public static DeletedJob? FilterVisible(this Caller caller, DeletedJob? job) =>
-        job?.Entries().FirstOrDefault(one => caller.Covers(one.Definitions[0])) is { } own
+        job?.FlattenWithPredecessors().FirstOrDefault(one => caller.CanAccessRevision(one.Definitions[0])) is { } own
         && caller.FilterVisible(own.Definitions) is { IsEmpty: false } seen
             ? own with
             {
@@ -61,19 +61,24 @@ public static class Visibility
             }
             : null;
 
-    public static JobRemains? FilterVisible(this Caller caller, JobRemains remains, bool seesJob) =>
+    public static LeftoverExecutions? FilterVisible(this Caller caller, LeftoverExecutions remains, bool seesJob) =>
         caller.IsLimitedToLabels && !seesJob
             ? null
             : remains with
             {
-                Left = [.. remains.Left.Select(run => caller.FilterVisible(run, job: null)).OfType<ExecutionView>()],
+                RunningAfterDeletion =
+                [
+                    .. remains
+                        .RunningAfterDeletion.Select(run => caller.FilterVisible(run, job: null))
+                        .OfType<ExecutionView>(),
+                ],
             };
 
     public static ImmutableArray<AccountingEntry> FilterVisible(
         this Caller caller,
         ImmutableArray<AccountingEntry> entries,
         JobView job
-    ) => caller.IsLimitedToLabels ? [.. entries.Where(entry => ExistedAt(job, entry.Due))] : entries;
+    ) => caller.IsLimitedToLabels ? [.. entries.Where(entry => JobExistedAt(job, entry.Due))] : entries;
 
     /// <summary>Omits a summary with data from before the job's creation, which may belong to an earlier job of that
     /// name.
@@ -85,9 +90,9 @@ public static class Visibility
         if (job is null)
             return null;
         var isOwn =
-            summary.Successes.All(series => series.First >= job.CreatedAt.ToUnixTimeSeconds())
-            && summary.Others.Executions.All(run => run.Id.Due > job.CreatedAt)
-            && summary.Others.Skips.All(skip => ExistedAt(job, skip.After));
+            summary.SuccessfulDueTimes.All(series => series.First >= job.CreatedAt.ToUnixTimeSeconds())
+            && summary.OtherRecords.Executions.All(run => run.Id.Due > job.CreatedAt)
+            && summary.OtherRecords.Skips.All(skip => JobExistedAt(job, skip.After));
         return isOwn ? summary : JobSummary.Omitted(summary.Job);
     }
 
@@ -99,16 +104,17 @@ public static class Visibility
                 .. nodes.Select(node =>
                     node with
                     {
-                        Problems = node.Problems.RemoveRange(["crontabs", NodeProblems.Security]),
+                        Problems = node.Problems.RemoveRange(["crontabs", NodeProblems.SecurityKey]),
                     }
                 ),
             ]
             : nodes;
 
     // History is keyed by job name, and an earlier job of this name may be another team's.
-    private static bool OwnsRun(JobView job, ExecutionView run) => run.BelongsToJobCreatedAt(job.CreatedAt);
+    private static bool ExecutionBelongsToJob(JobView job, ExecutionView run) =>
+        run.BelongsToJobCreatedAt(job.CreatedAt);
 
     // Due times are whole seconds.
-    private static bool ExistedAt(JobView job, DateTimeOffset due) =>
+    private static bool JobExistedAt(JobView job, DateTimeOffset due) =>
         due.ToUnixTimeSeconds() >= job.CreatedAt.ToUnixTimeSeconds();
 }

@@ -5,13 +5,13 @@ using Dcron.Core.Crontabs;
 namespace Dcron.Application.Alerts;
 
 /// <summary>Alert operations for the API and the UI.</summary>
-public sealed class AlertService(CallerContext access, IAlertClient alertClient, TimeProvider clock)
+public sealed class AlertService(CallerContext callerContext, IAlertClient alertClient, TimeProvider clock)
 {
     private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(40);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
     /// <summary>A label-restricted caller sees only their jobs' alerts, with no names of other jobs.</summary>
-    public async Task<AlertsShown> ShowAsync(
+    public async Task<AlertsShown> GetAlertsAsync(
         JobId? job,
         string? before,
         int limit,
@@ -20,10 +20,13 @@ public sealed class AlertService(CallerContext access, IAlertClient alertClient,
         JobLabel? label = null
     )
     {
-        var caller = access.Demand(Right.See);
+        var caller = callerContext.RequirePermission(Right.See);
         var labels = label is { } wanted ? caller.Labels.Add(wanted) : caller.Labels;
         var shown = await alertClient.AskAsync(
-            new ShowAlerts(labels, job?.Value ?? "", before ?? "", limit) { Search = Excerpt.Head(search, 200) },
+            new ShowAlerts(labels, job?.Value ?? "", before ?? "", limit)
+            {
+                Search = Excerpt.TakeAndAppendEllipsis(search, 200),
+            },
             cancel
         );
         return !caller.IsLimitedToLabels
@@ -31,8 +34,8 @@ public sealed class AlertService(CallerContext access, IAlertClient alertClient,
             : shown with
             {
                 Channels = [.. shown.Channels.Select(channel => channel with { Gets = "" })],
-                Open = [.. shown.Open.Select(HideOtherJobs)],
-                Alerts = [.. shown.Alerts.Select(HideOtherJobs)],
+                Open = [.. shown.Open.Select(RedactOtherJobNames)],
+                Alerts = [.. shown.Alerts.Select(RedactOtherJobNames)],
                 Deliveries =
                 [
                     .. shown
@@ -44,7 +47,7 @@ public sealed class AlertService(CallerContext access, IAlertClient alertClient,
 
     /// <summary>Has the scheduler send a test alert like a real one, and waits for the result.</summary>
     /// <returns>The deliveries, or the reason why there are none.</returns>
-    public async Task<(ImmutableArray<Delivery> Deliveries, string? Refusal)> TestAsync(
+    public async Task<(ImmutableArray<Delivery> Deliveries, string? Refusal)> SendTestAlertAsync(
         string channel,
         JobDefinition? job,
         CancellationToken cancel
@@ -59,41 +62,49 @@ public sealed class AlertService(CallerContext access, IAlertClient alertClient,
         {
             ShortName = job?.Crontab is null ? "" : WatchedNames.GetShortName(job.Name.Value),
         };
-        var change = new Change("alert.test", channel.Length == 0 ? "cluster" : $"channel/{Excerpt.Shorten(channel)}");
-        var made = await access.ChangeAsync(Right.Administer, change, () => alertClient.AskAsync(test, cancel), cancel);
+        var change = new Change(
+            "alert.test",
+            channel.Length == 0 ? "cluster" : $"channel/{Excerpt.TruncateForErrorMessage(channel)}"
+        );
+        var made = await callerContext.RunAuthorizedChangeAsync(
+            Right.Administer,
+            change,
+            () => alertClient.AskAsync(test, cancel),
+            cancel
+        );
         var tests = made.Deliveries;
         var since = clock.GetTimestamp();
         while (tests.Any(delivery => !delivery.IsOver) && clock.GetElapsedTime(since) < TestTimeout)
         {
             await Task.Delay(PollInterval, clock, cancel);
-            var all = (await ShowAsync(null, null, 0, cancel)).Deliveries;
+            var all = (await GetAlertsAsync(null, null, 0, cancel)).Deliveries;
             tests = [.. tests.Select(known => all.FirstOrDefault(delivery => delivery.Id == known.Id, known))];
         }
 
-        return (tests, tests.IsEmpty ? WhyNothingSent(test, [.. made.Channels.Select(one => one.Name)]) : null);
+        return (tests, tests.IsEmpty ? ExplainNothingSent(test, [.. made.Channels.Select(one => one.Name)]) : null);
     }
 
     // The cause of a dependency skip names upstream jobs. Alerts from earlier releases have no reason, so any skip but
     // a misfire or an overlap counts as a dependency skip.
-    internal static Alert HideOtherJobs(Alert alert) =>
+    internal static Alert RedactOtherJobNames(Alert alert) =>
         alert with
         {
             Downstream = [],
             Cause =
                 alert is { Kind: AlertKind.Skipped, Reason: MissReason.Upstream or MissReason.Unclassified }
                 && !StoredReason.IsMisfire(alert.Cause)
-                && !OverlapStreak.IsDescription(alert.Cause)
+                && !OverlapStreak.IsStreakDescription(alert.Cause)
                     ? "an upstream job did not meet the dependency condition"
                     : alert.Cause,
         };
 
-    private static string WhyNothingSent(TestAlert test, List<string> channels) =>
+    private static string ExplainNothingSent(TestAlert test, List<string> channels) =>
         test switch
         {
             _ when channels.Count == 0 =>
                 "No notification channels are configured. Add one with 'dcron alert channel set' or on the Alerts page.",
             { Channel.Length: > 0 } when !channels.Contains(test.Channel) =>
-                $"Unknown channel '{Excerpt.Shorten(test.Channel)}'. Configured channels: {string.Join(", ", channels)}.",
+                $"Unknown channel '{Excerpt.TruncateForErrorMessage(test.Channel)}'. Configured channels: {string.Join(", ", channels)}.",
             { Job.Length: > 0 } =>
                 $"No channel receives alerts for job '{test.Job}': it matches no filter, or it has no owner.email for a channel that emails owners.",
             _ =>

@@ -7,32 +7,32 @@ namespace Dcron.Application.Alerts;
 /// <summary>The <c>dcron.alerts</c> settings. Not records, whose ToString would print secrets.</summary>
 public sealed class AlertSettings
 {
-    public const string Section = "dcron.alerts";
+    public const string ConfigSection = "dcron.alerts";
 
     public required AlertPolicy Policy { get; init; }
 
-    public required IReadOnlyDictionary<string, HttpTarget> Targets { get; init; }
+    public required IReadOnlyDictionary<string, HttpTarget> HttpTargetsByChannel { get; init; }
 
-    public required IReadOnlyDictionary<string, DigestSettings> Digests { get; init; }
+    public required IReadOnlyDictionary<string, DigestSettings> DigestsByChannel { get; init; }
 
-    public required IReadOnlyDictionary<string, TimeZoneInfo> Zones { get; init; }
+    public required IReadOnlyDictionary<string, TimeZoneInfo> TimeZonesByChannel { get; init; }
 
     /// <summary>Keyed by the name of the email channel or digest.</summary>
     public required IReadOnlyDictionary<string, SmtpSettings> MailServers { get; init; }
 
     /// <summary>Why each broken managed channel cannot send.</summary>
-    public IReadOnlyDictionary<string, string> BrokenChannels { get; init; } =
+    public IReadOnlyDictionary<string, string> ErrorsByChannel { get; init; } =
         ImmutableDictionary<string, string>.Empty;
 
     /// <summary>Holds the keys of managed channels. Relative to the data directory.</summary>
-    public required string KeyDir { get; init; }
+    public required string EncryptionKeyDirectory { get; init; }
 
     /// <summary>Reads a managed channel with the rules and defaults of these settings.</summary>
-    public required ChannelReader ReadChannel { get; init; }
+    public required ChannelReader ManagedChannelReader { get; init; }
 
     public required Uri? HeartbeatUrl { get; init; }
     public required TimeSpan HeartbeatInterval { get; init; }
-    public required TimeSpan OutageGrace { get; init; }
+    public required TimeSpan OutageGracePeriod { get; init; }
 }
 
 /// <param name="values">Keyed by <see cref="Core.Channels.ChannelField.Name"/>, including the credentials.</param>
@@ -52,13 +52,13 @@ public sealed class HttpTarget
     public ImmutableArray<(string Name, string Value)> Headers { get; init; } = [];
 
     /// <summary>Empty for unsigned requests.</summary>
-    public string Secret { get; init; } = "";
+    public string SigningSecret { get; init; } = "";
 
     /// <summary>If null, the channel type determines the format.</summary>
-    public DkronTemplate? Body { get; init; }
+    public DkronTemplate? BodyTemplate { get; init; }
 
     /// <summary>0 means no limit.</summary>
-    public int MaxSize { get; init; }
+    public int MaxBodyBytes { get; init; }
 
     /// <summary>Whether the body of an error response is a short code, as with Slack.</summary>
     public bool ReturnsErrorCodes { get; init; }
@@ -67,7 +67,7 @@ public sealed class HttpTarget
 public sealed class SmtpSettings
 {
     /// <summary>The configuration section, for error messages.</summary>
-    public required string Section { get; init; }
+    public required string ConfigSection { get; init; }
 
     public required string Host { get; init; }
     public required int Port { get; init; }
@@ -77,7 +77,7 @@ public sealed class SmtpSettings
     public required string Password { get; init; }
 
     /// <summary>Trusted in addition to the system's CAs. May be empty.</summary>
-    public required string Authorities { get; init; }
+    public required string CaCertificatesPem { get; init; }
 
     /// <summary>The host name or IP address for EHLO. Detected if empty.</summary>
     public required string HeloName { get; init; }
@@ -97,5 +97,5 @@ public sealed class OAuthSettings
     public required string Scope { get; init; }
 }
 
-/// <param name="Window">The time window, in the syntax of the run report.</param>
-public sealed record DigestSettings(string Window, TimeZoneInfo Zone, JobLabel? Label, string? Owner);
+/// <param name="ReportWindow">The time window, in the syntax of the run report.</param>
+public sealed record DigestSettings(string ReportWindow, TimeZoneInfo Zone, JobLabel? Label, string? Owner);

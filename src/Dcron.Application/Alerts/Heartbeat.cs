@@ -28,7 +28,8 @@ public sealed partial class Heartbeat(
                 if (settings.Value.HeartbeatUrl is not { } url)
                     continue;
                 if (
-                    await probe.CheckAsync(stoppingToken) is not { Scheduler: null, Store: null, IsStalled: false }
+                    await probe.CheckAsync(stoppingToken)
+                        is not { SchedulerError: null, StoreError: null, IsStalled: false }
                     || !probe.IsNotifyingNode
                 )
                     continue;
@@ -40,15 +41,15 @@ public sealed partial class Heartbeat(
                 );
                 AlertMeters.RecordHeartbeat(receipt.State == DeliveryState.Delivered);
                 if (receipt.State != DeliveryState.Delivered)
-                    Missed(log, receipt.Detail);
+                    LogHeartbeatFailed(log, receipt.Detail);
             }
             catch (Exception e) when (!stoppingToken.IsCancellationRequested)
             {
-                Missed(log, e.GetType().Name);
+                LogHeartbeatFailed(log, e.GetType().Name);
             }
         } while (await timer.WaitForNextTickAsync(stoppingToken));
     }
 
     [LoggerMessage(LogLevel.Warning, "Failed to send the heartbeat (dcron.alerts.heartbeat.url): {Why}")]
-    private static partial void Missed(ILogger log, string why);
+    private static partial void LogHeartbeatFailed(ILogger log, string why);
 }

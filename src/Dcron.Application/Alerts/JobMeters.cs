@@ -7,12 +7,12 @@ namespace Dcron.Application.Alerts;
 /// <summary>
 /// Publishes every job's state as gauges. They come from the read model, so a scrape never waits for the scheduler.
 /// </summary>
-/// <param name="createWarner">Called in StartAsync, because its client needs a running actor system.</param>
-public sealed class JobMeters(IJobProjection jobs, Func<JobWarner> createWarner, TimeProvider clock)
+/// <param name="createWarningProvider">Called in StartAsync, because its client needs a running actor system.</param>
+public sealed class JobMeters(IJobProjection jobs, Func<JobWarner> createWarningProvider, TimeProvider clock)
     : IHostedService,
         IDisposable
 {
-    public const string Name = "Dcron.Jobs";
+    public const string MeterName = "Dcron.Jobs";
 
     /// <summary>The metrics library reserves memory for this many series of each gauge.</summary>
     public const int MaxJobs = 20_000;
@@ -21,16 +21,16 @@ public sealed class JobMeters(IJobProjection jobs, Func<JobWarner> createWarner,
     // costs more than running them.
     private static readonly TimeSpan SampleLifetime = TimeSpan.FromSeconds(10);
 
-    private readonly Meter meter = new(Name);
-    private readonly Lazy<JobWarner> warner = new(createWarner);
-    private volatile Sample? latest;
+    private readonly Meter meter = new(MeterName);
+    private readonly Lazy<JobWarner> warningProvider = new(createWarningProvider);
+    private volatile Sample? latestSample;
 
     private Sample? RecentSample =>
-        latest is { } known && clock.GetElapsedTime(known.TakenAt) < SampleLifetime ? known : null;
+        latestSample is { } known && clock.GetElapsedTime(known.TakenAt) < SampleLifetime ? known : null;
 
     public Task StartAsync(CancellationToken cancellationToken)
     {
-        _ = warner.Value;
+        _ = warningProvider.Value;
         meter.CreateObservableGauge(
             "dcron.job.healthy",
             () => GetSample().Health,
@@ -53,8 +53,8 @@ public sealed class JobMeters(IJobProjection jobs, Func<JobWarner> createWarner,
     }
 
     /// <summary>Refreshes the node list, so that jobs are not evaluated against the last scrape's nodes.</summary>
-    public Task PrepareAsync(CancellationToken cancel) =>
-        RecentSample is null ? warner.Value.ReadBlockersAsync(cancel) : Task.CompletedTask;
+    public Task RefreshBeforeScrapeAsync(CancellationToken cancel) =>
+        RecentSample is null ? warningProvider.Value.ReadBlockersAsync(cancel) : Task.CompletedTask;
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
@@ -66,12 +66,12 @@ public sealed class JobMeters(IJobProjection jobs, Func<JobWarner> createWarner,
             return known;
 
         // Without a scheduler the state is unknown, and a stale value would look healthy.
-        if (jobs.Current is not { Complete: true, StaleSince: null } readModel)
+        if (jobs.Current is not { IsComplete: true, StaleSince: null } readModel)
             return new Sample(0, [], [], []);
-        var blockers = warner.Value.LatestBlockers();
-        return latest = new Sample(
+        var blockers = warningProvider.Value.GetBlockersFromCache();
+        return latestSample = new Sample(
             clock.GetTimestamp(),
-            Measure(job => GetHealthValue(job, blockers.Find(job))),
+            Measure(job => GetHealthValue(job, blockers.FindBlockingProblem(job))),
             Measure(job => job.Counters.LastSuccess?.ToUnixTimeSeconds()),
             Measure(job => job.Counters.Durations.Last?.TotalSeconds)
         );

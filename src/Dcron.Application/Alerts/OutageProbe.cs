@@ -9,8 +9,8 @@ using Dcron.Core.Health;
 namespace Dcron.Application.Alerts;
 
 /// <summary>Cluster problems as one node sees them. Each is null if no such problem is known.</summary>
-/// <param name="Warning">A problem with a store that is still available.</param>
-public sealed record Outage(string? Scheduler, string? Store, string? Warning)
+/// <param name="StoreWarning">A problem with a store that is still available.</param>
+public sealed record Outage(string? SchedulerError, string? StoreError, string? StoreWarning)
 {
     /// <summary>Whether a whole node, or the scheduler, is failing to start due work.</summary>
     public bool IsStalled { get; init; }
@@ -32,12 +32,12 @@ public interface IOutageProbe
 public sealed class OutageProbe(
     ActorSystem system,
     ApplicationOptions options,
-    [FromKeyedServices(Unguarded.Key)] IDcronClient client,
-    StoreHealth? store = null
+    [FromKeyedServices(Unguarded.ServiceKey)] IDcronClient client,
+    StoreHealth? storeHealth = null
 ) : IOutageProbe
 {
     // An idle cluster writes nothing, so it needs a query to notice that its store is down.
-    private static readonly ExecutionQuery ProbeQuery = new() { Job = JobId.Of("dcron-store-probe") };
+    private static readonly ExecutionQuery ProbeQuery = new() { Job = JobId.Parse("dcron-store-probe") };
 
     /// <summary>True on the oldest reachable scheduler node, or else the oldest reachable API node.</summary>
     public bool IsNotifyingNode
@@ -59,12 +59,12 @@ public sealed class OutageProbe(
     public async Task<Outage> CheckAsync(CancellationToken cancel)
     {
         var reading = options.IsScheduler ? CheckHistoryAsync(cancel) : Task.FromResult<string?>(null);
-        var warning = store?.Latest is { IsHealthy: false } health
+        var warning = storeHealth?.LatestStatus is { IsHealthy: false } health
             ? $"{health.Description.TrimEnd('.')}. {health.Remedy}"
             : null;
         try
         {
-            var cluster = await client.ShowClusterAsync(cancel);
+            var cluster = await client.GetClusterStatusAsync(cancel);
             var journal =
                 cluster.PartitionsDown == 0
                     ? null
@@ -72,7 +72,7 @@ public sealed class OutageProbe(
             var history = await reading;
             return new Outage(null, history ?? journal, warning)
             {
-                IsStalled = cluster.Stalls?.Any(stall => stall.StopsNode) == true,
+                IsStalled = cluster.Stalls?.Any(stall => stall.AffectsWholeNode) == true,
                 IsConfirmed = history is not null,
             };
         }
@@ -90,16 +90,16 @@ public sealed class OutageProbe(
     {
         try
         {
-            var histories = await client.CheckHistoryAsync(cancel);
+            var histories = await client.CheckHistoryHealthAsync(cancel);
             if (histories.FirstOrDefault(history => history.Failing is not null)?.Failing is { } why)
-                return Redaction.HideInText(why);
+                return Redaction.RedactText(why);
             await client.FindExecutionsAsync(ProbeQuery, null, 1, cancel);
             return null;
         }
         catch (SchedulerUnavailableException e)
         {
             // Without an inner exception, no node was available to ask, so the store's state is unknown.
-            return e.InnerException is null ? null : Redaction.HideInText(e.Message);
+            return e.InnerException is null ? null : Redaction.RedactText(e.Message);
         }
     }
 }

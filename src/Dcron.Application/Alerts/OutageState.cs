@@ -48,7 +48,7 @@ public sealed partial class OutageState
 
     private string FilePath => Path.Combine(options.DataDir, "outage.json");
 
-    public void Write(AlertEntry entry)
+    public void ApplyAndSave(AlertEntry entry)
     {
         if (entry.IsEmpty)
             return;
@@ -57,12 +57,12 @@ public sealed partial class OutageState
         Save();
     }
 
-    public void MarkRecorded()
+    public void MarkRecordedByScheduler()
     {
         HasUnrecordedChanges = false;
         if (
             State.Deliveries.Values.Any(delivery => !delivery.IsOver)
-            || State.Watches.Values.Any(watch => !watch.Open.IsEmpty)
+            || State.StatesBySubject.Values.Any(watch => !watch.Open.IsEmpty)
         )
             return;
         State = new AlertState(options.NodeName);
@@ -85,7 +85,7 @@ public sealed partial class OutageState
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or JsonException)
         {
-            Unusable(log, FilePath, e.Message);
+            LogStateFileError(log, FilePath, e.Message);
         }
     }
 
@@ -93,5 +93,5 @@ public sealed partial class OutageState
         LogLevel.Warning,
         "Cannot use {File}: {Why} Outage alerts are still sent, but a restart may repeat one or lose its resolution"
     )]
-    private static partial void Unusable(ILogger log, string file, string why);
+    private static partial void LogStateFileError(ILogger log, string file, string why);
 }

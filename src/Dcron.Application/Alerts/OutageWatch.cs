@@ -11,8 +11,8 @@ namespace Dcron.Application.Alerts;
 /// </summary>
 public sealed partial class OutageWatch(
     Reloadable<AlertSettings> settings,
-    DcronSettings node,
-    OutageState local,
+    DcronSettings nodeSettings,
+    OutageState outageState,
     Alerting alerting,
     IServiceProvider services,
     TimeProvider clock,
@@ -34,101 +34,107 @@ public sealed partial class OutageWatch(
         {
             if (!alerting.HasChannels)
                 continue;
-            AlertMeters.StartAtZero(alerting.Policy);
+            AlertMeters.InitializeFailureCounters(alerting.Policy);
             try
             {
-                var isIdle = wasEverHealthy && !probe.IsNotifyingNode && local.State.Alerts.Count == 0;
+                var isIdle = wasEverHealthy && !probe.IsNotifyingNode && outageState.State.Alerts.Count == 0;
                 var outage = isIdle ? new Outage(null, null, null) : await probe.CheckAsync(stoppingToken);
-                Evaluate(outage, probe.IsNotifyingNode);
-                await SendAsync(stoppingToken);
-                if (!local.HasUnrecordedChanges || outage is not { Scheduler: null, Store: null })
+                UpdateOutageAlerts(outage, probe.IsNotifyingNode);
+                await SendDueNotificationsAsync(stoppingToken);
+                if (!outageState.HasUnrecordedChanges || outage is not { SchedulerError: null, StoreError: null })
                     continue;
                 var alertClient = services.GetRequiredService<IAlertClient>();
                 await alertClient.AskAsync(
-                    new RecordAlerts([.. local.State.Alerts.Values], [.. local.State.Deliveries.Values]),
+                    new RecordAlerts([.. outageState.State.Alerts.Values], [.. outageState.State.Deliveries.Values]),
                     stoppingToken
                 );
-                local.MarkRecorded();
+                outageState.MarkRecordedByScheduler();
             }
             catch (Exception e) when (!stoppingToken.IsCancellationRequested)
             {
                 // An error here must not stop the node.
                 if (e is not SchedulerUnavailableException)
-                    Fault(log, e);
+                    LogCheckFailed(log, e);
             }
         }
     }
 
     private static TimeSpan GetCheckInterval(AlertSettings current) =>
-        TimeSpan.FromSeconds(Math.Min(5, current.OutageGrace.TotalSeconds / 4));
+        TimeSpan.FromSeconds(Math.Min(5, current.OutageGracePeriod.TotalSeconds / 4));
 
-    private void Evaluate(Outage outage, bool isNotifyingNode)
+    private void UpdateOutageAlerts(Outage outage, bool isNotifyingNode)
     {
-        wasEverHealthy |= outage is { Scheduler: null, Store: null };
+        wasEverHealthy |= outage is { SchedulerError: null, StoreError: null };
         var grace =
-            wasEverHealthy || outage.IsConfirmed || settings.Value.OutageGrace > StartupGrace
-                ? settings.Value.OutageGrace
+            wasEverHealthy || outage.IsConfirmed || settings.Value.OutageGracePeriod > StartupGrace
+                ? settings.Value.OutageGracePeriod
                 : StartupGrace;
-        var store = outage.Store ?? outage.Warning;
+        var store = outage.StoreError ?? outage.StoreWarning;
         // If a store failure is the confirmed cause, do not also alert that the scheduler is missing.
         UpdateAlert(
             AlertKind.NoScheduler,
-            outage is { IsConfirmed: true, Store: not null } && !IsFiring(AlertKind.NoScheduler)
+            outage is { IsConfirmed: true, StoreError: not null } && !IsFiring(AlertKind.NoScheduler)
                 ? null
-                : outage.Scheduler
+                : outage.SchedulerError
         );
         // Only a scheduler can confirm that the journal accepts writes again.
-        if (outage.Scheduler is null || !IsFiring(AlertKind.StoreTrouble))
+        if (outage.SchedulerError is null || !IsFiring(AlertKind.StoreTrouble))
             UpdateAlert(AlertKind.StoreTrouble, store);
 
         void UpdateAlert(AlertKind kind, string? problem)
         {
             var now = clock.GetUtcNow();
-            var found = local.Incidents.EvaluateClusterCondition(
-                local.State,
+            var found = outageState.Incidents.EvaluateClusterCondition(
+                outageState.State,
                 kind,
-                node.ClusterName,
+                nodeSettings.ClusterName,
                 isNotifyingNode || IsFiring(kind) ? problem : null,
                 grace,
                 now
             );
-            local.Write(Routing.Route(local.State, found, alerting.Policy, now));
-            AlertMeters.RecordRaised(found.Alerts);
+            outageState.ApplyAndSave(Routing.RouteAlerts(outageState.State, found, alerting.Policy, now));
+            AlertMeters.RecordRaisedAlerts(found.Alerts);
         }
     }
 
-    private bool IsFiring(AlertKind kind) => local.State.Watches.Values.Any(watch => watch.Find(kind) is not null);
+    private bool IsFiring(AlertKind kind) =>
+        outageState.State.StatesBySubject.Values.Any(watch => watch.FindFiringAlert(kind) is not null);
 
-    private async Task SendAsync(CancellationToken cancel)
+    private async Task SendDueNotificationsAsync(CancellationToken cancel)
     {
-        local.Write(
-            NotificationQueue.Revise(local.State, alerting.Policy, ImmutableHashSet<string>.Empty, clock.GetUtcNow())
+        outageState.ApplyAndSave(
+            NotificationQueue.ConsolidatePendingDeliveries(
+                outageState.State,
+                alerting.Policy,
+                ImmutableHashSet<string>.Empty,
+                clock.GetUtcNow()
+            )
         );
         var due = Dispatch.StartDueDeliveries(
-            local.State,
+            outageState.State,
             alerting.Policy,
             ImmutableHashSet<string>.Empty,
             clock.GetUtcNow()
         );
-        local.Write(due);
+        outageState.ApplyAndSave(due);
         await foreach (var tried in Task.WhenEach([.. due.Deliveries.Select(TryAsync)]))
         {
             var (delivery, receipt) = await tried;
-            var entry = Dispatch.RecordResult(local.State, delivery, receipt, alerting.Policy, clock.GetUtcNow());
-            local.Write(entry);
+            var entry = Dispatch.RecordResult(outageState.State, delivery, receipt, alerting.Policy, clock.GetUtcNow());
+            outageState.ApplyAndSave(entry);
             var settled = entry.Deliveries[0];
             AlertMeters.RecordDeliveryAttempt(settled);
             if (settled.State != DeliveryState.Delivered)
-                NotTold(log, settled.Channel, settled.Title, settled.Detail);
+                LogNotificationFailed(log, settled.Channel, settled.Title, settled.Detail);
         }
 
         async Task<(Delivery, Receipt)> TryAsync(Delivery delivery) =>
-            (delivery, await alerting.Sender().SendAsync(local.State.GetMessage(delivery), cancel));
+            (delivery, await alerting.GetSender().SendAsync(outageState.State.GetMessage(delivery), cancel));
     }
 
     [LoggerMessage(LogLevel.Error, "Failed to check the scheduler and store for outage alerts; retrying")]
-    private static partial void Fault(ILogger log, Exception fault);
+    private static partial void LogCheckFailed(ILogger log, Exception fault);
 
     [LoggerMessage(LogLevel.Warning, "Failed to notify channel {Channel} of {Title}: {Why}")]
-    private static partial void NotTold(ILogger log, string channel, string title, string why);
+    private static partial void LogNotificationFailed(ILogger log, string channel, string title, string why);
 }

@@ -12,20 +12,20 @@ namespace Dcron.Application.Alerts;
 public sealed class SilenceService(CallerContext access, IAlertClient alerts, GuardedClient client)
 {
     public async Task<ImmutableArray<Silence>> ListAsync(CancellationToken cancel) =>
-        (await ShowAsync(access.Demand(Right.See), cancel)).Silences;
+        (await GetAlertStatusAsync(access.RequirePermission(Right.See), cancel)).Silences;
 
     /// <param name="request">Its id and creation time are ignored.</param>
     public async Task<Silence> AddAsync(Silence request, CancellationToken cancel)
     {
         var id = RandomNumberGenerator.GetHexString(12, lowercase: true);
         var change = new Change("silence.create", $"silence/{id}");
-        var caller = access.Demand(Right.Operate, change);
-        var note = access.Sign(new OperatorNote(request.Reason, request.By, request.Until));
+        var caller = access.RequirePermission(Right.Operate, change);
+        var note = access.WithCallerAsAuthor(new OperatorNote(request.Reason, request.By, request.Until));
         var silence = request with
         {
             Id = id,
             CreatedAt = DateTimeOffset.FromUnixTimeMilliseconds(access.Now.ToUnixTimeMilliseconds()),
-            By = note.By,
+            By = note.Author,
         };
         RefusalException.ThrowIfAny(silence.Validate());
         if (
@@ -42,11 +42,11 @@ public sealed class SilenceService(CallerContext access, IAlertClient alerts, Gu
         silence = silence with { Labels = [.. silence.Labels.Union(caller.Labels)], Subject = caller.Subject };
 
         var detail =
-            $"{silence.Describe()}; until {Instants.Text(silence.Until)}{(silence.Reason.Length > 0 ? "; " : "")}{silence.Reason}";
+            $"{silence.DescribeFilters()}; until {Instants.Format(silence.Until)}{(silence.Reason.Length > 0 ? "; " : "")}{silence.Reason}";
         var limitReached = caller.IsLimitedToLabels
-            ? $"Your label scope has used its share of the {Silence.MaxActive} silences, or none is left."
-            : $"There are already {Silence.MaxActive} silences.";
-        return await access.ChangeAsync(
+            ? $"Your label scope has used its share of the {Silence.MaxActiveSilences} silences, or none is left."
+            : $"There are already {Silence.MaxActiveSilences} silences.";
+        return await access.RunAuthorizedChangeAsync(
             Right.Operate,
             change with
             {
@@ -54,7 +54,7 @@ public sealed class SilenceService(CallerContext access, IAlertClient alerts, Gu
             },
             async () =>
                 (
-                    await AskAsync(caller, new AddSilence(silence) { Scope = caller.Labels }, cancel)
+                    await SendIfSupportedAsync(caller, new AddSilence(silence) { Scope = caller.Labels }, cancel)
                 ).Silences.FirstOrDefault()
                 ?? throw new RefusalException(
                     ProblemKind.ClusterRefused,
@@ -66,27 +66,31 @@ public sealed class SilenceService(CallerContext access, IAlertClient alerts, Gu
 
     public async Task<Silence> RemoveAsync(string id, CancellationToken cancel)
     {
-        var change = new Change("silence.delete", $"silence/{Excerpt.Shorten(id)}");
-        var caller = access.Demand(Right.Operate, change);
+        var change = new Change("silence.delete", $"silence/{Excerpt.TruncateForErrorMessage(id)}");
+        var caller = access.RequirePermission(Right.Operate, change);
         var notFound = new RefusalException(
             ProblemKind.SilenceNotFound,
-            $"Silence '{Excerpt.Shorten(id)}' not found. It may have expired; see 'dcron alert silence list'."
+            $"Silence '{Excerpt.TruncateForErrorMessage(id)}' not found. It may have expired; see 'dcron alert silence list'."
         );
         var all = caller.IsLimitedToLabels
             ? (await alerts.AskAsync(new ShowAlerts([], "", "", Limit: 0), cancel)).Silences
             : [];
-        if (all.Any(silence => silence.Id == id && !silence.IsWithin(caller.Labels)))
+        if (all.Any(silence => silence.Id == id && !silence.IsLimitedToLabels(caller.Labels)))
         {
             AuditDenial(caller, change);
             throw notFound;
         }
 
-        return await access.ChangeAsync(
+        return await access.RunAuthorizedChangeAsync(
             Right.Operate,
             change,
             async () =>
                 (
-                    await AskAsync(caller, new RemoveSilence(caller.Labels, Excerpt.Shorten(id)), cancel)
+                    await SendIfSupportedAsync(
+                        caller,
+                        new RemoveSilence(caller.Labels, Excerpt.TruncateForErrorMessage(id)),
+                        cancel
+                    )
                 ).Silences.FirstOrDefault() ?? throw notFound,
             cancel
         );
@@ -100,22 +104,36 @@ public sealed class SilenceService(CallerContext access, IAlertClient alerts, Gu
         CancellationToken cancel
     )
     {
-        if (!isNode && !JobId.TryOf(subject, out _))
-            throw RefusalException.Invalid(new Problem("job", $"must be a job name: {JobId.Rule}", "backup"));
-        var thing = isNode ? $"node/{Excerpt.Shorten(subject)}" : $"job/{subject}";
+        if (!isNode && !JobId.TryParse(subject, out _))
+            throw RefusalException.ValidationFailed(
+                new Problem("job", $"must be a job name: {JobId.NamingRule}", "backup")
+            );
+        var thing = isNode ? $"node/{Excerpt.TruncateForErrorMessage(subject)}" : $"job/{subject}";
         var change = new Change(note is null ? "alert.unacknowledge" : "alert.acknowledge", thing, note?.Reason);
-        var caller = access.Demand(Right.Operate, change);
+        var caller = access.RequirePermission(Right.Operate, change);
         if (caller.IsLimitedToLabels && isNode)
             AuditDenial(caller, change);
         if (
             caller.IsLimitedToLabels
-            && (isNode || await client.FindToChangeAsync(JobId.Of(subject), change.Action, cancel) is null)
+            && (isNode || await client.FindToChangeAsync(JobId.Parse(subject), change.Action, cancel) is null)
         )
             return [];
-        var given = note is null ? null : new Acknowledgement(access.Now, access.Sign(note).By, note.Reason);
-        var asked = new AcknowledgeAlerts(caller.Labels, Excerpt.Head(subject, Silence.MaxFilterLength), isNode, given);
-        var answer = await access.ChangeAsync(Right.Operate, change, () => AskAsync(caller, asked, cancel), cancel);
-        return caller.IsLimitedToLabels ? [.. answer.Open.Select(AlertService.HideOtherJobs)] : answer.Open;
+        var given = note is null
+            ? null
+            : new Acknowledgement(access.Now, access.WithCallerAsAuthor(note).Author, note.Reason);
+        var asked = new AcknowledgeAlerts(
+            caller.Labels,
+            Excerpt.TakeAndAppendEllipsis(subject, Silence.MaxFilterLength),
+            isNode,
+            given
+        );
+        var answer = await access.RunAuthorizedChangeAsync(
+            Right.Operate,
+            change,
+            () => SendIfSupportedAsync(caller, asked, cancel),
+            cancel
+        );
+        return caller.IsLimitedToLabels ? [.. answer.Open.Select(AlertService.RedactOtherJobNames)] : answer.Open;
     }
 
     // Only the audit log shows the denial. The response does not reveal that the resource exists.
@@ -125,12 +143,16 @@ public sealed class SilenceService(CallerContext access, IAlertClient alerts, Gu
             $"'{caller.Name}' has the role {caller.RoleDescription}, and this is outside that label scope."
         );
 
-    private Task<AlertsShown> ShowAsync(Caller caller, CancellationToken cancel) =>
+    private Task<AlertsShown> GetAlertStatusAsync(Caller caller, CancellationToken cancel) =>
         alerts.AskAsync(new ShowAlerts(caller.Labels, "", "", Limit: 0), cancel);
 
     // Checks for support first: an earlier release would not reply at all, which looks like an outage.
-    private async Task<AlertsShown> AskAsync(Caller caller, AlertQuestion question, CancellationToken cancel) =>
-        (await ShowAsync(caller, cancel)).SupportsSilences
+    private async Task<AlertsShown> SendIfSupportedAsync(
+        Caller caller,
+        AlertQuestion question,
+        CancellationToken cancel
+    ) =>
+        (await GetAlertStatusAsync(caller, cancel)).SupportsSilences
             ? await alerts.AskAsync(question, cancel)
             : throw new RefusalException(
                 ProblemKind.ClusterRefused,

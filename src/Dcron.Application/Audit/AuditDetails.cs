@@ -21,9 +21,9 @@ internal static class AuditDetails
                 DescribeList("arguments", run.Overrides.Arguments)
             ),
             JobCommand.Kill kill => $"{kill.Execution}: {kill.Reason}",
-            JobCommand.MarkSucceeded mark => $"{mark.InPlaceOf}: {mark.Reason}",
+            JobCommand.MarkSucceeded mark => $"{mark.ReplacedExecution}: {mark.Reason}",
             JobCommand.Backfill backfill =>
-                $"{backfill.Due.Length} due times from {Instants.Text(backfill.From)} to {Instants.Text(backfill.To)}",
+                $"{backfill.DueTimes.Length} due times from {Instants.Format(backfill.From)} to {Instants.Format(backfill.To)}",
             DrainNode drain => drain.Reason,
             _ => "",
         };
@@ -56,7 +56,7 @@ internal static class AuditDetails
                 entry.WithOutcome(AuditOutcome.Failed, "no alert is firing"),
             DeletedOutput deleted => entry.WithOutcome(
                 AuditOutcome.Done,
-                $"executions with output: {deleted.Executions}"
+                $"executions with output: {deleted.ExecutionCount}"
             ),
             null when entry.Action == "job.delete-output" => entry.WithOutcome(AuditOutcome.Failed, "not found"),
             DrainAnswer drain => WithChangeOutcome(entry, drain.Change),
@@ -76,11 +76,11 @@ internal static class AuditDetails
                 AuditOutcome.Failed,
                 "not found, or outside the caller's scope"
             ),
-            _ => entry.AsDone(),
+            _ => entry.WithDoneOutcome(),
         };
 
     private static AuditEntry WithChangeOutcome(AuditEntry entry, JobChange change) =>
-        change == JobChange.None ? entry.WithOutcome(AuditOutcome.Unchanged, "") : entry.AsDone();
+        change == JobChange.None ? entry.WithOutcome(AuditOutcome.Unchanged, "") : entry.WithDoneOutcome();
 
     private static AuditEntry WithRevision(AuditEntry entry, JobReply.Accepted accepted)
     {
@@ -99,7 +99,7 @@ internal static class AuditDetails
 
     private static string DescribeLabel(JobLabel? label) => label is null ? "" : $"label {label}";
 
-    private static string DescribeExpiry(DateTimeOffset? end) => end is { } at ? $"until {Instants.Text(at)}" : "";
+    private static string DescribeExpiry(DateTimeOffset? end) => end is { } at ? $"until {Instants.Format(at)}" : "";
 
     private static string DescribeList(string what, IEnumerable<string> all) =>
         string.Join(' ', all) is { Length: > 0 } text ? $"{what} {text}" : "";

@@ -7,7 +7,7 @@ namespace Dcron.Application.Audit;
 /// <summary>Adds a resource's documents before and after a change to an audit entry, masked as for a viewer.</summary>
 internal static class AuditDocuments
 {
-    public static AuditEntry WithJob(AuditEntry entry, JobView? job, JobCommand? command)
+    public static AuditEntry WithJobDocuments(AuditEntry entry, JobView? job, JobCommand? command)
     {
         var before = job?.Definition;
         var after = (command as JobCommand.Put)?.Definition;
@@ -20,7 +20,7 @@ internal static class AuditDocuments
         // Compare the unmasked documents, so that a changed password is detected.
         var changed = string.Join(
             ", ",
-            ChangedPaths("", JsonNode.Parse(JobDocument.ToJson(before)), JsonNode.Parse(JobDocument.ToJson(after)))
+            FindChangedPaths("", JsonNode.Parse(JobDocument.ToJson(before)), JsonNode.Parse(JobDocument.ToJson(after)))
         );
         return entry.WithOutcome(entry.Outcome, changed.Length > 0 ? $"changes {changed}" : "") with
         {
@@ -28,7 +28,11 @@ internal static class AuditDocuments
         };
     }
 
-    public static AuditEntry WithCalendar(AuditEntry entry, CalendarDefinition? before, CalendarCommand command)
+    public static AuditEntry WithCalendarDocuments(
+        AuditEntry entry,
+        CalendarDefinition? before,
+        CalendarCommand command
+    )
     {
         var after = command switch
         {
@@ -49,13 +53,13 @@ internal static class AuditDocuments
     private static string? ToMaskedJson(JobDefinition? job) =>
         job is null ? null : JobDocument.ToJson(Masking.Apply(job));
 
-    private static IEnumerable<string> ChangedPaths(string path, JsonNode? before, JsonNode? after) =>
+    private static IEnumerable<string> FindChangedPaths(string path, JsonNode? before, JsonNode? after) =>
         (before, after) switch
         {
             (JsonObject was, JsonObject now) => was.Concat(now)
                 .Select(member => member.Key)
                 .Distinct()
-                .SelectMany(name => ChangedPaths($"{path}.{name}", was[name], now[name])),
+                .SelectMany(name => FindChangedPaths($"{path}.{name}", was[name], now[name])),
             _ => JsonNode.DeepEquals(before, after) ? [] : [path[1..]],
         };
 }

@@ -7,19 +7,19 @@ using Dcron.Core.Audit;
 namespace Dcron.Application.Audit;
 
 /// <summary>Writes every change and every denial to the audit log, with the resource's previous state.</summary>
-public sealed class AuditObserver(IAudit audit, [FromKeyedServices(Unguarded.Key)] IDcronClient client)
+public sealed class AuditObserver(IAudit audit, [FromKeyedServices(Unguarded.ServiceKey)] IDcronClient client)
     : IAccessObserver
 {
-    public const string JobPrefix = "job/";
+    public const string JobResourcePrefix = "job/";
 
-    public async Task<T> ChangeAsync<T>(
+    public async Task<T> InterceptChangeAsync<T>(
         CallerContext access,
         Change change,
         Func<Task<T>> act,
         CancellationToken cancel
     )
     {
-        var asked = await WithResourceAsync(
+        var asked = await AddResourceDocumentsAsync(
             CreateEntry(access, change.Action, change.Resource, AuditDetails.DescribeCommand(change.Command)),
             change,
             cancel
@@ -27,7 +27,7 @@ public sealed class AuditObserver(IAudit audit, [FromKeyedServices(Unguarded.Key
         Task<T>? begun = null;
         try
         {
-            return await audit.RecordAsync(
+            return await audit.RunAuditedChangeAsync(
                 asked,
                 () => begun = act(),
                 (entry, answer) => AuditDetails.WithResult(entry, answer, access.Caller),
@@ -47,7 +47,7 @@ public sealed class AuditObserver(IAudit audit, [FromKeyedServices(Unguarded.Key
         audit.RecordEvent(CreateEntry(access, action, thing).WithOutcome(AuditOutcome.Denied, reason));
 
     private static AuditEntry CreateEntry(CallerContext access, string action, string thing, string detail = "") =>
-        new AuditEntry(access.Caller.ForAudit(access.RemoteAddress, access.Interface), action, thing)
+        new AuditEntry(access.Caller.ToAuditCaller(access.RemoteAddress, access.ClientInterface), action, thing)
         {
             Detail = detail,
         }.WithTokenCreator(access.TokenCreator);
@@ -57,19 +57,24 @@ public sealed class AuditObserver(IAudit audit, [FromKeyedServices(Unguarded.Key
     private static bool IsEmergencyAction(string action) =>
         action is "node.join" or "node.down" or "node.leave" or "node.revoke" or "token.revoke" or "backup.create";
 
-    private async Task<AuditEntry> WithResourceAsync(AuditEntry entry, Change change, CancellationToken cancel) =>
+    private async Task<AuditEntry> AddResourceDocumentsAsync(
+        AuditEntry entry,
+        Change change,
+        CancellationToken cancel
+    ) =>
         change switch
         {
-            { Command: CalendarCommand command } => AuditDocuments.WithCalendar(
+            { Command: CalendarCommand command } => AuditDocuments.WithCalendarDocuments(
                 entry,
                 await client.FindCalendarAsync(command.Calendar, cancel),
                 command
             ),
-            _ when change.Resource.StartsWith(JobPrefix, StringComparison.Ordinal) => AuditDocuments.WithJob(
-                entry,
-                await client.FindJobAsync(JobId.Of(change.Resource[JobPrefix.Length..]), cancel),
-                change.Command as JobCommand
-            ),
+            _ when change.Resource.StartsWith(JobResourcePrefix, StringComparison.Ordinal) =>
+                AuditDocuments.WithJobDocuments(
+                    entry,
+                    await client.FindJobAsync(JobId.Parse(change.Resource[JobResourcePrefix.Length..]), cancel),
+                    change.Command as JobCommand
+                ),
             _ => entry,
         };
 }

@@ -14,7 +14,7 @@ public sealed class AuditReader(IAudit audit, CallerContext access)
 
     public async Task<Page<AuditEntry>> ListAsync(AuditQuery query, string? cursor, int limit, CancellationToken cancel)
     {
-        access.Demand(Right.Administer);
+        access.RequirePermission(Right.Administer);
         return await audit.ListAsync(query, cursor, limit, cancel);
     }
 
@@ -24,9 +24,9 @@ public sealed class AuditReader(IAudit audit, CallerContext access)
     /// </summary>
     public async Task<Page<AuditEntry>> ListForJobAsync(JobId job, string? cursor, int limit, CancellationToken cancel)
     {
-        var caller = access.Demand(Right.See);
+        var caller = access.RequirePermission(Right.See);
         var page = await audit.ListAsync(
-            new AuditQuery { Thing = AuditObserver.JobPrefix + job.Value },
+            new AuditQuery { Thing = AuditObserver.JobResourcePrefix + job.Value },
             cursor,
             limit,
             cancel

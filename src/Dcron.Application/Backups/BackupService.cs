@@ -12,7 +12,7 @@ public sealed class BackupService(CallerContext access, IBackups backups)
 {
     public Task<BackupFile> CreateAsync(CancellationToken cancel) =>
         TranslateErrorsAsync(() =>
-            access.ChangeAsync(
+            access.RunAuthorizedChangeAsync(
                 Right.Administer,
                 new Change("backup.create", "cluster"),
                 () => backups.CreateAsync(cancel),
@@ -25,8 +25,8 @@ public sealed class BackupService(CallerContext access, IBackups backups)
         {
             var backup = await BackupFile.ReadAsync(file, cancel);
             var what =
-                $"backup {backup.Sha256} of {Instants.Text(backup.CreatedAt)}{(request.CatchUp ? "; catch up" : "")}{(request.Paused ? "; paused" : "")}";
-            return await (request.DryRun ? access.Unaudited() : access).ChangeAsync(
+                $"backup {backup.Sha256} of {Instants.Format(backup.CreatedAt)}{(request.CatchUpMissedRuns ? "; catch up" : "")}{(request.KeepJobsPaused ? "; paused" : "")}";
+            return await (request.DryRun ? access.CopyWithoutAuditing() : access).RunAuthorizedChangeAsync(
                 Right.Administer,
                 new Change("backup.restore", "cluster", what),
                 () => backups.RestoreAsync(backup, request, cancel),

@@ -21,14 +21,14 @@ public sealed record CalendarImport(IcalDates Days, DateOnly From, DateOnly To)
         try
         {
             var days = IcalDates.Read(FileText.Decode(file), from, to, clock, out var problem)
-                ?? throw RefusalException.Invalid(problem!);
+                ?? throw RefusalException.ValidationFailed(problem!);
             if (!days.Dates.IsEmpty)
                 return new CalendarImport(days, from, to);
-            throw RefusalException.Invalid(
+            throw RefusalException.ValidationFailed(
                 new Problem(
                     "",
                     $"has no all-day events on or after {from:yyyy-MM-dd} and before {to:yyyy-MM-dd}, so the calendar was "
-                        + $"not changed (timed events: {days.Timed}, cancelled: {days.Cancelled})"
+                        + $"not changed (timed events: {days.TimedEventCount}, cancelled: {days.CancelledEventCount})"
                 )
             );
         }

@@ -8,7 +8,7 @@ namespace Dcron.Application.Calendars;
 
 /// <summary>The days that an iCalendar file's all-day events cover within a period. Timed and cancelled events are only
 /// counted.</summary>
-public sealed record IcalDates(ImmutableSortedSet<DateOnly> Dates, int Timed, int Cancelled)
+public sealed record IcalDates(ImmutableSortedSet<DateOnly> Dates, int TimedEventCount, int CancelledEventCount)
 {
     /// <summary>
     /// A recurrence rule with no match in this many increments, usually days, is assumed never to match.
@@ -53,7 +53,7 @@ public sealed record IcalDates(ImmutableSortedSet<DateOnly> Dates, int Timed, in
                     costly.First().Line,
                     "the events with this UID have too many recurrences to expand; use a later start date, or give each event its own UID"
                 );
-            var read = Expand(
+            var read = ExpandRecurrences(
                 CalendarCollection.Load(normalized.Append("END:VCALENDAR\n").ToString()),
                 rules,
                 from,
@@ -61,7 +61,7 @@ public sealed record IcalDates(ImmutableSortedSet<DateOnly> Dates, int Timed, in
                 clock,
                 out problem
             );
-            return read is null ? null : read with { Timed = timed };
+            return read is null ? null : read with { TimedEventCount = timed };
         }
         catch (IcalException e)
         {
@@ -79,7 +79,7 @@ public sealed record IcalDates(ImmutableSortedSet<DateOnly> Dates, int Timed, in
         }
     }
 
-    private static IcalDates? Expand(
+    private static IcalDates? ExpandRecurrences(
         CalendarCollection calendars,
         ILookup<string, IcalRule> rules,
         DateOnly from,
@@ -134,11 +134,13 @@ public sealed record IcalDates(ImmutableSortedSet<DateOnly> Dates, int Timed, in
         return new IcalDates(days.ToImmutable(), 0, cancelled);
 
         Problem? CheckLimits() =>
-            occurrences > MaxOccurrences ? LimitExceeded($"has more than {MaxOccurrences} recurrences")
+            occurrences > MaxOccurrences ? CreateLimitExceededProblem($"has more than {MaxOccurrences} recurrences")
             : days.Count > CalendarDefinition.MaxDates
-                ? LimitExceeded($"contains more than {CalendarDefinition.MaxDates} days, the limit for one calendar")
+                ? CreateLimitExceededProblem(
+                    $"contains more than {CalendarDefinition.MaxDates} days, the limit for one calendar"
+                )
             : clock.GetElapsedTime(began) > ExpansionTimeout
-                ? LimitExceeded($"takes longer than {ExpansionTimeout.TotalSeconds:0} s to expand")
+                ? CreateLimitExceededProblem($"takes longer than {ExpansionTimeout.TotalSeconds:0} s to expand")
             : null;
     }
 
@@ -156,5 +158,6 @@ public sealed record IcalDates(ImmutableSortedSet<DateOnly> Dates, int Timed, in
     private static bool IsCancelled(CalendarEvent e) =>
         string.Equals(e.Status, "CANCELLED", StringComparison.OrdinalIgnoreCase);
 
-    private static Problem LimitExceeded(string what) => new("", $"{what}; import fewer years, or a smaller file");
+    private static Problem CreateLimitExceededProblem(string what) =>
+        new("", $"{what}; import fewer years, or a smaller file");
 }

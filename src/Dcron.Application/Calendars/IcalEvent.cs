@@ -10,10 +10,10 @@ namespace Dcron.Application.Calendars;
 /// One event of an iCalendar file. Converts the different forms of all-day events to dates: plain dates (Google,
 /// Apple), midnight to midnight in a time zone (Outlook), or the same times in UTC.
 /// </summary>
-/// <param name="line">The line number at which the event begins.</param>
+/// <param name="startLineNumber">The line number at which the event begins.</param>
 /// <param name="calendarZone">The zone in which UTC times are checked for midnight. Null if the file names
 /// none.</param>
-internal sealed partial class IcalEvent(int line, string? calendarZone)
+internal sealed partial class IcalEvent(int startLineNumber, string? calendarZone)
 {
     private readonly List<IcalLine> lines = [];
     private DateTimeZone? zone;
@@ -23,20 +23,23 @@ internal sealed partial class IcalEvent(int line, string? calendarZone)
     /// confuse two UIDs.
     /// </summary>
     public string Uid =>
-        Convert.ToHexString(Encoding.UTF8.GetBytes(Find("UID")?.Value is { Length: > 0 } uid ? uid : $"line-{line}"));
+        Convert.ToHexString(
+            Encoding.UTF8.GetBytes(FindProperty("UID")?.Value is { Length: > 0 } uid ? uid : $"line-{startLineNumber}")
+        );
 
     /// <summary>Null if the event does not recur, or before <see cref="TryWriteAllDayEvent"/> has written it.</summary>
     public IcalRule? Rule { get; private set; }
 
-    public bool Has(string name) => lines.Any(each => each.Name == name);
+    public bool HasProperty(string name) => lines.Any(each => each.Name == name);
 
-    public void Add(IcalLine added) => lines.Add(added);
+    public void AddProperty(IcalLine added) => lines.Add(added);
 
     /// <summary>Writes the event using only dates. Returns false if it is not an all-day event.</summary>
     /// <exception cref="IcalException">The event is malformed.</exception>
     public bool TryWriteAllDayEvent(StringBuilder text)
     {
-        var start = Find("DTSTART") ?? throw new IcalException(line, "the event has no start date (DTSTART)");
+        var start = FindProperty("DTSTART")
+            ?? throw new IcalException(startLineNumber, "the event has no start date (DTSTART)");
         zone = FindZone(start.Zone) ?? FindZone(calendarZone);
         var days = GetAllDayRange(start);
         if (days is null && zone is not null)
@@ -48,7 +51,7 @@ internal sealed partial class IcalEvent(int line, string? calendarZone)
 
         if (days is not var (first, end))
         {
-            if (Find("X-MICROSOFT-CDO-ALLDAYEVENT")?.Value.ToUpperInvariant() == "TRUE")
+            if (FindProperty("X-MICROSOFT-CDO-ALLDAYEVENT")?.Value.ToUpperInvariant() == "TRUE")
                 throw new IcalException(
                     start.Number,
                     $"the event is marked as all-day but starts at {start.Value}; export the calendar with its time zone"
@@ -59,7 +62,7 @@ internal sealed partial class IcalEvent(int line, string? calendarZone)
         text.Append(CultureInfo.InvariantCulture, $"BEGIN:VEVENT\nUID:{Uid}\nDTSTART;VALUE=DATE:{first:yyyyMMdd}\n");
         if (end > first)
             text.Append(CultureInfo.InvariantCulture, $"DTEND;VALUE=DATE:{end:yyyyMMdd}\n");
-        if (Find("RRULE") is { } rule)
+        if (FindProperty("RRULE") is { } rule)
         {
             var withDates = UntilPattern()
                 .Replace(rule.Value.ToUpperInvariant(), match =>
@@ -85,19 +88,19 @@ internal sealed partial class IcalEvent(int line, string? calendarZone)
         return true;
     }
 
-    private IcalLine? Find(string name) => lines.Find(each => each.Name == name);
+    private IcalLine? FindProperty(string name) => lines.Find(each => each.Name == name);
 
     private (DateTime First, DateTime End)? GetAllDayRange(IcalLine start)
     {
         var first = ParseTime(start, start.Value);
         var end =
-            Find("DTEND") is { } ends ? ParseTime(ends, ends.Value)
-            : Find("DURATION") is { } lasts ? AddDuration(first, lasts)
+            FindProperty("DTEND") is { } ends ? ParseTime(ends, ends.Value)
+            : FindProperty("DURATION") is { } lasts ? AddDuration(first, lasts)
             : first;
         var lastsDays =
             IsDate(start.Value)
             || end > first
-            || Find("X-MICROSOFT-CDO-ALLDAYEVENT")?.Value.ToUpperInvariant() == "TRUE";
+            || FindProperty("X-MICROSOFT-CDO-ALLDAYEVENT")?.Value.ToUpperInvariant() == "TRUE";
         return first.TimeOfDay == default && end.TimeOfDay == default && lastsDays ? (first, end) : null;
     }
 
@@ -107,7 +110,7 @@ internal sealed partial class IcalEvent(int line, string? calendarZone)
         if (!shape.Success)
             throw new IcalException(
                 duration.Number,
-                $"'{Excerpt.Shorten(duration.Value)}' is not a valid duration, such as P1D"
+                $"'{Excerpt.TruncateForErrorMessage(duration.Value)}' is not a valid duration, such as P1D"
             );
         long GetUnit(string unit) =>
             shape.Groups[unit].Success ? long.Parse(shape.Groups[unit].Value, CultureInfo.InvariantCulture) : 0;
@@ -122,10 +125,15 @@ internal sealed partial class IcalEvent(int line, string? calendarZone)
         var text = value.Split('/')[0].Trim();
         var time = ParseTime(source, text);
         // The date of a UTC time depends on the zone: late evening in UTC is already the next day further east.
-        if (text.EndsWith('Z') && zone is null && time.TimeOfDay != default && Find("DTSTART")?.Zone is { } unknown)
+        if (
+            text.EndsWith('Z')
+            && zone is null
+            && time.TimeOfDay != default
+            && FindProperty("DTSTART")?.Zone is { } unknown
+        )
             throw new IcalException(
                 source.Number,
-                $"cannot determine the date of '{text}': unknown time zone '{Excerpt.Shorten(unknown)}'"
+                $"cannot determine the date of '{text}': unknown time zone '{Excerpt.TruncateForErrorMessage(unknown)}'"
             );
         return time.ToString("yyyyMMdd", CultureInfo.InvariantCulture);
     }
@@ -144,7 +152,7 @@ internal sealed partial class IcalEvent(int line, string? calendarZone)
         )
             throw new IcalException(
                 source.Number,
-                $"'{Excerpt.Shorten(value)}' in {source.Name} is not a valid date, such as 20261225 or 20261225T000000"
+                $"'{Excerpt.TruncateForErrorMessage(value)}' in {source.Name} is not a valid date, such as 20261225 or 20261225T000000"
             );
         if (!value.EndsWith('Z') || zone is null)
             return time;

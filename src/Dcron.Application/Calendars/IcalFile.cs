@@ -11,7 +11,7 @@ internal static class IcalFile
     private const int MaxNestingDepth = 4;
     private const int MaxDateLines = 5000;
 
-    private static readonly string[] Frequencies = ["DAILY", "WEEKLY", "MONTHLY", "YEARLY"];
+    private static readonly string[] SupportedFrequencies = ["DAILY", "WEEKLY", "MONTHLY", "YEARLY"];
 
     /// <exception cref="IcalException">The file is invalid. The exception names the first invalid line.</exception>
     public static List<IcalEvent> Read(string text)
@@ -31,14 +31,14 @@ internal static class IcalFile
                         throw new IcalException(line.Number, $"components are nested more than {MaxNestingDepth} deep");
                     if (++components > MaxEvents + 100)
                         throw new IcalException(line.Number, $"there are more than {MaxEvents} events; split the file");
-                    if (IsInnermost(open, "VEVENT"))
+                    if (IsInnermostComponent(open, "VEVENT"))
                         events.Add(new IcalEvent(line.Number, zone));
                     break;
                 case "END":
-                    if (!IsInnermost(open, line.Value))
+                    if (!IsInnermostComponent(open, line.Value))
                         throw new IcalException(
                             line.Number,
-                            $"END:{Excerpt.Shorten(line.Value)} has no matching BEGIN"
+                            $"END:{Excerpt.TruncateForErrorMessage(line.Value)} has no matching BEGIN"
                         );
                     open.Pop();
                     break;
@@ -46,7 +46,7 @@ internal static class IcalFile
                     zone = line.Value;
                     break;
                 default:
-                    if (!IsInnermost(open, "VEVENT"))
+                    if (!IsInnermostComponent(open, "VEVENT"))
                         break;
                     if (line.Name is "RDATE" or "EXDATE")
                         dateLines++;
@@ -55,8 +55,8 @@ internal static class IcalFile
                             line.Number,
                             $"there are more than {MaxDateLines} RDATE and EXDATE lines"
                         );
-                    CheckRule(line, events[^1]);
-                    events[^1].Add(line);
+                    ValidateRecurrenceRule(line, events[^1]);
+                    events[^1].AddProperty(line);
                     break;
             }
         }
@@ -64,21 +64,21 @@ internal static class IcalFile
         if (open.TryPeek(out var left))
             throw new IcalException(
                 left.Number,
-                $"BEGIN:{Excerpt.Shorten(left.Value)} has no END; is the file complete?"
+                $"BEGIN:{Excerpt.TruncateForErrorMessage(left.Value)} has no END; is the file complete?"
             );
         return events;
     }
 
-    private static bool IsInnermost(Stack<IcalLine> open, string component) =>
+    private static bool IsInnermostComponent(Stack<IcalLine> open, string component) =>
         open.TryPeek(out var top) && top.Value.Equals(component, StringComparison.OrdinalIgnoreCase);
 
-    private static void CheckRule(IcalLine line, IcalEvent calendarEvent)
+    private static void ValidateRecurrenceRule(IcalLine line, IcalEvent calendarEvent)
     {
         if (line.Name == "EXRULE")
             throw new IcalException(line.Number, "EXRULE is not supported; list the exceptions with EXDATE");
         if (line.Name != "RRULE")
             return;
-        if (calendarEvent.Has("RRULE"))
+        if (calendarEvent.HasProperty("RRULE"))
             throw new IcalException(line.Number, "the event has more than one RRULE; use a separate event for each");
         var value = line.Value.ToUpperInvariant();
         var frequency = value
@@ -86,10 +86,10 @@ internal static class IcalFile
             .Select(part => part.Trim())
             .FirstOrDefault(part => part.StartsWith("FREQ=", StringComparison.Ordinal))
             ?["FREQ=".Length..];
-        if (frequency is null || !Frequencies.Contains(frequency))
+        if (frequency is null || !SupportedFrequencies.Contains(frequency))
             throw new IcalException(
                 line.Number,
-                $"unsupported frequency '{Excerpt.Shorten(frequency ?? value)}'; use one of {string.Join(", ", Frequencies)}"
+                $"unsupported frequency '{Excerpt.TruncateForErrorMessage(frequency ?? value)}'; use one of {string.Join(", ", SupportedFrequencies)}"
             );
     }
 }

@@ -21,11 +21,11 @@ internal sealed partial record IcalLine(int Number, string Name, string? Zone, s
         if (colon < 0)
             throw new IcalException(
                 number,
-                $"'{Excerpt.Shorten(line)}' is not a valid iCalendar line; expected NAME:value"
+                $"'{Excerpt.TruncateForErrorMessage(line)}' is not a valid iCalendar line; expected NAME:value"
             );
         var head = line[..colon];
         var name = head.Split(';')[0].Trim().ToUpperInvariant();
-        var zone = ZoneParameter().Match(head);
+        var zone = ZoneParameterPattern().Match(head);
         return new IcalLine(
             number,
             name,
@@ -80,7 +80,7 @@ internal sealed partial record IcalLine(int Number, string Name, string? Zone, s
         RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant | RegexOptions.IgnoreCase,
         Timeout.Infinite
     )]
-    private static partial Regex ZoneParameter();
+    private static partial Regex ZoneParameterPattern();
 }
 
 /// <summary>An iCalendar file is invalid at the given line.</summary>

@@ -34,7 +34,7 @@ internal sealed class IcalRule(int line, string value, DateOnly start)
     /// <summary>Estimates how many days are examined to find the occurrences between the two dates.</summary>
     public long EstimateCost(DateOnly from, DateOnly to)
     {
-        var period = Find("FREQ") switch
+        var period = FindPartValue("FREQ") switch
         {
             "YEARLY" => 365,
             "MONTHLY" => 30,
@@ -42,7 +42,12 @@ internal sealed class IcalRule(int line, string value, DateOnly start)
             _ => 1,
         };
         var steps = Math.Max(0, to.DayNumber - start.DayNumber) / period;
-        var hasCount = int.TryParse(Find("COUNT"), NumberStyles.None, CultureInfo.InvariantCulture, out var count);
+        var hasCount = int.TryParse(
+            FindPartValue("COUNT"),
+            NumberStyles.None,
+            CultureInfo.InvariantCulture,
+            out var count
+        );
         if (!parts.Exists(part => part.Name.StartsWith("BY", StringComparison.Ordinal)))
             return hasCount ? Math.Min(steps, count) : steps;
 
@@ -52,7 +57,7 @@ internal sealed class IcalRule(int line, string value, DateOnly start)
 
     public override string ToString() => string.Join(';', parts.Select(part => $"{part.Name}={part.Value}"));
 
-    private string? Find(string name) => parts.FindLast(part => part.Name == name).Value;
+    private string? FindPartValue(string name) => parts.FindLast(part => part.Name == name).Value;
 
     private static string NormalizeNumber(string item) =>
         item.Length != "yyyyMMdd".Length && int.TryParse(item, CultureInfo.InvariantCulture, out var number)

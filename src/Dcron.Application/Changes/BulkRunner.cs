@@ -7,11 +7,11 @@ internal sealed class BulkRunner
     // A small document has weight 1. Two batches fit in the 1,000 messages that are buffered during a failover. At most
     // 64 large documents are in flight.
     private const int BatchWeight = 384,
-        BytesPerWeight = 512,
-        MaxWeight = 12;
+        BytesPerWeightUnit = 512,
+        MaxDocumentWeight = 12;
 
-    private readonly List<(Func<Task> Put, int Weight)> batch = [];
-    private readonly Queue<(Task Put, int Weight)> sent = new();
+    private readonly List<(Func<Task> Put, int Weight)> unsentBatch = [];
+    private readonly Queue<(Task Put, int Weight)> inFlightCommands = new();
     private int unsentWeight;
     private int outstandingWeight;
 
@@ -28,14 +28,14 @@ internal sealed class BulkRunner
 
     /// <summary>For documents that arrive as a stream. Completes when there is room for another.</summary>
     public ValueTask AddAsync(Func<Task> put, int bytes) =>
-        EnqueueAsync(put, Math.Min(1 + (bytes / BytesPerWeight), MaxWeight));
+        EnqueueAsync(put, Math.Min(1 + (bytes / BytesPerWeightUnit), MaxDocumentWeight));
 
     /// <summary>Sends the current batch without waiting for it to fill.</summary>
     public void Flush()
     {
-        foreach (var (put, weight) in batch)
-            sent.Enqueue((put(), weight));
-        batch.Clear();
+        foreach (var (put, weight) in unsentBatch)
+            inFlightCommands.Enqueue((put(), weight));
+        unsentBatch.Clear();
         unsentWeight = 0;
     }
 
@@ -43,19 +43,19 @@ internal sealed class BulkRunner
     public Task FinishAsync()
     {
         Flush();
-        return Task.WhenAll(sent.Select(one => one.Put));
+        return Task.WhenAll(inFlightCommands.Select(one => one.Put));
     }
 
     private async ValueTask EnqueueAsync(Func<Task> put, int weight)
     {
-        batch.Add((put, weight));
+        unsentBatch.Add((put, weight));
         unsentWeight = unsentWeight + weight;
         outstandingWeight = outstandingWeight + weight;
         if (unsentWeight >= BatchWeight)
             Flush();
         while (outstandingWeight >= 2 * BatchWeight)
         {
-            var oldest = sent.Dequeue();
+            var oldest = inFlightCommands.Dequeue();
             await oldest.Put;
             outstandingWeight -= oldest.Weight;
         }

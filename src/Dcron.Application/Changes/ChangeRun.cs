@@ -11,10 +11,10 @@ public sealed class ChangeRun
     // Enough for the partitions to write whole batches.
     private const int MaxInFlight = 256;
 
-    private readonly Func<int, string> nameOf;
+    private readonly Func<int, string> getStepName;
     private readonly StepResult?[] results;
-    private volatile bool stopped;
-    private int unanswered;
+    private volatile bool isStopped;
+    private int timeoutCount;
 
     internal ChangeRun(ImmutableArray<ChangeStep> steps, Func<ChangeStep, Task<StepResult>> execute)
         : this(
@@ -33,7 +33,7 @@ public sealed class ChangeRun
         int maxInFlight = MaxInFlight
     )
     {
-        this.nameOf = nameOf;
+        this.getStepName = nameOf;
         results = new StepResult?[count];
         Completion = Task.Run(async () =>
         {
@@ -49,57 +49,59 @@ public sealed class ChangeRun
 
         async Task RunStepAsync(int i)
         {
-            if (stopped)
+            if (isStopped)
                 return;
             var result = results[i] = await execute(i);
             // One failover cannot cause this many timeouts, so there is no scheduler. Stop, or every remaining step
             // would time out too.
-            if (result.Unanswered && Interlocked.Increment(ref unanswered) > MaxInFlight)
+            if (result.HasTimedOut && Interlocked.Increment(ref timeoutCount) > MaxInFlight)
                 Stop();
         }
     }
 
-    internal static ChangeRun None { get; } = new([], _ => Task.FromResult(StepResult.Done));
+    internal static ChangeRun None { get; } = new([], _ => Task.FromResult(StepResult.Success));
 
     public Task Completion { get; }
 
-    public int Count => results.Length;
+    public int StepCount => results.Length;
 
-    /// <summary>The number of steps with a result. Stays below <see cref="Count"/> if the run is stopped.</summary>
-    public int Answered => results.Count(result => result is not null);
+    /// <summary>The number of steps with a result. Stays below <see cref="StepCount"/> if the run is stopped.</summary>
+    public int CompletedCount => results.Count(result => result is not null);
 
-    public int Done => Enumerable.Range(0, Count).Count(IsDone);
+    public int SucceededCount => Enumerable.Range(0, StepCount).Count(HasStepSucceeded);
 
-    public IReadOnlyList<Remark> Refused =>
+    public IReadOnlyList<Remark> RejectedSteps =>
         [
             .. results
                 .Select(
                     (result, i) =>
-                        result?.Refusal is { } why ? new Remark(nameOf(i), why) { IsPartial = result.IsPartial } : null
+                        result?.RejectionReason is { } why
+                            ? new Remark(getStepName(i), why) { IsPartial = result.IsPartial }
+                            : null
                 )
                 .OfType<Remark>(),
         ];
 
     /// <summary>Nodes that did not confirm in time, and may still start attempts that were armed earlier.</summary>
-    public IReadOnlyList<string> Unreached =>
-        [.. results.SelectMany(result => result?.Unreached ?? []).Distinct().Order(StringComparer.Ordinal)];
+    public IReadOnlyList<string> UnconfirmedNodes =>
+        [.. results.SelectMany(result => result?.UnconfirmedNodes ?? []).Distinct().Order(StringComparer.Ordinal)];
 
     public ChangeProgress GetProgress()
     {
         // Read this first, so that a final report includes every result.
         var isOver = Completion.IsCompleted;
-        return new ChangeProgress("", Count)
+        return new ChangeProgress("", StepCount)
         {
             IsOver = isOver,
-            Answered = Answered,
-            Done = Done,
-            Refused = [.. Refused],
-            Unreached = [.. Unreached],
+            Answered = CompletedCount,
+            Done = SucceededCount,
+            Refused = [.. RejectedSteps],
+            Unreached = [.. UnconfirmedNodes],
         };
     }
 
     /// <summary>Steps in flight still complete. The remaining ones are not sent.</summary>
-    public void Stop() => stopped = true;
+    public void Stop() => isStopped = true;
 
     /// <summary>Starts a run that sends one command per item.</summary>
     internal static ChangeRun Start<T>(
@@ -111,12 +113,12 @@ public sealed class ChangeRun
         new(
             items.Count,
             i => nameOf(items[i]),
-            i => StepResult.CatchAsync(async () => StepResult.FromReply(await send(items[i]))),
+            i => StepResult.RunCatchingErrorsAsync(async () => StepResult.FromReply(await send(items[i]))),
             _ => 0,
             maxInFlight
         );
 
-    internal bool IsDone(int step) => results[step] is { Refusal: null };
+    internal bool HasStepSucceeded(int step) => results[step] is { RejectionReason: null };
 
     /// <summary>Cancellation stops the run.</summary>
     internal async Task WaitForCompletionAsync(CancellationToken cancel)

@@ -16,20 +16,22 @@ public sealed class ChangeService(
     IJobProjection jobs,
     CallerContext access,
     ChangeRecorder recorder,
-    ChangeLog log,
-    RunningChanges running,
+    ChangeLog changeLog,
+    RunningChanges runningChanges,
     TimeProvider clock
 )
 {
     /// <summary>Resolves a request against the current jobs and nodes.</summary>
     public async Task<(Proposal Proposal, Spread? Spread)> ProposeAsync(ChangeRequest request, CancellationToken cancel)
     {
-        if (request.Edit is { FieldNames: "" })
-            throw RefusalException.Invalid(new Problem("set", "must set at least one field", """{"timeout": "10m"}"""));
-        access.Demand(request.RequiredRight);
-        if (request.Node is { } node)
-            await client.DryRun().DrainNodeAsync(new DrainNode(node, request.Reason, request.By), cancel);
-        var readModel = await jobs.FreshAsync(cancel);
+        if (request.Edit is { EditedFieldNames: "" })
+            throw RefusalException.ValidationFailed(
+                new Problem("set", "must set at least one field", """{"timeout": "10m"}""")
+            );
+        access.RequirePermission(request.RequiredRight);
+        if (request.NodeToDrain is { } node)
+            await client.DryRun().DrainNodeAsync(new DrainNode(node, request.Reason, request.RequestedBy), cancel);
+        var readModel = await jobs.GetWithLocalChangesAsync(cancel);
         if (request.Jobs?.RemoveAll(job => readModel.Find(job) is not null) is [var missing, ..])
         {
             // Audits a denial if the job belongs to another team.
@@ -38,45 +40,60 @@ public sealed class ChangeService(
                 request.Action is "edit" or "spread" ? "job.put" : $"job.{request.Action}",
                 cancel
             );
-            throw RefusalException.NotFound(missing);
+            throw RefusalException.JobNotFound(missing);
         }
 
         var chosen = request.Jobs?.Select(job => readModel.Find(job)!)
             ?? readModel
-                .Select(JobQuery.All with { Text = request.Search, Label = request.Label }, 0, int.MaxValue)
+                .SelectPage(
+                    JobQuery.All with
+                    {
+                        SearchText = request.SearchText,
+                        Label = request.Label,
+                    },
+                    0,
+                    int.MaxValue
+                )
                 .Items;
         var names = chosen.Select(job => job.Definition.Name).ToHashSet();
-        var spread = request.Hour is { } hour ? await SpreadAsync(hour, job => names.Contains(job.Name), cancel) : null;
-        return (spread?.Proposal ?? Propose(request, chosen), spread);
+        var spread = request.SpreadHourStart is { } hour
+            ? await PlanLoadSpreadAsync(hour, job => names.Contains(job.Name), cancel)
+            : null;
+        return (spread?.Proposal ?? CreateProposal(request, chosen), spread);
     }
 
     /// <summary>Dry-runs a change or an undo, and forecasts its effect on the next 24 hours.</summary>
-    /// <returns>The proposal with the steps that would be refused added to <see cref="Proposal.LeftOut"/>.</returns>
+    /// <returns>The proposal with the steps that would be refused added to
+    /// <see cref="Proposal.SkippedJobs"/>.</returns>
     public async Task<(Proposal Proposal, ImmutableArray<Impact> Impacts)> PreviewAsync(
         Proposal proposal,
         CancellationToken cancel
     )
     {
-        var executor = CreateExecutor(proposal, client.DryRun(await jobs.FreshAsync(cancel)));
+        var executor = CreateExecutor(proposal, client.DryRun(await jobs.GetWithLocalChangesAsync(cancel)));
         // A dry run does not save the reverted jobs, so their calendars would wrongly appear to be still in use.
         var freesCalendars = proposal.IsUndo && proposal.Steps.Any(step => step is ChangeStep.Job);
         var run = new ChangeRun(proposal.Steps, step =>
             freesCalendars && step is ChangeStep.Calendar { After: null }
-                ? Task.FromResult(StepResult.Done)
+                ? Task.FromResult(StepResult.Success)
                 : executor.ExecuteAsync(step)
         );
         await run.WaitForCompletionAsync(cancel);
-        var accepted = proposal with { Steps = [.. proposal.Steps.Where((_, i) => run.IsDone(i))] };
+        var accepted = proposal with { Steps = [.. proposal.Steps.Where((_, i) => run.HasStepSucceeded(i))] };
         var impacts = await ComputeForecastAsync(
             (situation, _) => Forecast.Compute(situation, accepted, clock.GetUtcNow(), cancel: cancel),
             cancel
         );
-        var refused = run.Refused.Select(remark => remark.Thing).ToHashSet(StringComparer.Ordinal);
-        var earlier = proposal.LeftOut.Where(remark => !remark.IsPartial || !refused.Contains(remark.Thing));
-        return (proposal with { LeftOut = [.. earlier, .. run.Refused] }, impacts);
+        var refused = run.RejectedSteps.Select(remark => remark.Thing).ToHashSet(StringComparer.Ordinal);
+        var earlier = proposal.SkippedJobs.Where(remark => !remark.IsPartial || !refused.Contains(remark.Thing));
+        return (proposal with { SkippedJobs = [.. earlier, .. run.RejectedSteps] }, impacts);
     }
 
-    public Task<Spread> SpreadAsync(DateTimeOffset hour, Func<JobDefinition, bool> mayMove, CancellationToken cancel) =>
+    public Task<Spread> PlanLoadSpreadAsync(
+        DateTimeOffset hour,
+        Func<JobDefinition, bool> mayMove,
+        CancellationToken cancel
+    ) =>
         ComputeForecastAsync(
             (situation, all) => Spread.Compute(situation, all, mayMove, hour, clock.GetUtcNow()),
             cancel
@@ -87,23 +104,23 @@ public sealed class ChangeService(
     /// <exception cref="RefusalException">The caller lacks a required permission.</exception>
     public RunningChange Start(Proposal proposal, string by, string? fingerprint = null)
     {
-        if (fingerprint is not null && fingerprint != proposal.Fingerprint())
+        if (fingerprint is not null && fingerprint != proposal.ComputeFingerprint())
             throw new RefusalException(
                 ProblemKind.Refused,
                 "Nothing was changed because the result would no longer match the dry run. Repeat the dry run."
             );
         var header = ChangeRecorder.NewHeader(ChangeRecorder.NewId(), access, by, proposal.Title);
-        var own = recorder.For(header);
+        var own = recorder.ForBulkChange(header);
         var executor = CreateExecutor(proposal, client.WithRecorder(own));
-        var start = new ChangeProgress("", proposal.Steps.Length) { LeftOut = proposal.LeftOut };
+        var start = new ChangeProgress("", proposal.Steps.Length) { LeftOut = proposal.SkippedJobs };
         if (proposal.Steps.IsEmpty)
             return new RunningChange(
                 IsUndo: false,
                 ChangeRun.None,
                 Task.FromResult(Summarize(start with { IsOver = true }))
             );
-        _ = log.AddAsync(Report(start));
-        return running.Track(
+        _ = changeLog.AddAsync(Report(start));
+        return runningChanges.Track(
             header.Id,
             isUndo: false,
             new ChangeRun(proposal.Steps, executor.ExecuteAsync),
@@ -112,35 +129,35 @@ public sealed class ChangeService(
         );
 
         ChangeUpdate Report(ChangeProgress progress) =>
-            new(header) { Doing = (progress with { LeftOut = proposal.LeftOut }).ToTruncated() };
+            new(header) { Doing = (progress with { LeftOut = proposal.SkippedJobs }).ToTruncated() };
 
         // Built locally, because the change has succeeded even if the change log is unavailable.
         ChangeSummary Summarize(ChangeProgress progress) =>
             new(header)
             {
-                Doing = progress with { LeftOut = proposal.LeftOut },
-                Items = own.Steps,
-                PendingItems = log.IsSupported ? own.Steps : 0,
+                Doing = progress with { LeftOut = proposal.SkippedJobs },
+                Items = own.RecordedStepCount,
+                PendingItems = changeLog.IsSupported ? own.RecordedStepCount : 0,
                 IsAboutJobs = proposal.Steps.All(step => step is ChangeStep.Job or ChangeStep.JobPause),
             };
     }
 
-    private static Proposal Propose(ChangeRequest asked, IEnumerable<JobView> chosen) =>
+    private static Proposal CreateProposal(ChangeRequest asked, IEnumerable<JobView> chosen) =>
         asked.Action switch
         {
             "edit" => Proposal.Edit(chosen, asked.Edit!),
-            "pause" => Proposal.Pause(chosen, asked.Reason, asked.By, asked.Until),
+            "pause" => Proposal.Pause(chosen, asked.Reason, asked.RequestedBy, asked.PauseExpiresAt),
             "resume" => Proposal.Resume(chosen),
             "delete" => Proposal.Delete(chosen),
             "calendar" => Proposal.PutCalendar(asked.Calendar!),
-            "drain" => Proposal.Drain(asked.Node!, asked.Reason, asked.By),
+            "drain" => Proposal.Drain(asked.NodeToDrain!, asked.Reason, asked.RequestedBy),
             _ => throw new ArgumentOutOfRangeException(nameof(asked), asked.Action, "This action has no proposal."),
         };
 
     private StepExecutor CreateExecutor(Proposal proposal, GuardedClient target)
     {
         foreach (var right in proposal.Steps.Select(step => step.RequiredRight).Distinct())
-            access.Demand(right);
+            access.RequirePermission(right);
         return new StepExecutor(target, clock, proposal.IsUndo);
     }
 
@@ -149,8 +166,8 @@ public sealed class ChangeService(
         CancellationToken cancel
     )
     {
-        var all = (await jobs.FreshAsync(cancel)).Jobs;
-        var cluster = await client.ShowClusterAsync(cancel);
+        var all = (await jobs.GetWithLocalChangesAsync(cancel)).Jobs;
+        var cluster = await client.GetClusterStatusAsync(cancel);
         var calendars = await client.ReadCalendarsAsync(cancel);
         return await Task.Run(
             () => compute(ForecastInput.FromViews(all, cluster.Members, calendars, cluster.Pauses), all),

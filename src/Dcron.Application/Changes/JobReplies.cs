@@ -13,7 +13,7 @@ public static class JobReplies
             JobReply.NotFound => DeletedMessage,
             JobReply.Changed { Present: var present } when present == JobVersion.Absent => DeletedMessage,
             JobReply.Changed => ConflictMessage,
-            JobReply.Refused refused => StoredReason.Display(refused.Reason),
+            JobReply.Refused refused => StoredReason.ToDisplayText(refused.Reason),
             _ => null,
         };
 

@@ -12,14 +12,14 @@ public sealed record RunningChange(bool IsUndo, ChangeRun Run, Task<ChangeSummar
 /// Tracks this node's bulk changes and undos. It reports their progress to the change log, which shows other nodes that
 /// they are still running.
 /// </summary>
-public sealed class RunningChanges(ChangeLog log, TimeProvider clock)
+public sealed class RunningChanges(ChangeLog changeLog, TimeProvider clock)
 {
-    private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan ProgressReportInterval = TimeSpan.FromSeconds(2);
 
-    private readonly ConcurrentDictionary<string, RunningChange> running = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, RunningChange> changesById = new(StringComparer.Ordinal);
 
     public RunningChange? Find(string id) =>
-        running.GetValueOrDefault(id) is { Completion.IsCompleted: false } change ? change : null;
+        changesById.GetValueOrDefault(id) is { Completion.IsCompleted: false } change ? change : null;
 
     /// <param name="report">Converts the run's progress to a change log update.</param>
     /// <param name="summarize">Builds the result from the final progress.</param>
@@ -31,9 +31,9 @@ public sealed class RunningChanges(ChangeLog log, TimeProvider clock)
         Func<ChangeProgress, ChangeSummary> summarize
     )
     {
-        var change = running[id] = new RunningChange(isUndo, run, ReportAsync());
+        var change = changesById[id] = new RunningChange(isUndo, run, ReportAsync());
         _ = change.Completion.ContinueWith(
-            _ => running.TryRemove(KeyValuePair.Create(id, change)),
+            _ => changesById.TryRemove(KeyValuePair.Create(id, change)),
             TaskScheduler.Default
         );
         return change;
@@ -44,10 +44,10 @@ public sealed class RunningChanges(ChangeLog log, TimeProvider clock)
             do
             {
                 await run
-                    .Completion.WaitAsync(ReportInterval, clock)
+                    .Completion.WaitAsync(ProgressReportInterval, clock)
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 progress = run.GetProgress();
-                await log.AddAsync(report(progress));
+                await changeLog.AddAsync(report(progress));
             } while (!progress.IsOver);
 
             await run.Completion;

@@ -11,15 +11,15 @@ namespace Dcron.Application.Changes;
 /// </summary>
 internal sealed class StepExecutor(GuardedClient client, TimeProvider clock, bool isUndo)
 {
-    private static readonly StepResult Conflict = new(JobReplies.ConflictMessage);
-    private static readonly StepResult Deleted = new(JobReplies.DeletedMessage);
-    private static readonly StepResult NameTaken = new("another job with this name now exists");
+    private static readonly StepResult ConflictResult = new(JobReplies.ConflictMessage);
+    private static readonly StepResult DeletedResult = new(JobReplies.DeletedMessage);
+    private static readonly StepResult NameTakenResult = new("another job with this name now exists");
 
     // A command in flight is always awaited, so that its result is known.
     private static readonly CancellationToken NeverCancelled = CancellationToken.None;
 
     public Task<StepResult> ExecuteAsync(ChangeStep step) =>
-        StepResult.CatchAsync(() =>
+        StepResult.RunCatchingErrorsAsync(() =>
             step switch
             {
                 ChangeStep.Job job => ExecuteAsync(job),
@@ -41,19 +41,19 @@ internal sealed class StepExecutor(GuardedClient client, TimeProvider clock, boo
             await client.FindToChangeAsync(step.Name, step.After is null ? "job.delete" : "job.put", NeverCancelled)
             is not { } present
         )
-            return step.Before is null ? await RestoreAsync(step) : Deleted;
+            return step.Before is null ? await RestoreDeletedJobAsync(step) : DeletedResult;
         if (present.Definition.Equals(step.After))
-            return StepResult.Done;
+            return StepResult.Success;
         if (!present.Definition.Equals(step.Before))
-            return step.Before is null ? NameTaken : Conflict;
+            return step.Before is null ? NameTakenResult : ConflictResult;
         return step.After is null
             ? await SendAsync(new JobCommand.Delete(step.Name) { Expected = JobVersion.FromView(present) })
             : await SendAsync(new JobCommand.Put(step.After) { Expected = JobVersion.FromView(present) });
     }
 
-    private async Task<StepResult> RestoreAsync(ChangeStep.Job step)
+    private async Task<StepResult> RestoreDeletedJobAsync(ChangeStep.Job step)
     {
-        var deleted = await client.FindDeletedAsync(step.Name, NeverCancelled);
+        var deleted = await client.FindDeletedJobAsync(step.Name, NeverCancelled);
         // The trash may hold a later job of this name. The job is then created from the recorded definition, without
         // its earlier revisions.
         if (
@@ -63,7 +63,7 @@ internal sealed class StepExecutor(GuardedClient client, TimeProvider clock, boo
                 .Document.SequenceEqual(EarlierDefinition.Create(0, default, step.After!).Document)
         )
             deleted = null;
-        var pause = deleted is null ? step.Paused : deleted.Pause;
+        var pause = deleted is null ? step.PauseAtDeletion : deleted.Pause;
         return await SendAsync(
             new JobCommand.Put(step.After!)
             {
@@ -80,8 +80,8 @@ internal sealed class StepExecutor(GuardedClient client, TimeProvider clock, boo
             await client.FindToChangeAsync(step.Name, step.After is null ? "job.resume" : "job.pause", NeverCancelled)
             is not { } job
         )
-            return Deleted;
-        if (ResolveWithoutCommand(ref step, Holds.FromJob(job)) is { } settled)
+            return DeletedResult;
+        if (ResolveWithoutCommand(ref step, PauseConversions.FromJob(job)) is { } settled)
             return settled;
         if (step.After is not { } pause)
             return await SendAsync(new JobCommand.Resume(step.Name));
@@ -98,14 +98,17 @@ internal sealed class StepExecutor(GuardedClient client, TimeProvider clock, boo
     private async Task<StepResult> ExecuteAsync(ChangeStep.LabelPause step)
     {
         var rules = await client.ListPausesAsync(NeverCancelled);
-        if (ResolveWithoutCommand(ref step, Holds.FromRule(new PauseRules(0, rules).Find(step.Id))) is { } settled)
+        if (
+            ResolveWithoutCommand(ref step, PauseConversions.FromRule(new PauseRules(0, rules).Find(step.Id))) is
+            { } settled
+        )
             return settled;
         var answer = await (
             step.After is { } pause
                 ? client.PauseJobsAsync(new SetPause(step.Label, pause.Reason, pause.By, pause.Until), NeverCancelled)
-                : client.LiftPauseAsync(step.Id, NeverCancelled)
+                : client.RemovePauseAsync(step.Id, NeverCancelled)
         );
-        return StepResult.Done with { Unreached = answer.Unreached };
+        return StepResult.Success with { UnconfirmedNodes = answer.Unreached };
     }
 
     private async Task<StepResult> ExecuteAsync(ChangeStep.NodeDrain step)
@@ -116,7 +119,7 @@ internal sealed class StepExecutor(GuardedClient client, TimeProvider clock, boo
         // The node list is updated late, so a node listed without a drain may still be drained.
         if (
             (node.Drain is not null || step.After is not null)
-            && ResolveWithoutCommand(ref step, Holds.FromDrain(node.Drain)) is { } settled
+            && ResolveWithoutCommand(ref step, PauseConversions.FromDrain(node.Drain)) is { } settled
         )
             return settled;
         await (
@@ -124,24 +127,24 @@ internal sealed class StepExecutor(GuardedClient client, TimeProvider clock, boo
                 ? client.DrainNodeAsync(new DrainNode(name, drain.Reason, drain.By), NeverCancelled)
                 : client.UndrainNodeAsync(name, NeverCancelled)
         );
-        return StepResult.Done;
+        return StepResult.Success;
     }
 
     private async Task<StepResult> ExecuteAsync(ChangeStep.Calendar step)
     {
         var present = await client.FindCalendarAsync(step.Name, NeverCancelled);
         if (Equals(present, step.After))
-            return StepResult.Done;
+            return StepResult.Success;
         if ((isUndo || step.IsConditional) && !Equals(present, step.Before))
-            return Conflict;
+            return ConflictResult;
         CalendarCommand command = step.After is null
             ? new CalendarCommand.Delete(step.Name)
             : new CalendarCommand.Put(step.After);
         return await client.SendAsync(command, NeverCancelled) switch
         {
-            CalendarReply.Accepted accepted => StepResult.Done with { Unreached = accepted.Unreached },
+            CalendarReply.Accepted accepted => StepResult.Success with { UnconfirmedNodes = accepted.Unreached },
             CalendarReply.Refused refused => new StepResult(refused.Reason),
-            _ => Deleted,
+            _ => DeletedResult,
         };
     }
 
@@ -160,9 +163,9 @@ internal sealed class StepExecutor(GuardedClient client, TimeProvider clock, boo
         if (!isUndo && step.After?.Until <= now)
             return new StepResult("the pause's end time has already passed; choose a later one");
         if (isUndo && step.MatchesAfter(present))
-            return StepResult.Done;
+            return StepResult.Success;
         if (isUndo && !step.MatchesBefore(present))
-            return Conflict;
+            return ConflictResult;
         // A stored reason may not pass request validation, so sanitize it.
         if (isUndo && step.After is { } old)
             step = step with

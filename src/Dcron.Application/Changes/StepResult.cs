@@ -4,23 +4,23 @@ using Dcron.Application.Errors;
 namespace Dcron.Application.Changes;
 
 /// <summary>The result of one step of a change.</summary>
-/// <param name="Refusal">Null if the resource is in the requested state.</param>
-internal sealed record StepResult(string? Refusal)
+/// <param name="RejectionReason">Null if the resource is in the requested state.</param>
+internal sealed record StepResult(string? RejectionReason)
 {
-    public static readonly StepResult Done = new(Refusal: null);
+    public static readonly StepResult Success = new(RejectionReason: null);
 
     /// <summary>Nodes that may still start attempts that were armed earlier.</summary>
-    public IReadOnlyList<string> Unreached { get; init; } = [];
+    public IReadOnlyList<string> UnconfirmedNodes { get; init; } = [];
 
-    public bool Unanswered { get; init; }
+    public bool HasTimedOut { get; init; }
 
     /// <summary>Whether only some fields were rejected.</summary>
     public bool IsPartial { get; init; }
 
     public static StepResult FromReply(JobReply reply) =>
-        new(JobReplies.GetError(reply)) { Unreached = (reply as JobReply.Accepted)?.Unreached ?? [] };
+        new(JobReplies.GetError(reply)) { UnconfirmedNodes = (reply as JobReply.Accepted)?.Unreached ?? [] };
 
-    public static async Task<StepResult> CatchAsync(Func<Task<StepResult>> execute)
+    public static async Task<StepResult> RunCatchingErrorsAsync(Func<Task<StepResult>> execute)
     {
         try
         {
@@ -34,7 +34,7 @@ internal sealed record StepResult(string? Refusal)
         {
             return new StepResult($"no response, so the change may or may not have been applied: {e.Message}")
             {
-                Unanswered = true,
+                HasTimedOut = true,
             };
         }
     }

@@ -14,28 +14,28 @@ public sealed class UndoService(
     GuardedClient client,
     IJobProjection jobs,
     CallerContext access,
-    ChangeLog log,
-    RunningChanges running,
+    ChangeLog changeLog,
+    RunningChanges runningChanges,
     TimeProvider clock
 )
 {
-    private const string ReasonWithheld = "it was not reverted; preview the undo to see why";
+    private const string WithheldReasonMessage = "it was not reverted; preview the undo to see why";
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 
-    private Caller Caller => access.Demand(Right.Operate);
+    private Caller Caller => access.RequirePermission(Right.Operate);
 
     /// <summary>The changes of callers whose permissions do not exceed this caller's, newest first.</summary>
     public async Task<ImmutableArray<ChangeSummary>> ListAsync(int limit, CancellationToken cancel) =>
-        (await log.AskAsync(new ListChanges(Caller, limit), cancel)).Changes;
+        (await changeLog.AskAsync(new ListChanges(Caller, limit), cancel)).Changes;
 
-    /// <param name="id">A change id, or <see cref="FindChange.Latest"/> for the caller's newest change that is not
+    /// <param name="id">A change id, or <see cref="FindChange.LatestChangeId"/> for the caller's newest change that is not
     /// fully undone.</param>
     /// <exception cref="RefusalException">The change does not exist, or cannot be undone.</exception>
     public async Task<ChangeSummary> FindAsync(string id, CancellationToken cancel)
     {
-        var change = GetChangeOrThrow(await log.AskAsync(new FindChange(Caller, id), cancel), id);
-        var isLatest = id == FindChange.Latest;
+        var change = GetChangeOrThrow(await changeLog.AskAsync(new FindChange(Caller, id), cancel), id);
+        var isLatest = id == FindChange.LatestChangeId;
         if (isLatest && change.PrecedesGap)
             throw new RefusalException(
                 ProblemKind.Refused,
@@ -51,23 +51,24 @@ public sealed class UndoService(
         return change;
     }
 
-    /// <summary>Returns the steps that an undo would send. Conflicts are in <see cref="Proposal.LeftOut"/>.</summary>
+    /// <summary>Returns the steps that an undo would send. Conflicts are in
+    /// <see cref="Proposal.SkippedJobs"/>.</summary>
     public async Task<Proposal> ProposeAsync(ChangeSummary change, CancellationToken cancel)
     {
-        var items = await ReadItemsAsync(change.Header.Id, cancel);
-        var readModel = await jobs.FreshAsync(cancel);
+        var items = await ReadChangedItemsAsync(change.Header.Id, cancel);
+        var readModel = await jobs.GetWithLocalChangesAsync(cancel);
         var steps = new List<ChangeStep>();
         var conflicts = new List<Remark>();
         foreach (var item in items)
         {
-            var reversal = await PlanAsync(item, job => Task.FromResult(readModel.Find(job)), cancel);
+            var reversal = await PlanReversalAsync(item, job => Task.FromResult(readModel.Find(job)), cancel);
             if (reversal.Step is { } step)
                 steps.Add(step);
-            if (reversal.Conflict is { } why)
+            if (reversal.ConflictMessage is { } why)
                 conflicts.Add(new Remark(item.Subject, why) { IsPartial = reversal.Step is not null });
         }
 
-        return new Proposal($"Undo: {change.Title}", [.. steps]) { IsUndo = true, LeftOut = [.. conflicts] };
+        return new Proposal($"Undo: {change.Title}", [.. steps]) { IsUndo = true, SkippedJobs = [.. conflicts] };
     }
 
     /// <summary>
@@ -82,7 +83,7 @@ public sealed class UndoService(
         var sawOtherUndo = false;
         while (change.Undoing?.RunId != runId)
         {
-            if (running.Find(id) is { } local)
+            if (runningChanges.Find(id) is { } local)
             {
                 if (local.IsUndo)
                     return local;
@@ -102,7 +103,7 @@ public sealed class UndoService(
             {
                 // Ignore cancellation from here on: an abandoned claim would block the change until its lease expires.
                 cancel = CancellationToken.None;
-                await log.AddAsync(
+                await changeLog.AddAsync(
                     new ChangeUpdate(change.Header) { Undoing = new ChangeProgress(runId, change.PendingItems) }
                 );
             }
@@ -110,7 +111,7 @@ public sealed class UndoService(
             change = await FindAsync(id, cancel);
         }
 
-        return StartUndo(change, runId, await ReadItemsAsync(id, cancel));
+        return StartUndo(change, runId, await ReadChangedItemsAsync(id, cancel));
     }
 
     private static ChangeSummary GetChangeOrThrow(ChangeAnswer answer, string id)
@@ -118,7 +119,9 @@ public sealed class UndoService(
         if (answer.Changes is [var change])
             return change;
         var notFound =
-            id == FindChange.Latest ? "You have no change to undo." : $"Change '{Excerpt.Shorten(id)}' was not found.";
+            id == FindChange.LatestChangeId
+                ? "You have no change to undo."
+                : $"Change '{Excerpt.TruncateForErrorMessage(id)}' was not found.";
         throw new RefusalException(
             ProblemKind.ChangeNotFound,
             $"{notFound} Changes are kept for up to {ChangeHistory.MaxAge.Days} days. See 'dcron bulk list'."
@@ -136,7 +139,7 @@ public sealed class UndoService(
             i => RevertAsync(change.Header, items[i], executor),
             i => items[i].UndoPhase
         );
-        return running.Track(change.Header.Id, isUndo: true, run, Report, progress =>
+        return runningChanges.Track(change.Header.Id, isUndo: true, run, Report, progress =>
             change with
             {
                 Undoing = progress with { RunId = runId },
@@ -153,49 +156,51 @@ public sealed class UndoService(
             if (seesMoreThanAuthor)
                 stored = stored with
                 {
-                    Refused = [.. stored.Refused.Select(remark => remark with { Text = ReasonWithheld })],
+                    Refused = [.. stored.Refused.Select(remark => remark with { Text = WithheldReasonMessage })],
                 };
             return new ChangeUpdate(change.Header) { Undoing = stored };
         }
     }
 
     private Task<StepResult> RevertAsync(ChangeHeader header, ChangedItem item, StepExecutor executor) =>
-        StepResult.CatchAsync(async () =>
+        StepResult.RunCatchingErrorsAsync(async () =>
         {
-            var reversal = await PlanAsync(
+            var reversal = await PlanReversalAsync(
                 item,
                 job => client.FindToChangeAsync(job, "job.put", CancellationToken.None),
                 CancellationToken.None
             );
-            var result = reversal.Step is { } step ? await executor.ExecuteAsync(step) : StepResult.Done;
-            if (result.Refusal is not null)
+            var result = reversal.Step is { } step ? await executor.ExecuteAsync(step) : StepResult.Success;
+            if (result.RejectionReason is not null)
                 return result;
-            if (reversal.Conflict is { } why)
-                return result with { Refusal = why, IsPartial = reversal.Step is not null };
+            if (reversal.ConflictMessage is { } why)
+                return result with { RejectionReason = why, IsPartial = reversal.Step is not null };
             // Not awaited: the final report is queued after this update, and is awaited.
-            _ = log.AddAsync(new ChangeUpdate(header) { Reverted = [.. item.Steps.Select(recorded => recorded.Id)] });
+            _ = changeLog.AddAsync(
+                new ChangeUpdate(header) { Reverted = [.. item.Steps.Select(recorded => recorded.Id)] }
+            );
             return result;
         });
 
-    private async Task<Reversal> PlanAsync(
+    private async Task<Reversal> PlanReversalAsync(
         ChangedItem item,
         Func<JobId, Task<JobView?>> findJob,
         CancellationToken cancel
     ) =>
         item.Target switch
         {
-            StepTarget.Job => item.Revert((await findJob(JobId.Of(item.Name)))?.Definition),
-            StepTarget.Calendar => item.Revert(await client.FindCalendarAsync(CalendarId.Of(item.Name), cancel)),
-            _ => item.RevertHold(),
+            StepTarget.Job => item.Revert((await findJob(JobId.Parse(item.Name)))?.Definition),
+            StepTarget.Calendar => item.Revert(await client.FindCalendarAsync(CalendarId.Parse(item.Name), cancel)),
+            _ => item.RevertPauseOrDrain(),
         };
 
-    private async Task<ImmutableArray<ChangedItem>> ReadItemsAsync(string id, CancellationToken cancel)
+    private async Task<ImmutableArray<ChangedItem>> ReadChangedItemsAsync(string id, CancellationToken cancel)
     {
         var steps = new List<RecordedStep>();
         var from = 0;
         do
         {
-            var page = await log.AskAsync(new FindChange(Caller, id, WithSteps: true, from), cancel);
+            var page = await changeLog.AskAsync(new FindChange(Caller, id, WithSteps: true, from), cancel);
             GetChangeOrThrow(page, id);
             steps.AddRange(page.Steps);
             from = page.Next;

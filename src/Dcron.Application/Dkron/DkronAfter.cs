@@ -5,7 +5,7 @@ namespace Dcron.Application.Dkron;
 /// <summary>
 /// Dkron's <c>@after TIME &lt;DURATION</c> schedule. It is due once, and still runs if it is saved up to DURATION late.
 /// </summary>
-internal sealed record DkronAfter(DateTimeOffset At, TimeSpan Grace)
+internal sealed record DkronAfter(DateTimeOffset DueAt, TimeSpan GracePeriod)
 {
     public const string Prefix = "@after ";
 
@@ -13,7 +13,7 @@ internal sealed record DkronAfter(DateTimeOffset At, TimeSpan Grace)
     public MisfirePolicy Misfire =>
         new(
             CatchUp.Latest,
-            TimeSpan.FromSeconds(Math.Min(Math.Ceiling(Grace.TotalSeconds), MaxMisfireWindow.TotalSeconds))
+            TimeSpan.FromSeconds(Math.Min(Math.Ceiling(GracePeriod.TotalSeconds), MaxMisfireWindow.TotalSeconds))
         );
 
     // The limit of misfire.window in a job document.
@@ -56,13 +56,13 @@ internal sealed record DkronAfter(DateTimeOffset At, TimeSpan Grace)
     {
         var definition = job.Definition;
         var migrated = DkronExtraFields.FromDefinition(job.Definition).Job;
-        var hasRun = migrated.LastSuccess >= At || migrated.LastError >= At;
+        var hasRun = migrated.LastSuccessAt >= DueAt || migrated.LastErrorAt >= DueAt;
         var isBarred =
             job.Pause is not null
             || definition.StartsAt > now
             || definition.ExpiresAt <= now
             || definition.WhyExcluded(now) is not null;
-        return OneOffs.IsMissed(job) && now - At <= Grace && !hasRun && !isBarred;
+        return OneOffs.IsMissed(job) && now - DueAt <= GracePeriod && !hasRun && !isBarred;
     }
 
     // XML Schema's durations are those of ISO 8601 without weeks. As in Dkron, a month has 30 days and a year 365.

@@ -8,11 +8,11 @@ namespace Dcron.Application.Dkron;
 /// </summary>
 internal static class DkronConnectors
 {
-    private const string Base64Key = "message.base64Body",
-        Scram = "scram-sha-";
+    private const string Base64BodyKey = "message.base64Body",
+        ScramMechanismPrefix = "scram-sha-";
 
     // Maps each Dcron field to its Dkron key. Values are copied unchanged, unless the connector's method converts them.
-    private static readonly Dictionary<string, Dictionary<string, string>> Keys = new()
+    private static readonly Dictionary<string, Dictionary<string, string>> ConfigKeysByConnector = new()
     {
         [ConnectorKind.Grpc] = new()
         {
@@ -56,11 +56,11 @@ internal static class DkronConnectors
     ];
 
     /// <exception cref="FormatException">Dkron would accept the configuration, but every run would fail.</exception>
-    public static DkronWork Read(DkronJob job)
+    public static DkronWork FromDkronJob(DkronJob job)
     {
-        var keys = Keys[job.Executor];
+        var keys = ConfigKeysByConnector[job.Executor];
         var work = keys.Aggregate(new ConnectorWork { Connector = job.Executor }, (before, one) =>
-            before.With(one.Key, job.GetConfig(one.Value))
+            before.With(one.Key, job.GetExecutorSetting(one.Value))
         );
         List<string> notes =
         [
@@ -78,7 +78,7 @@ internal static class DkronConnectors
         }
 
         var problems = ConnectorRules
-            .Check(work)
+            .Validate(work)
             .Select(problem => $"{keys.GetValueOrDefault(problem.Field, problem.Field)} {problem.Message}")
             .ToList();
         if (problems.Count > 0)
@@ -89,7 +89,7 @@ internal static class DkronConnectors
     public static ImmutableSortedDictionary<string, string> ToDkronConfig(ConnectorWork work, JobDefinition job)
     {
         var config = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
-        foreach (var (field, key) in Keys[work.Connector])
+        foreach (var (field, key) in ConfigKeysByConnector[work.Connector])
             if (work.Fields.GetValueOrDefault(field) is { Length: > 0 } value)
                 config[key] = value;
 
@@ -112,7 +112,7 @@ internal static class DkronConnectors
                 if (work.Flag("persistent"))
                     config["message.delivery_mode"] = "2";
                 if (work.Flag("base64") && config.Remove("message.body"))
-                    config[Base64Key] = work.Text("body")!;
+                    config[Base64BodyKey] = work.Text("body")!;
                 if (!work.Flag("declareQueue"))
                     break;
                 config["queue.create"] = "true";
@@ -126,7 +126,8 @@ internal static class DkronConnectors
                 if (work.Flag("tls.skipVerify"))
                     config["tlsInsecureSkipVerify"] = "true";
                 if (work.Text("user") is not null)
-                    config["saslMechanism"] = work.Text("mechanism")!.Replace(Scram, "sha", StringComparison.Ordinal);
+                    config["saslMechanism"] = work.Text("mechanism")!
+                        .Replace(ScramMechanismPrefix, "sha", StringComparison.Ordinal);
                 break;
         }
 
@@ -137,7 +138,7 @@ internal static class DkronConnectors
     {
         if (!byte.TryParse(work.Text("expectedStatus"), out var code) || code > 16)
             throw new FormatException("expectCode must be a number from 0 to 16");
-        var lines = DkronHttp.ParseHeaderLines(job.GetConfig("headers"))
+        var lines = DkronHttp.ParseHeaderLines(job.GetExecutorSetting("headers"))
             ?? throw new FormatException("headers must be a JSON array of texts such as [\"region: eu\"]");
         var headers = lines
             .Where(line => line.Length > 0)
@@ -146,7 +147,7 @@ internal static class DkronConnectors
         // Reject here: a later error would reveal to viewers the value of a header with no colon.
         if (headers.Exists(parts => parts[0].Contains(' ')))
             throw new FormatException("headers must each be a name, a colon and a value");
-        if (headers.RemoveAll(parts => ConnectorRules.IsSetByGrpc(parts[0])) > 0)
+        if (headers.RemoveAll(parts => ConnectorRules.IsReservedGrpcHeader(parts[0])) > 0)
             notes.Add("headers: those that gRPC sets itself are left out");
         foreach (
             var same in headers.GroupBy(
@@ -187,21 +188,21 @@ internal static class DkronConnectors
                 work = work.With("tls.caFile", HttpUtility.ParseQueryString(query)["cacertfile"]);
         }
 
-        if (!byte.TryParse(job.GetConfig("message.delivery_mode") ?? "0", out var mode))
+        if (!byte.TryParse(job.GetExecutorSetting("message.delivery_mode") ?? "0", out var mode))
             throw new FormatException("message.delivery_mode must be 0, 1 or 2");
-        if (job.GetConfig(Base64Key) is { } bytes)
+        if (job.GetExecutorSetting(Base64BodyKey) is { } bytes)
         {
             if (work.Text("body") is not null)
-                throw new FormatException($"{Base64Key} is given beside message.body; keep one of them");
+                throw new FormatException($"{Base64BodyKey} is given beside message.body; keep one of them");
             if (!ConnectorWork.IsBase64(bytes))
-                throw new FormatException($"{Base64Key} is not base64");
+                throw new FormatException($"{Base64BodyKey} is not base64");
             work = work.With("body", bytes).With("base64", true);
         }
 
         // Dkron creates the queue for any value but "false", even an empty one.
         if (job.ExecutorConfig!.GetValueOrDefault("queue.create") is not (null or "false"))
             work = QueueFlags.Aggregate(work.With("declareQueue", true), (made, flag) =>
-                made.With(flag.Field, DkronJob.IsTrue(job.GetConfig(flag.Key)))
+                made.With(flag.Field, DkronJob.IsTrue(job.GetExecutorSetting(flag.Key)))
             );
         if (work.Flag("declareQueue") && !work.Flag("durable") && !work.Flag("exclusive"))
             notes.Add(
@@ -215,8 +216,8 @@ internal static class DkronConnectors
 
     private static ConnectorWork ReadKafka(ConnectorWork work, string brokers, DkronJob job)
     {
-        var tls = job.GetConfig("tlsEnable") == "true";
-        if (tls && job.GetConfig("tlsInsecureSkipVerify") == "true")
+        var tls = job.GetExecutorSetting("tlsEnable") == "true";
+        if (tls && job.GetExecutorSetting("tlsInsecureSkipVerify") == "true")
             work = work.With("tls.skipVerify", true);
         // Use the same partition as Dkron, even for a message without a key.
         work = work.With("partitioner", "fnv1a")
@@ -227,8 +228,8 @@ internal static class DkronConnectors
             );
         if (work.Text("user") is null || work.Text("password") is null)
             return work.With("user", null).With("password", null);
-        return job.GetConfig("saslMechanism") is ("sha256" or "sha512" or "plain") and var mechanism
-            ? work.With("mechanism", mechanism.Replace("sha", Scram, StringComparison.Ordinal))
+        return job.GetExecutorSetting("saslMechanism") is ("sha256" or "sha512" or "plain") and var mechanism
+            ? work.With("mechanism", mechanism.Replace("sha", ScramMechanismPrefix, StringComparison.Ordinal))
             : throw new FormatException("saslMechanism must be sha256, sha512 or plain");
     }
 

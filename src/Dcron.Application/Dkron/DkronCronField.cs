@@ -4,11 +4,11 @@ namespace Dcron.Application.Dkron;
 
 /// <summary>One cron field, parsed by Dkron's rules and converted to Dcron's syntax.</summary>
 /// <param name="Text">The field in Dcron's syntax.</param>
-/// <param name="IsStar">Whether it contains <c>*</c> or <c>?</c> without a step. Such a day field defers to the other
+/// <param name="IsWildcard">Whether it contains <c>*</c> or <c>?</c> without a step. Such a day field defers to the other
 /// day field.</param>
-internal readonly record struct DkronCronField(string Text, bool IsStar)
+internal readonly record struct DkronCronField(string Text, bool IsWildcard)
 {
-    public static readonly Bounds[] Fields =
+    public static readonly Bounds[] FieldBounds =
     [
         new(0, 59, []),
         new(0, 59, []),

@@ -5,14 +5,14 @@ using System.Text.Json;
 namespace Dcron.Application.Dkron;
 
 /// <summary>A Dkron execution, which corresponds to a Dcron attempt.</summary>
-/// <param name="Finished">Null while it runs.</param>
+/// <param name="FinishedAt">Null while it runs.</param>
 /// <param name="Output">Null if it has not been read.</param>
 public sealed record DkronExecution(
     ExecutionId Execution,
     string Node,
     int Attempt,
-    DateTimeOffset Started,
-    DateTimeOffset? Finished,
+    DateTimeOffset StartedAt,
+    DateTimeOffset? FinishedAt,
     bool Success,
     string? Output
 )
@@ -22,13 +22,13 @@ public sealed record DkronExecution(
     private bool IsTruncated { get; init; }
 
     /// <summary>Dkron's id format: the start time in Unix nanoseconds, and the node.</summary>
-    public string Id => string.Create(CultureInfo.InvariantCulture, $"{ToUnixNanoseconds(Started)}-{Node}");
+    public string Id => string.Create(CultureInfo.InvariantCulture, $"{ToUnixNanoseconds(StartedAt)}-{Node}");
 
     /// <summary>
     /// Shared by all attempts of one Dcron execution. Manual runs within the same second differ in the sub-second
     /// digits.
     /// </summary>
-    private long Group =>
+    private long GroupId =>
         ToUnixNanoseconds(Execution.Due)
         + (string.IsNullOrEmpty(Execution.Suffix) ? 0 : (long)(StableHash.Compute(Execution.Suffix) % 1_000_000_000));
 
@@ -36,7 +36,7 @@ public sealed record DkronExecution(
     /// Returns null for an attempt that is pending or was cancelled before it started. Dkron has no execution for
     /// those.
     /// </summary>
-    public static DkronExecution? From(AttemptView attempt)
+    public static DkronExecution? FromAttempt(AttemptView attempt)
     {
         var running = attempt is { State: AttemptState.Running, StartedAt: not null };
         var ended =
@@ -46,10 +46,10 @@ public sealed record DkronExecution(
             return null;
 
         var success = attempt.Result?.Outcome == Outcome.Succeeded;
-        var output = attempt.Output is { } text ? HttpOutput.WithoutStatus(text, attempt.Result?.ExitCode) : null;
+        var output = attempt.Output is { } text ? HttpOutput.WithoutStatusLine(text, attempt.Result?.ExitCode) : null;
         if (output is not null && !success && attempt.Reason.Length > 0)
-            output = WithReason(output, attempt.Reason);
-        var started = MakeUniqueStart(attempt.Id, attempt.Since);
+            output = AppendFailureReason(output, attempt.Reason);
+        var started = MakeUniqueStartTime(attempt.Id, attempt.ActualOrPlannedStart);
         // Clamp to the start time, whose sub-millisecond digits are synthetic.
         var finished =
             running ? null
@@ -87,22 +87,22 @@ public sealed record DkronExecution(
         json.WriteStartObject();
         json.WriteString("id"u8, Id);
         json.WriteString("job_name"u8, Execution.Job.Value);
-        json.WriteString("started_at"u8, GoTime.Format(Started, zone));
-        json.WriteString("finished_at"u8, Finished is { } finished ? GoTime.Format(finished, zone) : GoTime.Zero);
+        json.WriteString("started_at"u8, GoTime.Format(StartedAt, zone));
+        json.WriteString("finished_at"u8, FinishedAt is { } finished ? GoTime.Format(finished, zone) : GoTime.Zero);
         json.WriteBoolean("success"u8, Success);
         if (!string.IsNullOrEmpty(Output))
             json.WriteString("output"u8, Output);
         json.WriteString("node_name"u8, Node);
-        json.WriteNumber("group"u8, Group);
+        json.WriteNumber("group"u8, GroupId);
         json.WriteNumber("attempt"u8, Attempt);
         if (inList)
-            json.WriteBoolean("output_truncated"u8, Output is null ? Finished is not null : IsTruncated);
+            json.WriteBoolean("output_truncated"u8, Output is null ? FinishedAt is not null : IsTruncated);
         json.WriteEndObject();
     }
 
     // Start times have millisecond precision. Hashed sub-millisecond digits keep the ids of two attempts on one node
     // distinct.
-    private static DateTimeOffset MakeUniqueStart(AttemptId attempt, DateTimeOffset start)
+    private static DateTimeOffset MakeUniqueStartTime(AttemptId attempt, DateTimeOffset start)
     {
         var salt = StableHash.Compute(attempt.ToString()) % TicksPerMillisecond;
         return new DateTimeOffset(start.UtcTicks - start.UtcTicks % TicksPerMillisecond + (long)salt, TimeSpan.Zero);
@@ -111,6 +111,6 @@ public sealed record DkronExecution(
     private static long ToUnixNanoseconds(DateTimeOffset time) =>
         (time.UtcTicks - DateTimeOffset.UnixEpoch.Ticks) * 100;
 
-    private static string WithReason(string output, string reason) =>
+    private static string AppendFailureReason(string output, string reason) =>
         output.Length == 0 || output.EndsWith('\n') ? output + reason : output + "\n" + reason;
 }

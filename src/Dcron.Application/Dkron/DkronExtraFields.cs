@@ -4,13 +4,12 @@ using System.Text.Json;
 
 namespace Dcron.Application.Dkron;
 
-/// <summary>
-/// The fields of a Dkron job that a Dcron definition cannot express, stored in the definition under <see cref="Key"/>.
-/// A field is no longer shown once an edit through another interface has made it outdated.
-/// </summary>
+/// <summary>The fields of a Dkron job that a Dcron definition cannot express, stored in the definition under
+/// <see cref="StorageKey"/>. A field is no longer shown once an edit through another interface has made it
+/// outdated.</summary>
 internal sealed class DkronExtraFields
 {
-    public const string Key = "dkron";
+    public const string StorageKey = "dkron";
 
     public static readonly DkronExtraFields Empty = new(new DkronJob(), []);
 
@@ -27,7 +26,7 @@ internal sealed class DkronExtraFields
 
     public static DkronExtraFields FromDefinition(JobDefinition definition)
     {
-        if (!definition.Foreign.TryGetValue(Key, out var text))
+        if (!definition.Foreign.TryGetValue(StorageKey, out var text))
             return Empty;
         try
         {
@@ -35,7 +34,7 @@ internal sealed class DkronExtraFields
             return json.RootElement.ValueKind == JsonValueKind.Object
                 ? new DkronExtraFields(
                     DkronJobReader.Read(json.RootElement),
-                    [.. json.RootElement.EnumerateObject().Select(GoJson.GetName)]
+                    [.. json.RootElement.EnumerateObject().Select(GoJson.GetPropertyName)]
                 )
                 : Empty;
         }
@@ -65,8 +64,8 @@ internal sealed class DkronExtraFields
         StoreIf(job.Status.Length > 0, "status");
         StoreIf(job.SuccessCount > 0, "success_count");
         StoreIf(job.ErrorCount > 0, "error_count");
-        StoreIf(job.LastSuccess is not null, "last_success");
-        StoreIf(job.LastError is not null, "last_error");
+        StoreIf(job.LastSuccessAt is not null, "last_success");
+        StoreIf(job.LastErrorAt is not null, "last_error");
         return new DkronExtraFields(job, has.ToImmutable());
 
         void StoreIf(bool condition, params ReadOnlySpan<string> fields)
@@ -78,7 +77,7 @@ internal sealed class DkronExtraFields
         }
     }
 
-    public bool Has(string field) => storedFields.Contains(field);
+    public bool HasField(string field) => storedFields.Contains(field);
 
     /// <summary>Removes the counters of runs from outside Dcron.</summary>
     public DkronExtraFields WithoutCounters() =>
@@ -103,7 +102,9 @@ internal sealed class DkronExtraFields
     public JobDefinition StoreIn(JobDefinition definition) =>
         definition with
         {
-            Foreign = storedFields.IsEmpty ? definition.Foreign.Remove(Key) : definition.Foreign.SetItem(Key, ToJson()),
+            Foreign = storedFields.IsEmpty
+                ? definition.Foreign.Remove(StorageKey)
+                : definition.Foreign.SetItem(StorageKey, ToJson()),
         };
 
     private string ToJson()

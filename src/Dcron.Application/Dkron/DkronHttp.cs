@@ -27,27 +27,29 @@ internal static partial class DkronHttp
     );
 
     /// <exception cref="FormatException">Dkron would accept the configuration, but every run would fail.</exception>
-    public static DkronWork Read(DkronJob job)
+    public static DkronWork FromDkronJob(DkronJob job)
     {
         var url = ReadUrl(job, out var authorization);
         var notes = new List<string>();
-        var lines = ParseHeaderLines(job.GetConfig("headers"));
+        var lines = ParseHeaderLines(job.GetExecutorSetting("headers"));
         if (lines is null)
             notes.Add(InvalidHeadersNote);
         var headers = ParseHeaders(lines ?? [], notes);
         if (authorization is not null && !headers.ContainsKey("Authorization"))
             headers = headers.Add("Authorization", authorization);
-        var codes = ParseStatusCodes(job.GetConfig("expectCode"));
+        var codes = ParseStatusCodes(job.GetExecutorSetting("expectCode"));
         var work = new HttpWork
         {
-            Method = (job.GetConfig("method") ?? throw new FormatException("it has no method")).ToUpperInvariant(),
+            Method = (
+                job.GetExecutorSetting("method") ?? throw new FormatException("it has no method")
+            ).ToUpperInvariant(),
             Url = url,
             Headers = headers,
-            Body = job.GetConfig("body"),
+            Body = job.GetExecutorSetting("body"),
             ExpectedStatus = codes,
             AnyStatus = codes.IsEmpty,
-            ExpectedBody = ValidatePattern(job.GetConfig("expectBody")),
-            Verbose = job.GetConfig("debug") is not null,
+            ExpectedBody = ValidatePattern(job.GetExecutorSetting("expectBody")),
+            Verbose = job.GetExecutorSetting("debug") is not null,
             Remark = lines is null ? InvalidHeadersNote : null,
             Tls = url.StartsWith("https:", StringComparison.OrdinalIgnoreCase) ? ReadTls(job) : HttpTls.Default,
         };
@@ -93,13 +95,13 @@ internal static partial class DkronHttp
     private static string ReadUrl(DkronJob job, out string? authorization)
     {
         authorization = null;
-        var text = job.GetConfig("url") ?? throw new FormatException("it has no url");
+        var text = job.GetExecutorSetting("url") ?? throw new FormatException("it has no url");
         if (
             !Uri.TryCreate(text, UriKind.Absolute, out var url)
             || url.Scheme is not ("http" or "https")
             || text.Any(char.IsWhiteSpace)
         )
-            throw new FormatException($"'{Redaction.HideInText(text)}' is not an absolute http or https address");
+            throw new FormatException($"'{Redaction.RedactText(text)}' is not an absolute http or https address");
         if (url.UserInfo.Length == 0)
             return text;
 
@@ -136,12 +138,12 @@ internal static partial class DkronHttp
     /// <summary>
     /// Removes the header value or URL password that release 0.2.0 quoted in a stored job's error reason.
     /// </summary>
-    public static string WithoutCredentials(string reason)
+    public static string RedactCredentials(string reason)
     {
         const string start = "executor http: the header '",
             end = "' has no colon";
         if (reason.EndsWith("' is not an absolute http or https address", StringComparison.Ordinal))
-            return Redaction.HideInText(reason);
+            return Redaction.RedactText(reason);
         return
             reason.Length >= start.Length + end.Length
             && reason.StartsWith(start, StringComparison.Ordinal)
@@ -213,12 +215,12 @@ internal static partial class DkronHttp
 
     private static HttpTls ReadTls(DkronJob job)
     {
-        var skip = DkronJob.IsTrue(job.GetConfig("tlsNoVerifyPeer"));
+        var skip = DkronJob.IsTrue(job.GetExecutorSetting("tlsNoVerifyPeer"));
         return new HttpTls(
             skip,
-            skip ? null : job.GetConfig("tlsRootCAsFile"),
-            job.GetConfig("tlsCertificateFile"),
-            job.GetConfig("tlsCertificateKeyFile")
+            skip ? null : job.GetExecutorSetting("tlsRootCAsFile"),
+            job.GetExecutorSetting("tlsCertificateFile"),
+            job.GetExecutorSetting("tlsCertificateKeyFile")
         );
     }
 
@@ -227,7 +229,7 @@ internal static partial class DkronHttp
         // Like Dkron, use the default for an unparsable value.
         var given =
             int.TryParse(
-                job.GetConfig("timeout"),
+                job.GetExecutorSetting("timeout"),
                 NumberStyles.AllowLeadingSign,
                 CultureInfo.InvariantCulture,
                 out var seconds

@@ -3,8 +3,8 @@ namespace Dcron.Application.Dkron;
 /// <summary>A job in Dkron's JSON format. Maps and lists keep their JSON nulls.</summary>
 public sealed record DkronJob
 {
-    public const string Allow = "allow";
-    public const string Forbid = "forbid";
+    public const string AllowConcurrency = "allow";
+    public const string ForbidConcurrency = "forbid";
 
     public string Name { get; init; } = "";
     public string DisplayName { get; init; } = "";
@@ -14,8 +14,8 @@ public sealed record DkronJob
     public string OwnerEmail { get; init; } = "";
     public long SuccessCount { get; init; }
     public long ErrorCount { get; init; }
-    public DateTimeOffset? LastSuccess { get; init; }
-    public DateTimeOffset? LastError { get; init; }
+    public DateTimeOffset? LastSuccessAt { get; init; }
+    public DateTimeOffset? LastErrorAt { get; init; }
     public bool Disabled { get; init; }
     public ImmutableSortedDictionary<string, string>? Tags { get; init; }
     public ImmutableSortedDictionary<string, string>? Metadata { get; init; }
@@ -23,13 +23,13 @@ public sealed record DkronJob
     public ImmutableArray<string>? DependentJobs { get; init; }
     public string ParentJob { get; init; } = "";
     public ImmutableSortedDictionary<string, ImmutableSortedDictionary<string, string>>? Processors { get; init; }
-    public string Concurrency { get; init; } = Allow;
+    public string Concurrency { get; init; } = AllowConcurrency;
     public string Executor { get; init; } = "";
     public ImmutableSortedDictionary<string, string>? ExecutorConfig { get; init; }
     public string Status { get; init; } = "";
 
     /// <summary>Null if the job is never due, which is written as Go's zero time.</summary>
-    public DateTimeOffset? Next { get; init; }
+    public DateTimeOffset? NextRunAt { get; init; }
 
     public bool Ephemeral { get; init; }
     public DateTimeOffset? StartsAt { get; init; }
@@ -41,7 +41,7 @@ public sealed record DkronJob
     /// <summary>
     /// Returns null if the value is missing or empty. Some clients send an empty string for "not set".
     /// </summary>
-    public string? GetConfig(string key) =>
+    public string? GetExecutorSetting(string key) =>
         ExecutorConfig?.GetValueOrDefault(key) is { Length: > 0 } value ? value : null;
 
     /// <summary>The spellings that Go parses as true. Dkron treats anything else as false.</summary>

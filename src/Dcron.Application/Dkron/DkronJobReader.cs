@@ -16,15 +16,15 @@ public static class DkronJobReader
         if (root.ValueKind == JsonValueKind.Null)
             return job;
         if (root.ValueKind != JsonValueKind.Object)
-            throw GoJson.TypeMismatch(root, "", "dkron.Job");
+            throw GoJson.CreateTypeMismatchError(root, "", "dkron.Job");
         foreach (var member in root.EnumerateObject())
             if (member.Value.ValueKind != JsonValueKind.Null)
-                job = WithMember(job, GoJson.GetName(member), member.Value);
+                job = ApplyJsonProperty(job, GoJson.GetPropertyName(member), member.Value);
 
         return job;
     }
 
-    private static DkronJob WithMember(DkronJob job, string name, JsonElement value) =>
+    private static DkronJob ApplyJsonProperty(DkronJob job, string name, JsonElement value) =>
         name.ToLowerInvariant() switch
         {
             // The server assigns the id, so the request's value is ignored.
@@ -37,8 +37,8 @@ public static class DkronJobReader
             "owner_email" => job with { OwnerEmail = ReadString(value, "owner_email") },
             "success_count" => job with { SuccessCount = ReadInteger(value, "success_count", "int", int.MinValue) },
             "error_count" => job with { ErrorCount = ReadInteger(value, "error_count", "int", int.MinValue) },
-            "last_success" => job with { LastSuccess = ReadTime(value, "last_success") },
-            "last_error" => job with { LastError = ReadTime(value, "last_error") },
+            "last_success" => job with { LastSuccessAt = ReadTime(value, "last_success") },
+            "last_error" => job with { LastErrorAt = ReadTime(value, "last_error") },
             "disabled" => job with { Disabled = ReadBoolean(value, "disabled") },
             "tags" => job with { Tags = ReadMap(value, "tags") },
             "metadata" => job with { Metadata = ReadMap(value, "metadata") },
@@ -50,25 +50,25 @@ public static class DkronJobReader
             "executor" => job with { Executor = ReadString(value, "executor") },
             "executor_config" => job with { ExecutorConfig = ReadMap(value, "executor_config") },
             "status" => job with { Status = ReadString(value, "status") },
-            "next" => job with { Next = ReadTime(value, "next") },
+            "next" => job with { NextRunAt = ReadTime(value, "next") },
             "ephemeral" => job with { Ephemeral = ReadBoolean(value, "ephemeral") },
             "starts_at" => job with { StartsAt = ReadTime(value, "starts_at") },
             "expires_at" => job with { ExpiresAt = ReadTime(value, "expires_at") },
-            "id" => throw GoJson.TypeMismatch(value, "id", "string"),
+            "id" => throw GoJson.CreateTypeMismatchError(value, "id", "string"),
             _ => job with { UnknownFields = job.UnknownFields.Add(name) },
         };
 
     private static string ReadString(JsonElement value, string field) =>
         value.ValueKind == JsonValueKind.String
             ? GoJson.GetString(value, field)
-            : throw GoJson.TypeMismatch(value, field, "string");
+            : throw GoJson.CreateTypeMismatchError(value, field, "string");
 
     private static bool ReadBoolean(JsonElement value, string field) =>
         value.ValueKind switch
         {
             JsonValueKind.True => true,
             JsonValueKind.False => false,
-            _ => throw GoJson.TypeMismatch(value, field, "bool"),
+            _ => throw GoJson.CreateTypeMismatchError(value, field, "bool"),
         };
 
     private static long ReadInteger(JsonElement value, string field, string goType, long min) =>
@@ -82,7 +82,7 @@ public static class DkronJobReader
         && number >= min
         && number <= int.MaxValue
             ? number
-            : throw GoJson.TypeMismatch(value, field, goType);
+            : throw GoJson.CreateTypeMismatchError(value, field, goType);
 
     private static DateTimeOffset? ReadTime(JsonElement value, string field)
     {
@@ -97,7 +97,7 @@ public static class DkronJobReader
     private static ImmutableArray<string> ReadStringArray(JsonElement value, string field)
     {
         if (value.ValueKind != JsonValueKind.Array)
-            throw GoJson.TypeMismatch(value, field, "[]string");
+            throw GoJson.CreateTypeMismatchError(value, field, "[]string");
         return
         [
             .. value
@@ -109,10 +109,10 @@ public static class DkronJobReader
     private static ImmutableSortedDictionary<string, string> ReadMap(JsonElement value, string field)
     {
         if (value.ValueKind != JsonValueKind.Object)
-            throw GoJson.TypeMismatch(value, field, "map[string]string");
+            throw GoJson.CreateTypeMismatchError(value, field, "map[string]string");
         var map = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
         foreach (var member in value.EnumerateObject())
-            map[GoJson.GetName(member)] =
+            map[GoJson.GetPropertyName(member)] =
                 member.Value.ValueKind == JsonValueKind.Null ? "" : ReadString(member.Value, field);
         return map.ToImmutable();
     }
@@ -122,12 +122,12 @@ public static class DkronJobReader
     )
     {
         if (value.ValueKind != JsonValueKind.Object)
-            throw GoJson.TypeMismatch(value, "processors", "map[string]plugin.Config");
+            throw GoJson.CreateTypeMismatchError(value, "processors", "map[string]plugin.Config");
         var processors = ImmutableSortedDictionary.CreateBuilder<string, ImmutableSortedDictionary<string, string>>(
             StringComparer.Ordinal
         );
         foreach (var member in value.EnumerateObject())
-            processors[GoJson.GetName(member)] =
+            processors[GoJson.GetPropertyName(member)] =
                 member.Value.ValueKind == JsonValueKind.Null
                     ? ImmutableSortedDictionary<string, string>.Empty
                     : ReadMap(member.Value, "processors");

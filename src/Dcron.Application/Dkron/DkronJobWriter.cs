@@ -11,7 +11,7 @@ public static class DkronJobWriter
     public static void Write(Utf8JsonWriter json, DkronJob job) => Write(json, job, noProcessors: false);
 
     /// <summary>Writes processors as <c>null</c> if the client sent none.</summary>
-    public static void WriteSaved(Utf8JsonWriter json, DkronJob job, DkronJob sent) =>
+    public static void WriteSaveResponse(Utf8JsonWriter json, DkronJob job, DkronJob sent) =>
         Write(json, job, noProcessors: sent.Processors is null);
 
     private static void Write(Utf8JsonWriter json, DkronJob job, bool noProcessors)
@@ -26,20 +26,20 @@ public static class DkronJobWriter
         json.WriteString("owner_email"u8, job.OwnerEmail);
         json.WriteNumber("success_count"u8, job.SuccessCount);
         json.WriteNumber("error_count"u8, job.ErrorCount);
-        WriteTime(json, "last_success"u8, job.LastSuccess);
-        WriteTime(json, "last_error"u8, job.LastError);
+        WriteTime(json, "last_success"u8, job.LastSuccessAt);
+        WriteTime(json, "last_error"u8, job.LastErrorAt);
         json.WriteBoolean("disabled"u8, job.Disabled);
         WriteMap(json, "tags"u8, job.Tags);
         WriteMap(json, "metadata"u8, job.Metadata);
         json.WriteNumber("retries"u8, job.Retries);
-        WriteNames(json, "dependent_jobs"u8, job.DependentJobs);
+        WriteStringArray(json, "dependent_jobs"u8, job.DependentJobs);
         json.WriteString("parent_job"u8, job.ParentJob);
         WriteProcessors(json, job.Processors, noProcessors);
         json.WriteString("concurrency"u8, job.Concurrency);
         json.WriteString("executor"u8, job.Executor);
         WriteMap(json, "executor_config"u8, job.ExecutorConfig);
         json.WriteString("status"u8, job.Status);
-        json.WriteString("next"u8, job.Next is { } next ? GoTime.Format(next) : GoTime.Zero);
+        json.WriteString("next"u8, job.NextRunAt is { } next ? GoTime.Format(next) : GoTime.Zero);
         json.WriteBoolean("ephemeral"u8, job.Ephemeral);
         WriteTime(json, "starts_at"u8, job.StartsAt);
         WriteTime(json, "expires_at"u8, job.ExpiresAt);
@@ -67,7 +67,7 @@ public static class DkronJobWriter
     private static void WriteTime(Utf8JsonWriter json, ReadOnlySpan<byte> name, DateTimeOffset? time) =>
         json.WriteString(name, time is { } at ? GoTime.Format(at) : null);
 
-    private static void WriteNames(Utf8JsonWriter json, ReadOnlySpan<byte> member, ImmutableArray<string>? names)
+    private static void WriteStringArray(Utf8JsonWriter json, ReadOnlySpan<byte> member, ImmutableArray<string>? names)
     {
         if (names is null or { IsEmpty: true })
         {

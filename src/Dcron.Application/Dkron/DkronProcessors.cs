@@ -8,9 +8,9 @@ namespace Dcron.Application.Dkron;
 /// <summary>Converts Dkron's output processors to and from Dcron's output copies.</summary>
 internal static class DkronProcessors
 {
-    private const string DefaultDirectory = "/var/log/dkron";
+    private const string DefaultLogDirectory = "/var/log/dkron";
 
-    private static readonly (string Name, OutputPlace To)[] Supported =
+    private static readonly (string Name, OutputPlace To)[] SupportedProcessors =
     [
         ("log", OutputPlace.Log),
         ("files", OutputPlace.File),
@@ -20,15 +20,17 @@ internal static class DkronProcessors
     public static ImmutableArray<OutputCopy> Read(Processors? processors) =>
         [
             .. (processors ?? Processors.Empty)
-                .Where(p => WhyUnsupported(p.Key, p.Value) is null)
-                .Select(p => Read(p.Key, p.Value)),
+                .Where(p => GetUnsupportedReason(p.Key, p.Value) is null)
+                .Select(p => ToOutputCopy(p.Key, p.Value)),
         ];
 
     /// <summary>Returns a note for each processor that is stored but does not run.</summary>
     public static IEnumerable<string> DescribeUnsupported(Processors? processors) =>
         (processors ?? Processors.Empty)
             .Select(p =>
-                WhyUnsupported(p.Key, p.Value) is { } why ? $"processor {p.Key} is kept but does not run: {why}" : null
+                GetUnsupportedReason(p.Key, p.Value) is { } why
+                    ? $"processor {p.Key} is kept but does not run: {why}"
+                    : null
             )
             .OfType<string>();
 
@@ -39,7 +41,7 @@ internal static class DkronProcessors
             : copies
                 .DistinctBy(copy => copy.To)
                 .ToImmutableSortedDictionary(
-                    copy => Supported.First(k => k.To == copy.To).Name,
+                    copy => SupportedProcessors.First(k => k.To == copy.To).Name,
                     ToConfig,
                     StringComparer.Ordinal
                 );
@@ -47,13 +49,13 @@ internal static class DkronProcessors
     /// <summary>
     /// Returns the processors that a client wrote, with the supported ones updated to the job's current output copies.
     /// </summary>
-    public static Processors? Merge(Processors? written, ImmutableArray<OutputCopy> copies)
+    public static Processors? MergeWithOutputCopies(Processors? written, ImmutableArray<OutputCopy> copies)
     {
         // Ignore BodyOnly: copies stored by the first release include the whole response.
         if (written is null || Read(written).SequenceEqual(copies.Select(copy => copy with { BodyOnly = true })))
             return written ?? ToProcessors(copies);
         return written
-            .Where(p => WhyUnsupported(p.Key, p.Value) is not null)
+            .Where(p => GetUnsupportedReason(p.Key, p.Value) is not null)
             .ToImmutableSortedDictionary(StringComparer.Ordinal)
             .SetItems(ToProcessors(copies) ?? Processors.Empty);
     }
@@ -67,18 +69,18 @@ internal static class DkronProcessors
         return a.All(p => b.TryGetValue(p.Key, out var other) && DkronJob.MapsEqual(p.Value, other));
     }
 
-    private static string? WhyUnsupported(string name, ImmutableSortedDictionary<string, string> config)
+    private static string? GetUnsupportedReason(string name, ImmutableSortedDictionary<string, string> config)
     {
-        if (!Supported.Any(known => known.Name == name))
-            return $"Dcron has {string.Join(", ", Supported.Select(known => known.Name))}";
+        if (!SupportedProcessors.Any(known => known.Name == name))
+            return $"Dcron has {string.Join(", ", SupportedProcessors.Select(known => known.Name))}";
         return name == "files" && GetLogDirectory(config) is var folder && !OutputCopy.IsAbsolute(folder)
             ? $"its log_dir '{folder}' is no absolute path"
             : null;
     }
 
-    private static OutputCopy Read(string name, ImmutableSortedDictionary<string, string> config)
+    private static OutputCopy ToOutputCopy(string name, ImmutableSortedDictionary<string, string> config)
     {
-        var to = Supported.First(known => known.Name == name).To;
+        var to = SupportedProcessors.First(known => known.Name == name).To;
         return new OutputCopy(
             to,
             to == OutputPlace.File ? GetLogDirectory(config) : null,
@@ -99,5 +101,5 @@ internal static class DkronProcessors
     }
 
     private static string GetLogDirectory(ImmutableSortedDictionary<string, string> config) =>
-        config.GetValueOrDefault("log_dir") is { Length: > 0 } folder ? folder : DefaultDirectory;
+        config.GetValueOrDefault("log_dir") is { Length: > 0 } folder ? folder : DefaultLogDirectory;
 }

@@ -9,7 +9,7 @@ namespace Dcron.Application.Dkron;
 /// </summary>
 internal static class DkronSchedule
 {
-    private static readonly string[] Descriptors =
+    private static readonly string[] PredefinedSchedules =
     [
         "@yearly",
         "@annually",
@@ -26,21 +26,24 @@ internal static class DkronSchedule
     public static Schedule Read(string text, string timeZone, JobId job, string parent)
     {
         if (text.Length == 0 && parent.Length == 0)
-            throw InvalidSchedule("empty spec string");
+            throw CreateInvalidScheduleError("empty spec string");
         var zone = timeZone;
         var spec = ExtractZone(text, ref zone, out var inText);
         if (inText)
             ValidateZone(timeZone, fromText: false);
-        var native = text.Length == 0 ? ManualSchedule.Keyword : Translate(ExpandTildes(spec, job), job, zoned: inText);
-        var own = Parse(native, ValidateZone(zone, inText || spec.Length > 0 && spec[0] != '@'), job);
-        return JobId.TryOf(parent, out var after) ? new AfterSchedule([after], AfterOn.Success, AfterJoin.All) : own;
+        var native =
+            text.Length == 0
+                ? ManualSchedule.Keyword
+                : TranslateToNativeSyntax(ExpandTildes(spec, job), job, zoned: inText);
+        var own = ParseNativeSchedule(native, ValidateZone(zone, inText || spec.Length > 0 && spec[0] != '@'), job);
+        return JobId.TryParse(parent, out var after) ? new AfterSchedule([after], AfterOn.Success, AfterJoin.All) : own;
     }
 
     /// <summary>
     /// Returns the upstream job if the schedule depends on exactly one job's success, the only dependency that Dkron
     /// supports.
     /// </summary>
-    public static string ParentOf(Schedule schedule) =>
+    public static string GetParentJobName(Schedule schedule) =>
         schedule is AfterSchedule { On: AfterOn.Success, Jobs: [var parent] } ? parent.Value : "";
 
     /// <summary>
@@ -48,7 +51,7 @@ internal static class DkronSchedule
     /// </summary>
     public static string Format(Schedule schedule)
     {
-        if (ParentOf(schedule).Length > 0)
+        if (GetParentJobName(schedule).Length > 0)
             return "";
         if (schedule is not CronSchedule || schedule.Text is ['@', ..])
             return schedule.Text;
@@ -92,18 +95,18 @@ internal static class DkronSchedule
             return text;
         var end = text.IndexOf(' ', StringComparison.Ordinal);
         if (end < 0)
-            throw InvalidSchedule($"nothing follows the zone in '{text}'");
+            throw CreateInvalidScheduleError($"nothing follows the zone in '{text}'");
         zone = text[start..end];
         return text[end..].Trim();
     }
 
-    private static string Translate(string spec, JobId job, bool zoned)
+    private static string TranslateToNativeSyntax(string spec, JobId job, bool zoned)
     {
         if (spec.Length == 0)
-            throw InvalidSchedule("empty spec string");
+            throw CreateInvalidScheduleError("empty spec string");
         if (spec[0] != '@')
             return TranslateCron(spec, job);
-        if (Descriptors.Contains(spec))
+        if (PredefinedSchedules.Contains(spec))
             return spec;
         if (!zoned && spec is "@manually" or "@minutely")
             return spec;
@@ -113,28 +116,30 @@ internal static class DkronSchedule
             return TranslateAfter(spec);
         if (spec.StartsWith("@every ", StringComparison.Ordinal))
             return TranslateEvery(spec);
-        throw InvalidSchedule("unrecognized descriptor: " + spec);
+        throw CreateInvalidScheduleError("unrecognized descriptor: " + spec);
     }
 
     private static string TranslateCron(string spec, JobId job)
     {
         var given = spec.Split([' ', '\t', '\n', '\r', '\v', '\f'], StringSplitOptions.RemoveEmptyEntries);
         if (given.Length != 6)
-            throw InvalidSchedule($"expected exactly 6 fields, found {given.Length}: [{string.Join(' ', given)}]");
+            throw CreateInvalidScheduleError(
+                $"expected exactly 6 fields, found {given.Length}: [{string.Join(' ', given)}]"
+            );
         var fields = new DkronCronField[6];
         try
         {
             for (var i = 0; i < 6; i++)
-                fields[i] = DkronCronField.Read(given[i], DkronCronField.Fields[i]);
+                fields[i] = DkronCronField.Read(given[i], DkronCronField.FieldBounds[i]);
         }
         catch (FormatException e)
         {
-            throw InvalidSchedule(e.Message);
+            throw CreateInvalidScheduleError(e.Message);
         }
 
         var day = fields[3];
         var weekday = fields[5];
-        if (day.IsStar || weekday.IsStar)
+        if (day.IsWildcard || weekday.IsWildcard)
             return JoinFields(fields, day.Text, weekday.Text);
         // Either day field may match, so build a union. Omit an alternative that matches no date.
         string[] either = [JoinFields(fields, day.Text, "*"), JoinFields(fields, "*", weekday.Text)];
@@ -149,7 +154,7 @@ internal static class DkronSchedule
     {
         var text = spec["@every ".Length..];
         if (!GoDuration.TryParse(text, out var period))
-            throw InvalidSchedule($"failed to parse duration {spec}: time: invalid duration \"{text}\"");
+            throw CreateInvalidScheduleError($"failed to parse duration {spec}: time: invalid duration \"{text}\"");
         var seconds = Math.Max(1, (long)Math.Floor(period.TotalSeconds));
         return $"{EverySchedule.Keyword} {DurationText.Format(TimeSpan.FromSeconds(seconds))}";
     }
@@ -157,21 +162,21 @@ internal static class DkronSchedule
     private static string TranslateAt(string text)
     {
         if (!GoTime.TryParse(text, out var at))
-            throw InvalidSchedule(
+            throw CreateInvalidScheduleError(
                 $"failed to parse date @at {text}: parsing time \"{text}\" as \"2006-01-02T15:04:05Z07:00\": cannot parse it"
             );
-        return $"{OnceSchedule.Keyword} {Instants.Text(at ?? default)}";
+        return $"{OnceSchedule.Keyword} {Instants.Format(at ?? default)}";
     }
 
     private static string TranslateAfter(string spec)
     {
         try
         {
-            return $"{OnceSchedule.Keyword} {Instants.Text(DkronAfter.Parse(spec).At)}";
+            return $"{OnceSchedule.Keyword} {Instants.Format(DkronAfter.Parse(spec).DueAt)}";
         }
         catch (FormatException e)
         {
-            throw InvalidSchedule(e.Message);
+            throw CreateInvalidScheduleError(e.Message);
         }
     }
 
@@ -181,22 +186,22 @@ internal static class DkronSchedule
     {
         if (zone is "" or "UTC")
             return zone.Length == 0 ? null : zone;
-        if (ScheduleParser.TryParse(ManualSchedule.Keyword, zone, JobId.Of("zone"), out _, out _))
+        if (ScheduleParser.TryParse(ManualSchedule.Keyword, zone, JobId.Parse("zone"), out _, out _))
             return zone;
         var unknown =
             zone == "Local"
                 ? "time zone Local differs from node to node; name the zone, such as Europe/Madrid"
                 : "unknown time zone " + zone;
         throw fromText
-            ? InvalidSchedule($"provided bad location {zone}: {unknown}")
+            ? CreateInvalidScheduleError($"provided bad location {zone}: {unknown}")
             : new DkronRefusal($"Job validation failed: {unknown}.");
     }
 
-    private static Schedule Parse(string native, string? zone, JobId job) =>
+    private static Schedule ParseNativeSchedule(string native, string? zone, JobId job) =>
         ScheduleParser.TryParse(native, zone, job, out var schedule, out var problems)
             ? schedule
-            : throw InvalidSchedule(string.Join("; ", problems.Select(p => p.Message)));
+            : throw CreateInvalidScheduleError(string.Join("; ", problems.Select(p => p.Message)));
 
-    private static DkronRefusal InvalidSchedule(string message) =>
+    private static DkronRefusal CreateInvalidScheduleError(string message) =>
         new($"Job validation failed: can't parse job schedule: {message}.");
 }

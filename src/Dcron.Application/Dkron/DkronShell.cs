@@ -8,10 +8,10 @@ namespace Dcron.Application.Dkron;
 internal static partial class DkronShell
 {
     // Dkron sets this variable for every command.
-    private const string JobVariable = "ENV_JOB_NAME";
+    private const string JobNameVariable = "ENV_JOB_NAME";
 
-    private const long MinMemory = 1L << 20;
-    private const long MaxMemory = 1L << 50;
+    private const long MinMemoryBytes = 1L << 20;
+    private const long MaxMemoryBytes = 1L << 50;
 
     private static readonly TimeSpan MinTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan MaxTimeout = TimeSpan.FromDays(30);
@@ -22,12 +22,12 @@ internal static partial class DkronShell
 
     /// <exception cref="FormatException">Dkron would accept the configuration, but every run would fail.</exception>
     /// <exception cref="DkronRefusal">The job must be rejected.</exception>
-    public static DkronWork Read(DkronJob job)
+    public static DkronWork FromDkronJob(DkronJob job)
     {
         var notes = new List<string>();
         var timeout = ReadTimeout(job);
         var limit = ReadMemoryLimit(job);
-        if (job.GetConfig("su")?.Contains(':') == true)
+        if (job.GetExecutorSetting("su")?.Contains(':') == true)
             throw new DkronRefusal(
                 "Job validation failed: su names a group, which Dcron cannot set; give the user alone."
             );
@@ -40,7 +40,7 @@ internal static partial class DkronShell
         config["command"] = shell.Command ?? ShellWords.Join(shell.Arguments);
         if (shell.Command is not null)
             config["shell"] = "true";
-        var own = shell.Environment.Where(v => !(v.Key == JobVariable && v.Value == job.Name.Value)).ToList();
+        var own = shell.Environment.Where(v => !(v.Key == JobNameVariable && v.Value == job.Name.Value)).ToList();
         if (own.Count > 0)
             config["env"] = string.Join(',', own.Select(v => $"{v.Key}={v.Value}"));
         if (shell.WorkingDirectory is { } folder)
@@ -58,17 +58,17 @@ internal static partial class DkronShell
 
     private static ShellWork ReadCommand(DkronJob job, long? limit, List<string> notes)
     {
-        if (job.GetConfig("command") is not { } command)
+        if (job.GetExecutorSetting("command") is not { } command)
             throw new FormatException("it has no command");
         var work = new ShellWork
         {
-            WorkingDirectory = job.GetConfig("cwd"),
-            User = job.GetConfig("su"),
+            WorkingDirectory = job.GetExecutorSetting("cwd"),
+            User = job.GetExecutorSetting("su"),
             Stdin = ReadPayload(job),
             MemoryLimit = limit,
             Environment = ReadEnvironment(job, notes),
         };
-        if (DkronJob.IsTrue(job.GetConfig("shell")))
+        if (DkronJob.IsTrue(job.GetExecutorSetting("shell")))
             return work with { Command = command };
 
         var words = ShellWords.Split(command, out var cutAt);
@@ -83,7 +83,7 @@ internal static partial class DkronShell
 
     private static TimeSpan? ReadTimeout(DkronJob job)
     {
-        if (job.GetConfig("timeout") is not { } text)
+        if (job.GetExecutorSetting("timeout") is not { } text)
             return null;
         if (!GoDuration.TryParse(text, out var timeout))
             throw new DkronRefusal("Job validation failed: Error parsing job timeout value.");
@@ -97,7 +97,7 @@ internal static partial class DkronShell
 
     private static long? ReadMemoryLimit(DkronJob job)
     {
-        if (job.GetConfig("mem_limit") is not { } text)
+        if (job.GetExecutorSetting("mem_limit") is not { } text)
             return null;
         var read = MemoryPattern().Match(text.Trim());
         if (
@@ -108,7 +108,7 @@ internal static partial class DkronShell
                 CultureInfo.InvariantCulture,
                 out var number
             )
-            || number > MaxMemory
+            || number > MaxMemoryBytes
         )
             throw new DkronRefusal(
                 "Job validation failed: Error parsing job memory limit value: it is a number of bytes, or a number and a unit such as 512MB."
@@ -119,12 +119,12 @@ internal static partial class DkronShell
         for (var i = 0; i < power; i++)
             number *= 1024;
         // No process could run with less than 1 MiB.
-        return number <= 0 ? null : (long)Math.Clamp(number, MinMemory, MaxMemory);
+        return number <= 0 ? null : (long)Math.Clamp(number, MinMemoryBytes, MaxMemoryBytes);
     }
 
     private static string? ReadPayload(DkronJob job)
     {
-        if (job.GetConfig("payload") is not { } payload)
+        if (job.GetExecutorSetting("payload") is not { } payload)
             return null;
         try
         {
@@ -139,7 +139,7 @@ internal static partial class DkronShell
     private static ImmutableSortedDictionary<string, string> ReadEnvironment(DkronJob job, List<string> notes)
     {
         var variables = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
-        foreach (var item in job.GetConfig("env")?.Split(',') ?? [])
+        foreach (var item in job.GetExecutorSetting("env")?.Split(',') ?? [])
         {
             var equals = item.IndexOf('=', StringComparison.Ordinal);
             if (equals > 0)
@@ -148,7 +148,7 @@ internal static partial class DkronShell
                 notes.Add($"'{item}' in env has no '=' and sets nothing");
         }
 
-        variables[JobVariable] = job.Name;
+        variables[JobNameVariable] = job.Name;
         return variables.ToImmutable();
     }
 

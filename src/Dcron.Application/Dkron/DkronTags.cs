@@ -20,7 +20,7 @@ internal static class DkronTags
     /// <param name="known">Whether any node in this cluster has a tag with that name. Such a tag is matched
     /// literally.</param>
     /// <exception cref="DkronRefusal">A node count is invalid, so no node would ever be chosen.</exception>
-    public static Target Read(ImmutableSortedDictionary<string, string>? tags, Func<string, bool> known)
+    public static Target ToTarget(ImmutableSortedDictionary<string, string>? tags, Func<string, bool> known)
     {
         var wanted = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
         int? nodeCount = null;

@@ -26,11 +26,11 @@ public sealed record DkronTranslation(JobDefinition Definition, ImmutableArray<s
     {
         var name = ParseName(sent);
         var shown = stored is null ? null : DkronView.FromJob(stored, now);
-        var schedule = SameSchedule(sent, shown)
+        var schedule = HasSameSchedule(sent, shown)
             ? stored!.Definition.Schedule
             : DkronSchedule.Read(sent.Schedule, sent.TimeZone, name, sent.ParentJob);
-        if (sent.Concurrency is not (DkronJob.Allow or DkronJob.Forbid or ""))
-            throw Invalid("invalid concurrency policy value, use \"allow\" or \"forbid\"");
+        if (sent.Concurrency is not (DkronJob.AllowConcurrency or DkronJob.ForbidConcurrency or ""))
+            throw CreateValidationError("invalid concurrency policy value, use \"allow\" or \"forbid\"");
 
         // Translate unsupported work again, because it may be supported by now.
         var sameWork =
@@ -40,7 +40,7 @@ public sealed record DkronTranslation(JobDefinition Definition, ImmutableArray<s
             && DkronJob.MapsEqual(shown.ExecutorConfig, sent.ExecutorConfig);
         var work = sameWork
             ? new DkronWork(stored!.Definition.Work, stored.Definition.Timeout, [])
-            : DkronWork.Read(sent);
+            : DkronWork.FromDkronJob(sent);
         var definition = (
             stored?.Definition
             ?? new JobDefinition
@@ -52,12 +52,12 @@ public sealed record DkronTranslation(JobDefinition Definition, ImmutableArray<s
         ) with
         {
             Schedule = schedule,
-            Work = WithNativeFields(work.Work, stored?.Definition.Work),
+            Work = PreserveDcronOnlyFields(work.Work, stored?.Definition.Work),
             Timeout = work.Timeout,
             Target =
                 shown is not null && DkronJob.MapsEqual(shown.Tags, sent.Tags)
                     ? stored!.Definition.Target
-                    : DkronTags.Read(sent.Tags, knownTag),
+                    : DkronTags.ToTarget(sent.Tags, knownTag),
             Retry = shown?.Retries == sent.Retries ? stored!.Definition.Retry : GetRetryPolicy(sent.Retries),
             Overlap = GetOverlapPolicy(sent, stored),
             Misfire = GetMisfirePolicy(sent, shown, stored?.Definition.Misfire ?? MisfirePolicy.Default),
@@ -79,19 +79,21 @@ public sealed record DkronTranslation(JobDefinition Definition, ImmutableArray<s
     private static JobId ParseName(DkronJob sent)
     {
         if (sent.Name.Length == 0)
-            throw Invalid("name cannot be empty");
+            throw CreateValidationError("name cannot be empty");
         foreach (var rune in sent.Name.EnumerateRunes())
-            if (!JobId.TryOf(rune.ToString(), out _))
-                throw Invalid($"name contains illegal character '{rune}'");
-        if (!JobId.TryOf(sent.Name, out var name))
-            throw Invalid($"name is longer than {JobId.MaxLength} characters");
-        if (sent.ParentJob.Length > 0 && !JobId.TryOf(sent.ParentJob, out _))
+            if (!JobId.TryParse(rune.ToString(), out _))
+                throw CreateValidationError($"name contains illegal character '{rune}'");
+        if (!JobId.TryParse(sent.Name, out var name))
+            throw CreateValidationError($"name is longer than {JobId.MaxLength} characters");
+        if (sent.ParentJob.Length > 0 && !JobId.TryParse(sent.ParentJob, out _))
             throw new DkronRefusal(ParentNotFoundMessage, 404);
-        return sent.ParentJob == sent.Name ? throw Invalid("the job can not have itself as parent") : name;
+        return sent.ParentJob == sent.Name
+            ? throw CreateValidationError("the job can not have itself as parent")
+            : name;
     }
 
     // Dkron's executor_config lacks these fields, so an edit must not reset them.
-    private static WorkSpec WithNativeFields(WorkSpec sent, WorkSpec? stored) =>
+    private static WorkSpec PreserveDcronOnlyFields(WorkSpec sent, WorkSpec? stored) =>
         (sent, stored) switch
         {
             (ShellWork shell, ShellWork kept) => shell with
@@ -106,7 +108,7 @@ public sealed record DkronTranslation(JobDefinition Definition, ImmutableArray<s
             _ => sent,
         };
 
-    private static bool SameSchedule(DkronJob sent, DkronJob? shown) =>
+    private static bool HasSameSchedule(DkronJob sent, DkronJob? shown) =>
         shown is not null
         && shown.Schedule == sent.Schedule
         && shown.TimeZone == sent.TimeZone
@@ -115,7 +117,7 @@ public sealed record DkronTranslation(JobDefinition Definition, ImmutableArray<s
     // Dkron has no queue or replace policy, so a job that has one keeps it while its concurrency is "forbid".
     private static OverlapPolicy GetOverlapPolicy(DkronJob sent, JobView? stored)
     {
-        if (sent.Concurrency != DkronJob.Forbid)
+        if (sent.Concurrency != DkronJob.ForbidConcurrency)
             return OverlapPolicy.Allow;
         return stored is { Definition.Overlap: not OverlapPolicy.Allow }
             ? stored.Definition.Overlap
@@ -125,7 +127,7 @@ public sealed record DkronTranslation(JobDefinition Definition, ImmutableArray<s
     // The grace period of @after is set and removed with that schedule. A policy from another interface is kept.
     private static MisfirePolicy GetMisfirePolicy(DkronJob sent, DkronJob? shown, MisfirePolicy stored)
     {
-        if (SameSchedule(sent, shown))
+        if (HasSameSchedule(sent, shown))
             return stored;
         if (DkronAfter.FromJob(sent) is { } after)
             return after.Misfire;
@@ -144,7 +146,7 @@ public sealed record DkronTranslation(JobDefinition Definition, ImmutableArray<s
                 2,
                 TimeSpan.FromMinutes(1)
             ),
-            _ => throw Invalid($"retries is more than {MaxRetries}"),
+            _ => throw CreateValidationError($"retries is more than {MaxRetries}"),
         };
 
     private static DkronExtraFields GetExtraFields(
@@ -166,14 +168,14 @@ public sealed record DkronTranslation(JobDefinition Definition, ImmutableArray<s
                     : sent.DependentJobs,
                 SuccessCount = Math.Max(sent.SuccessCount, shown?.SuccessCount ?? 0) - tally.Succeeded,
                 ErrorCount = Math.Max(sent.ErrorCount, shown?.ErrorCount ?? 0) - tally.Failed,
-                LastSuccess = LatestExternalTime(sent.LastSuccess, shown?.LastSuccess, tally.LastSuccess),
-                LastError = LatestExternalTime(sent.LastError, shown?.LastError, tally.LastFailure),
+                LastSuccessAt = GetLatestExternalRunTime(sent.LastSuccessAt, shown?.LastSuccessAt, tally.LastSuccess),
+                LastErrorAt = GetLatestExternalRunTime(sent.LastErrorAt, shown?.LastErrorAt, tally.LastFailure),
             },
             DkronView.FromDefinition(definition)
         );
     }
 
-    private static DateTimeOffset? LatestExternalTime(
+    private static DateTimeOffset? GetLatestExternalRunTime(
         DateTimeOffset? sent,
         DateTimeOffset? shown,
         DateTimeOffset? counted
@@ -188,7 +190,7 @@ public sealed record DkronTranslation(JobDefinition Definition, ImmutableArray<s
     {
         using var json = JsonDocument.Parse(JobDocument.ToJson(definition));
         if (!JobDocument.TryRead(json.RootElement, null, out _, out var problems))
-            throw Invalid(string.Join("; ", problems.Take(5).Select(p => $"{p.Field} {p.Message}")));
+            throw CreateValidationError(string.Join("; ", problems.Take(5).Select(p => $"{p.Field} {p.Message}")));
     }
 
     // Each note is a response header, and clients and proxies limit their number.
@@ -209,5 +211,5 @@ public sealed record DkronTranslation(JobDefinition Definition, ImmutableArray<s
             yield return $"the field {field} is none of Dkron v4's and was not taken";
     }
 
-    private static DkronRefusal Invalid(string message) => new($"Job validation failed: {message}.");
+    private static DkronRefusal CreateValidationError(string message) => new($"Job validation failed: {message}.");
 }

@@ -7,7 +7,7 @@ namespace Dcron.Application.Dkron;
 internal static class DkronView
 {
     /// <summary>Marks a watched job, so that a copy or backup of it is never saved as an ordinary job.</summary>
-    public const string CrontabKey = "watched-crontab";
+    public const string CrontabMetadataKey = "watched-crontab";
 
     public static DkronJob FromJob(JobView view, DateTimeOffset now)
     {
@@ -22,29 +22,31 @@ internal static class DkronView
             Status = GetStatus(view) ?? extra.Job.Status,
             SuccessCount = tally.Succeeded + extra.Job.SuccessCount,
             ErrorCount = tally.Failed + extra.Job.ErrorCount,
-            LastSuccess = Instants.Latest(tally.LastSuccess, extra.Job.LastSuccess),
-            LastError = Instants.Latest(tally.LastFailure, extra.Job.LastError),
-            Next = GetNextTime(view, now),
+            LastSuccessAt = Instants.Latest(tally.LastSuccess, extra.Job.LastSuccessAt),
+            LastErrorAt = Instants.Latest(tally.LastFailure, extra.Job.LastErrorAt),
+            NextRunAt = GetNextRunTime(view, now),
         };
     }
 
     /// <summary>Converts the definition alone, ignoring its stored Dkron fields.</summary>
     public static DkronJob FromDefinition(JobDefinition job)
     {
-        var (executor, config) = DkronWork.ToExecutor(job);
+        var (executor, config) = DkronWork.ToDkronExecutor(job);
         return new DkronJob
         {
             Name = job.Name.Value,
             TimeZone = job.Schedule.TimeZone ?? "",
             Schedule = DkronSchedule.Format(job.Schedule),
-            ParentJob = DkronSchedule.ParentOf(job.Schedule),
+            ParentJob = DkronSchedule.GetParentJobName(job.Schedule),
             Owner = job.Owner.Name,
             OwnerEmail = job.Owner.Email,
             Tags = DkronTags.ToTags(job.Target),
-            Metadata = job.Crontab is { } source ? job.Labels.SetItem(CrontabKey, source.ToString()) : job.Labels,
+            Metadata = job.Crontab is { } source
+                ? job.Labels.SetItem(CrontabMetadataKey, source.ToString())
+                : job.Labels,
             Retries = job.Retry.Attempts - 1,
             Processors = DkronProcessors.ToProcessors(job.CopyOutput),
-            Concurrency = job.Overlap == OverlapPolicy.Allow ? DkronJob.Allow : DkronJob.Forbid,
+            Concurrency = job.Overlap == OverlapPolicy.Allow ? DkronJob.AllowConcurrency : DkronJob.ForbidConcurrency,
             Executor = executor,
             ExecutorConfig = config,
             Ephemeral = job.Ephemeral,
@@ -59,28 +61,30 @@ internal static class DkronView
         var job = plain with
         {
             DisplayName = written.DisplayName,
-            Processors = DkronProcessors.Merge(written.Processors, definition.CopyOutput),
+            Processors = DkronProcessors.MergeWithOutputCopies(written.Processors, definition.CopyOutput),
         };
         if (
-            extra.Has("schedule")
+            extra.HasField("schedule")
             && IsEquivalent(definition.Schedule, () =>
                 DkronSchedule.Read(written.Schedule, written.TimeZone, definition.Name, plain.ParentJob)
             )
         )
             job = job with { Schedule = written.Schedule, TimeZone = written.TimeZone };
         if (
-            extra.Has("executor")
+            extra.HasField("executor")
             && IsEquivalent((definition.Work, definition.Timeout), () =>
-                DkronWork.Read(written) is var work ? (work.Work, work.Timeout) : default
+                DkronWork.FromDkronJob(written) is var work ? (work.Work, work.Timeout) : default
             )
         )
             job = job with { Executor = written.Executor, ExecutorConfig = written.ExecutorConfig };
         if (
-            extra.Has("tags")
-            && IsEquivalent(definition.Target, () => DkronTags.Read(written.Tags, definition.Target.Tags.ContainsKey))
+            extra.HasField("tags")
+            && IsEquivalent(definition.Target, () =>
+                DkronTags.ToTarget(written.Tags, definition.Target.Tags.ContainsKey)
+            )
         )
             job = job with { Tags = written.Tags };
-        if (extra.Has("concurrency") && definition.Overlap == OverlapPolicy.Allow)
+        if (extra.HasField("concurrency") && definition.Overlap == OverlapPolicy.Allow)
             job = job with { Concurrency = written.Concurrency };
         return job;
     }
@@ -101,7 +105,7 @@ internal static class DkronView
     // them.
     private static string? GetStatus(JobView view)
     {
-        foreach (var last in view.Last)
+        foreach (var last in view.LastOutcomes)
         {
             if (last.Outcome == Outcome.Succeeded)
                 return "success";
@@ -114,12 +118,12 @@ internal static class DkronView
 
     // Dkron shows starts_at while it is in the future, and still shows a disabled job's next time. A quarantined job's
     // schedule may throw.
-    private static DateTimeOffset? GetNextTime(JobView view, DateTimeOffset now)
+    private static DateTimeOffset? GetNextRunTime(JobView view, DateTimeOffset now)
     {
         if (view.Definition.StartsAt > now)
             return view.Definition.StartsAt;
-        if (view.Pause is null && !view.Next.IsEmpty)
-            return view.Next[0];
-        return view.Fault is null ? view.Definition.NextDue(now) : null;
+        if (view.Pause is null && !view.NextDueTimes.IsEmpty)
+            return view.NextDueTimes[0];
+        return view.QuarantineReason is null ? view.Definition.NextDue(now) : null;
     }
 }

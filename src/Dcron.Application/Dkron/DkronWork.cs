@@ -7,25 +7,25 @@ namespace Dcron.Application.Dkron;
 /// <param name="Notes">Describes settings that are ignored or behave differently in Dcron.</param>
 internal sealed record DkronWork(WorkSpec Work, TimeSpan? Timeout, ImmutableArray<string> Notes)
 {
-    private static readonly ImmutableSortedDictionary<string, string> NoConfig = ImmutableSortedDictionary<
+    private static readonly ImmutableSortedDictionary<string, string> EmptyConfig = ImmutableSortedDictionary<
         string,
         string
     >.Empty;
 
     /// <summary>A configuration that Dkron accepts but cannot run becomes work that fails with the reason.</summary>
     /// <exception cref="DkronRefusal">The job must be rejected.</exception>
-    public static DkronWork Read(DkronJob job)
+    public static DkronWork FromDkronJob(DkronJob job)
     {
         try
         {
             return job.Executor switch
             {
-                "shell" => DkronShell.Read(job),
-                "http" => DkronHttp.Read(job),
+                "shell" => DkronShell.FromDkronJob(job),
+                "http" => DkronHttp.FromDkronJob(job),
                 NoopWork.KindName => new DkronWork(new NoopWork(), null, []),
-                "" => CannotRun(job, "No executor defined"),
-                _ when ConnectorKind.Find(job.Executor) is not null => DkronConnectors.Read(job),
-                _ => CannotRun(
+                "" => CreateFailingWork(job, "No executor defined"),
+                _ when ConnectorKind.Find(job.Executor) is not null => DkronConnectors.FromDkronJob(job),
+                _ => CreateFailingWork(
                     job,
                     $"executor '{job.Executor}' is not present: Dcron runs shell, http, {string.Join(", ", ConnectorKind.Names)}"
                 ),
@@ -33,13 +33,15 @@ internal sealed record DkronWork(WorkSpec Work, TimeSpan? Timeout, ImmutableArra
         }
         catch (FormatException e)
         {
-            return CannotRun(job, $"executor {job.Executor}: {e.Message}");
+            return CreateFailingWork(job, $"executor {job.Executor}: {e.Message}");
         }
     }
 
     /// <summary>Returns the closest Dkron executor and configuration for the job's work.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The kind of work has no Dkron equivalent.</exception>
-    public static (string Executor, ImmutableSortedDictionary<string, string>? Config) ToExecutor(JobDefinition job) =>
+    public static (string Executor, ImmutableSortedDictionary<string, string>? Config) ToDkronExecutor(
+        JobDefinition job
+    ) =>
         job.Work switch
         {
             ShellWork shell => ("shell", DkronShell.ToDkronConfig(shell, job)),
@@ -54,12 +56,12 @@ internal sealed record DkronWork(WorkSpec Work, TimeSpan? Timeout, ImmutableArra
             ),
         };
 
-    private static DkronWork CannotRun(DkronJob job, string reason) =>
+    private static DkronWork CreateFailingWork(DkronJob job, string reason) =>
         new(
             new ForeignWork
             {
                 Executor = job.Executor,
-                Config = job.ExecutorConfig ?? NoConfig,
+                Config = job.ExecutorConfig ?? EmptyConfig,
                 Reason = reason,
             },
             null,

@@ -45,10 +45,10 @@ public static class GoJson
         JsonText.DecodeString(element) ?? throw new GoJsonException($"the text of field {field} is not valid Unicode");
 
     /// <exception cref="GoJsonException">The name contains an unpaired surrogate.</exception>
-    public static string GetName(JsonProperty member) =>
+    public static string GetPropertyName(JsonProperty member) =>
         JsonText.DecodeName(member) ?? throw new GoJsonException("the name of a field is not valid Unicode");
 
-    public static GoJsonException TypeMismatch(JsonElement element, string field, string goType)
+    public static GoJsonException CreateTypeMismatchError(JsonElement element, string field, string goType)
     {
         var kind = element.ValueKind switch
         {

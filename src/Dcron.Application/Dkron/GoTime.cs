@@ -8,11 +8,11 @@ public static class GoTime
     /// <summary>Go's zero time, which means "no time".</summary>
     public const string Zero = "0001-01-01T00:00:00Z";
 
-    private const string WithOffset = "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFzzz";
+    private const string FormatWithOffset = "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFzzz";
 
-    private static readonly string[] InputFormats = ["yyyy-MM-dd'T'HH:mm:ss.FFFFFFF'Z'", WithOffset];
+    private static readonly string[] InputFormats = ["yyyy-MM-dd'T'HH:mm:ss.FFFFFFF'Z'", FormatWithOffset];
 
-    public static string Format(DateTimeOffset time) => Instants.ExactText(time);
+    public static string Format(DateTimeOffset time) => Instants.FormatWithFullPrecision(time);
 
     /// <summary>
     /// Formats in a time zone, or in UTC if it is null. As in Go, a zero offset is written as <c>Z</c>.
@@ -20,7 +20,9 @@ public static class GoTime
     public static string Format(DateTimeOffset time, TimeZoneInfo? zone)
     {
         var local = zone is null ? time : TimeZoneInfo.ConvertTime(time, zone);
-        return local.Offset == TimeSpan.Zero ? Format(time) : local.ToString(WithOffset, CultureInfo.InvariantCulture);
+        return local.Offset == TimeSpan.Zero
+            ? Format(time)
+            : local.ToString(FormatWithOffset, CultureInfo.InvariantCulture);
     }
 
     /// <summary>Parses RFC 3339. The zero time becomes null.</summary>

@@ -8,7 +8,7 @@ public class RefusalException(ProblemKind kind, string message) : Exception(mess
     public ProblemKind Kind => kind;
 
     /// <summary>Empty if the error is not about a field.</summary>
-    public IReadOnlyList<Problem> Fields { get; init; } = [];
+    public IReadOnlyList<Problem> FieldErrors { get; init; } = [];
 
     /// <summary>Whether the error is a failed safety check, which the caller may override.</summary>
     public bool CanBeForced { get; init; }
@@ -17,26 +17,30 @@ public class RefusalException(ProblemKind kind, string message) : Exception(mess
     public bool IsUnauthenticated => kind == ProblemKind.Unauthenticated || kind == ProblemKind.TooManyAttempts;
 
     /// <summary>Authentication or authorization failed.</summary>
-    public bool IsDenial => IsUnauthenticated || kind == ProblemKind.Forbidden;
+    public bool IsAccessDenied => IsUnauthenticated || kind == ProblemKind.Forbidden;
 
-    public static RefusalException Invalid(params IReadOnlyList<Problem> fields) =>
-        new(ProblemKind.InvalidDocument, Problem.Summary(fields)) { Fields = fields };
+    public static RefusalException ValidationFailed(params IReadOnlyList<Problem> fields) =>
+        new(ProblemKind.InvalidDocument, Problem.Summarize(fields)) { FieldErrors = fields };
 
-    public static RefusalException NotFound(JobId job) => new(ProblemKind.JobNotFound, $"Job '{job}' does not exist.");
+    public static RefusalException JobNotFound(JobId job) =>
+        new(ProblemKind.JobNotFound, $"Job '{job}' does not exist.");
 
     /// <exception cref="InvalidOperationException">The reply is not a rejection of an unconditional
     /// command.</exception>
     public static RefusalException FromReply(JobReply reply) =>
         reply switch
         {
-            JobReply.NotFound missing => NotFound(missing.Job),
-            JobReply.Refused refused => new RefusalException(ProblemKind.Refused, StoredReason.Display(refused.Reason)),
+            JobReply.NotFound missing => JobNotFound(missing.Job),
+            JobReply.Refused refused => new RefusalException(
+                ProblemKind.Refused,
+                StoredReason.ToDisplayText(refused.Reason)
+            ),
             _ => throw new InvalidOperationException($"Unexpected reply {reply.GetType().Name} to this command."),
         };
 
     public static void ThrowIfAny(IEnumerable<Problem> problems)
     {
         if (problems.ToList() is { Count: > 0 } found)
-            throw Invalid(found);
+            throw ValidationFailed(found);
     }
 }

@@ -9,15 +9,15 @@ public class NumberedRing<T>(int capacity)
 {
     private readonly Lock gate = new();
     private readonly T[] ring = new T[capacity];
-    private long last;
-    private TaskCompletionSource itemsAdded = NewSignal();
+    private long lastSequenceNumber;
+    private TaskCompletionSource itemsAdded = CreateCompletionSource();
 
-    public long LastNumber
+    public long LastSequenceNumber
     {
         get
         {
             lock (gate)
-                return this.last;
+                return this.lastSequenceNumber;
         }
     }
 
@@ -29,12 +29,12 @@ public class NumberedRing<T>(int capacity)
         {
             foreach (var one in inputs)
             {
-                this.last++;
-                ring[this.last % ring.Length] = create(this.last, one);
+                this.lastSequenceNumber++;
+                ring[this.lastSequenceNumber % ring.Length] = create(this.lastSequenceNumber, one);
             }
 
             waiting = itemsAdded;
-            itemsAdded = NewSignal();
+            itemsAdded = CreateCompletionSource();
         }
 
         waiting.TrySetResult();
@@ -48,17 +48,18 @@ public class NumberedRing<T>(int capacity)
         lock (gate)
         {
             changed = itemsAdded.Task;
-            var first = Math.Max(1, this.last - ring.Length + 1);
+            var first = Math.Max(1, this.lastSequenceNumber - ring.Length + 1);
             missed = number + 1 < first;
             var from = Math.Max(number + 1, first);
             var found = new List<T>();
-            for (var n = from; n <= this.last && found.Count < limit; n++)
+            for (var n = from; n <= this.lastSequenceNumber && found.Count < limit; n++)
                 found.Add(ring[n % ring.Length]);
             return found;
         }
     }
 
-    private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private static TaskCompletionSource CreateCompletionSource() =>
+        new(TaskCreationOptions.RunContinuationsAsynchronously);
 }
 
 /// <summary>An item that knows its sequence number in a ring buffer.</summary>

@@ -10,7 +10,7 @@ namespace Dcron.Application.Events;
 public static class UpdateJson
 {
     /// <summary>All values that <c>?type=</c> accepts.</summary>
-    public static readonly string[] Types =
+    public static readonly string[] EventTypeNames =
     [
         "job-changed",
         "attempt-started",
@@ -22,7 +22,7 @@ public static class UpdateJson
         "scheduler-silent",
     ];
 
-    public static string TypeOf(Update update) =>
+    public static string GetEventTypeName(Update update) =>
         update switch
         {
             Update.JobChanged => "job-changed",
@@ -41,7 +41,7 @@ public static class UpdateJson
         };
 
     /// <summary>Returns null if the update is not about a job.</summary>
-    public static JobId? JobOf(Update update) =>
+    public static JobId? GetJobId(Update update) =>
         update switch
         {
             Update.JobChanged u => u.Job,
@@ -51,9 +51,9 @@ public static class UpdateJson
             _ => null,
         };
 
-    public static string Write(Update update) =>
+    public static string Serialize(Update update) =>
         JsonSerializer.Serialize(
-            WithDetails(new ClusterEvent(TypeOf(update), update.At, JobOf(update)?.Value), update),
+            WithDetails(new ClusterEvent(GetEventTypeName(update), update.At, GetJobId(update)?.Value), update),
             ApiJson.Writer<ClusterEvent>()
         );
 
@@ -71,8 +71,8 @@ public static class UpdateJson
             {
                 Term = u.Term,
                 Node = u.Node,
-                What = u.What,
-                DueMeanwhile = u.DueMeanwhile,
+                What = u.UnresponsiveComponent,
+                DueMeanwhile = u.DueTimesSinceLastResponse,
             },
             _ => head,
         };

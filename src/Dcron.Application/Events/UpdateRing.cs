@@ -24,5 +24,5 @@ public sealed class NumberedUpdate(long number, Update update) : INumbered
 
     public Update Update { get; } = update;
 
-    public string Json => json ??= UpdateJson.Write(Update);
+    public string Json => json ??= UpdateJson.Serialize(Update);
 }

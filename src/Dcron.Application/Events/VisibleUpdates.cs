@@ -37,13 +37,13 @@ public sealed class VisibleUpdates(IDcronClient client, IJobProjection jobs, Tim
 
         var readModel = jobs.Current;
         var visible = updates
-            .Where(one => UpdateJson.JobOf(one.Update) is not { } job || Find(job) is not null)
+            .Where(one => UpdateJson.GetJobId(one.Update) is not { } job || Find(job) is not null)
             .ToList();
         var doubtful = visible
             .Select(one => GetExecution(one.Update))
             .OfType<ExecutionId>()
             .Distinct()
-            .Where(run => !Find(run.Job)!.Includes(run))
+            .Where(run => !Find(run.Job)!.OwnsExecution(run))
             .ToList();
         var hidden = new HashSet<ExecutionId>();
         foreach (var some in doubtful.Chunk(MaxParallelLookups))
@@ -57,7 +57,7 @@ public sealed class VisibleUpdates(IDcronClient client, IJobProjection jobs, Tim
 
         bool BelongsToEarlierJob(Update update) =>
             update is Update.DueTimesSkipped skipped
-                ? Find(skipped.Job)!.Present is not { } present || skipped.At < present.CreatedAt
+                ? Find(skipped.Job)!.ExistingJob is not { } present || skipped.At < present.CreatedAt
                 : GetExecution(update) is { } id && hidden.Contains(id);
     }
 
@@ -89,8 +89,8 @@ public sealed class VisibleUpdates(IDcronClient client, IJobProjection jobs, Tim
         {
             if (await client.FindJobAsync(job, cancel) is { } present)
                 return VisibleJob.FromView(present);
-            var deleted = await client.FindDeletedAsync(job, cancel);
-            return clock.GetUtcNow() - deleted?.At < MaxReadModelLag ? new VisibleJob(null, deleted) : null;
+            var deleted = await client.FindDeletedJobAsync(job, cancel);
+            return clock.GetUtcNow() - deleted?.DeletedAt < MaxReadModelLag ? new VisibleJob(null, deleted) : null;
         }
         catch (SchedulerUnavailableException)
         {
@@ -99,12 +99,13 @@ public sealed class VisibleUpdates(IDcronClient client, IJobProjection jobs, Tim
     }
 
     /// <summary>A job that the client may see, which either exists or was just deleted.</summary>
-    private sealed record VisibleJob(JobView? Present, DeletedJob? Deleted)
+    private sealed record VisibleJob(JobView? ExistingJob, DeletedJob? TrashEntry)
     {
         public static VisibleJob? FromView(JobView? job) => job is null ? null : new VisibleJob(job, null);
 
         // A job may be deleted as soon as its run ends, before that update is sent.
-        public bool Includes(ExecutionId run) =>
-            Present?.Includes(run) ?? Deleted?.Record?.Last.Any(last => last.Execution == run) == true;
+        public bool OwnsExecution(ExecutionId run) =>
+            ExistingJob?.IncludesOpenExecution(run)
+            ?? TrashEntry?.RunStatistics?.LastOutcomes.Any(last => last.Execution == run) == true;
     }
 }

@@ -9,7 +9,7 @@ internal static class ClusterChecks
 {
     private const string StoreRemedy = "Check the store (disk, database or etcd)";
 
-    public static Finding NoResponse(string check, string why) =>
+    public static Finding CreateNoResponseFinding(string check, string why) =>
         new(
             check,
             "no-response",
@@ -29,7 +29,7 @@ internal static class ClusterChecks
     {
         var up = nodes.Count(node => node.Status == NodeStatus.Up);
         var detail = $"{up} of {nodes.Length} nodes are up";
-        return up == 0 ? NoResponse("cluster", detail) with { Code = "not-joined" }
+        return up == 0 ? CreateNoResponseFinding("cluster", detail) with { Code = "not-joined" }
             : nodes.Any(NodeChecks.IsUnreachableOrDown)
                 ? new Finding("cluster", "nodes-away", Severity.Warning, detail, "")
             : Finding.Ok("cluster", detail);
@@ -50,7 +50,7 @@ internal static class ClusterChecks
     public static Finding CheckJournal(ClusterView cluster) =>
         cluster.PartitionsDown == 0
             ? Finding.Ok("journal", $"All {cluster.Partitions} partitions can write")
-            : NoResponse(
+            : CreateNoResponseFinding(
                 "journal",
                 $"{cluster.PartitionsDown} of {cluster.Partitions} partitions cannot write to the journal. Armed attempts still run, "
                     + "but their jobs make no other progress"
@@ -67,7 +67,7 @@ internal static class ClusterChecks
         return new("store", "store-unhealthy", severity, store.Description, store.Remedy);
     }
 
-    public static Finding UnknownFormat(string why) =>
+    public static Finding CreateUnknownFormatFinding(string why) =>
         new(
             "format",
             "store-unreachable",
@@ -136,21 +136,21 @@ internal static class ClusterChecks
                 "pause",
                 "all-paused",
                 Severity.Warning,
-                Describe(pause),
+                DescribePause(pause),
                 "Run 'dcron cluster resume' to resume them."
             )
             {
                 Since = pause.At,
             };
 
-    public static IEnumerable<Finding> CheckAwaitedNodes(IEnumerable<AwaitedNode> nodes) =>
+    public static IEnumerable<Finding> CheckNodesAwaitingRestart(IEnumerable<AwaitedNode> nodes) =>
         from node in nodes
-        let attempts = DisplayText.Pluralize(node.Attempts, "attempt is", "attempts are")
+        let attempts = DisplayText.Pluralize(node.AttemptCount, "attempt is", "attempts are")
         select new Finding(
             "awaited",
             "node-awaited",
             Severity.Warning,
-            $"{node.Name} is away, and {attempts} awaited until {Instants.Text(node.Until)}",
+            $"{node.Name} is away, and {attempts} awaited until {Instants.Format(node.AwaitedUntil)}",
             $"Start dcrond there. Run 'dcron cluster down {node.Name}' only if the machine is dead, because commands may still be running on it."
         ).ForNodes(node.Name);
 
@@ -173,11 +173,11 @@ internal static class ClusterChecks
                 ),
             ];
 
-    private static string Describe(PauseRule pause)
+    private static string DescribePause(PauseRule pause)
     {
-        var until = pause.Until is { } end ? $" until {Instants.Text(end)}" : "";
+        var until = pause.Until is { } end ? $" until {Instants.Format(end)}" : "";
         var by = pause.By.Length > 0 ? $" by {pause.By}" : "";
-        var reason = pause.Reason.Length > 0 ? $": {StoredReason.Display(pause.Reason)}" : "";
-        return $"All jobs are paused since {Instants.Text(pause.At)}{until}{by}{reason}";
+        var reason = pause.Reason.Length > 0 ? $": {StoredReason.ToDisplayText(pause.Reason)}" : "";
+        return $"All jobs are paused since {Instants.Format(pause.At)}{until}{by}{reason}";
     }
 }

@@ -14,8 +14,8 @@ namespace Dcron.Application.Health;
 /// Runs the health checks and returns their findings. A check that gets no response also yields a finding.
 /// </summary>
 public sealed class HealthReader(
-    CallerViews views,
-    [FromKeyedServices(Unguarded.Key)] IJobProjection allJobs,
+    CallerViews callerViews,
+    [FromKeyedServices(Unguarded.ServiceKey)] IJobProjection allJobs,
     IAlertClient alerts,
     ChannelList channels,
     IServiceProvider services,
@@ -38,20 +38,20 @@ public sealed class HealthReader(
     {
         using var timer = new CancellationTokenSource(timeout, clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timer.Token, cancel);
-        var view = views.GetView(caller);
+        var view = callerViews.GetView(caller);
         var stop = either.Token;
         var nodes = view.Client.ListNodesAsync(stop);
-        var cluster = view.Client.ShowClusterAsync(stop);
+        var cluster = view.Client.GetClusterStatusAsync(stop);
         List<Task<IEnumerable<Finding>>> checks =
         [
             RunCheckAsync("cluster", async () => [ClusterChecks.CheckMembership(await nodes)]),
             RunCheckAsync("scheduler", async () => [ClusterChecks.CheckScheduler(await cluster)]),
             RunCheckAsync("journal", async () => [ClusterChecks.CheckJournal(await cluster)]),
             RunCheckAsync("history", async () =>
-                [ClusterChecks.CheckHistory(await view.Client.CheckHistoryAsync(stop))]
+                [ClusterChecks.CheckHistory(await view.Client.CheckHistoryHealthAsync(stop))]
             ),
             RunCheckAsync("settings", async () => [ClusterChecks.CheckSettings(await nodes)]),
-            ReadStoreAsync(timeout / 4, cancel),
+            CheckStoreAsync(timeout / 4, cancel),
         ];
         if (services.GetService<NodeCrontabs>() is { } crontabs)
             checks.Add(Task.FromResult(NodeChecks.CheckCrontabs(crontabs, caller.IsLimitedToLabels)));
@@ -62,31 +62,37 @@ public sealed class HealthReader(
                 RunCheckAsync("nodes", async () => NodeChecks.CheckNodes(await nodes, shown?.List, clock.GetUtcNow()))
             );
         if (shown is not null)
-            checks.Add(isProbe ? Task.FromResult(ProbeWork(shown)) : ReadWorkAsync(shown));
+            checks.Add(isProbe ? Task.FromResult(CheckStallsAndBlockedJobs(shown)) : ReadWorkAsync(shown));
         var firing = 0;
         if (shown is not null && !isProbe)
             checks.AddRange(RunCheckAsync("alerts", ReadAlertsAsync), RunCheckAsync("channels", ReadChannelsAsync));
-        return new HealthReport([.. (await Task.WhenAll(checks)).SelectMany(found => found)]) { FiringAlerts = firing };
+        return new HealthReport([.. (await Task.WhenAll(checks)).SelectMany(found => found)])
+        {
+            FiringAlertCount = firing,
+        };
 
         async Task<IEnumerable<Finding>> ReadWorkAsync(ClusterView known)
         {
             var jobs = await RunCheckAsync("work", async () =>
             {
-                var model = await view.Jobs.FreshAsync(stop);
+                var model = await view.Jobs.GetWithLocalChangesAsync(stop);
                 if (model.StaleSince is { } since)
-                    throw new SchedulerUnavailableException($"The job list is outdated since {Instants.Text(since)}");
-                var all = allJobs.Cached;
-                var found = JobChecks.CheckJobs(model.Jobs, view.Warner.CreateBlockers(known.Members), job =>
+                    throw new SchedulerUnavailableException($"The job list is outdated since {Instants.Format(since)}");
+                var all = allJobs.CurrentWithoutRefresh;
+                var found = JobChecks.CheckJobs(model.Jobs, view.WarningProvider.CreateBlockers(known.Members), job =>
                     all.Find(job) is not null
                 );
-                return JobChecks.WithPassed([.. ClusterChecks.CheckAwaitedNodes(model.AwaitedNodes), .. found]);
+                return JobChecks.WithOkFindings([
+                    .. ClusterChecks.CheckNodesAwaitingRestart(model.AwaitedNodes),
+                    .. found,
+                ]);
             });
             var stalls = ClusterChecks.CheckStalls(known).ToList();
             return
             [
                 .. ClusterChecks.CheckPauses(known),
                 .. stalls,
-                .. jobs.Where(one => stalls.Count == 0 || one is not { Check: "work", Severity: Severity.Ok }),
+                .. jobs.Where(one => stalls.Count == 0 || one is not { CheckName: "work", Severity: Severity.Ok }),
             ];
         }
 
@@ -106,7 +112,7 @@ public sealed class HealthReader(
             }
             catch (Exception e) when (e is SchedulerUnavailableException or OperationCanceledException)
             {
-                var finding = ClusterChecks.NoResponse(
+                var finding = ClusterChecks.CreateNoResponseFinding(
                     name,
                     e is OperationCanceledException ? $"No response within {timeout.TotalSeconds} s" : e.Message
                 );
@@ -115,41 +121,45 @@ public sealed class HealthReader(
         }
     }
 
-    private IEnumerable<Finding> ProbeWork(ClusterView cluster)
+    private IEnumerable<Finding> CheckStallsAndBlockedJobs(ClusterView cluster)
     {
         if (cluster.Stalls is null)
             return [];
         var stopped = allJobs
-            .Cached.Jobs.Where(job => job.Problem is not null)
+            .CurrentWithoutRefresh.Jobs.Where(job => job.Problem is not null)
             .Select(job => JobFindings.Evaluate(job, null)?.Finding)
             .OfType<Finding>();
-        return JobChecks.WithPassed(
+        return JobChecks.WithOkFindings(
             [
                 .. ClusterChecks.CheckStalls(cluster),
-                .. JobFindings.LimitPerCode(stopped.Select(one => one with { Check = "work" })),
+                .. JobFindings.LimitPerCode(stopped.Select(one => one with { CheckName = "work" })),
             ],
             checks: 1
         );
     }
 
     // The only check that reads the store, so an idle cluster needs it to notice an outage.
-    private async Task<IEnumerable<Finding>> ReadStoreAsync(TimeSpan timeout, CancellationToken cancel)
+    private async Task<IEnumerable<Finding>> CheckStoreAsync(TimeSpan timeout, CancellationToken cancel)
     {
-        List<Finding> found = services.GetService<StoreHealth>()?.Latest is { } store
+        List<Finding> found = services.GetService<StoreHealth>()?.LatestStatus is { } store
             ? [ClusterChecks.CheckStoreHealth(store)]
             : [];
         if (services.GetService<FormatGate>() is not { } gate)
             return found;
         try
         {
-            return [.. found, Finding.Ok("format", await gate.DescribeAsync(cancel).WaitAsync(timeout, clock, cancel))];
+            return
+            [
+                .. found,
+                Finding.Ok("format", await gate.DescribeStoreFormatAsync(cancel).WaitAsync(timeout, clock, cancel)),
+            ];
         }
         catch (Exception e) when (e is StoreUnavailableException or TimeoutException or OperationCanceledException)
         {
             return
             [
                 .. found,
-                ClusterChecks.UnknownFormat(
+                ClusterChecks.CreateUnknownFormatFinding(
                     e is StoreUnavailableException ? "is unreachable" : "did not respond in time"
                 ),
             ];

@@ -10,7 +10,7 @@ public static class HealthResponses
 
     public static FindingsResponse ToResponse(this HealthReport report) =>
         new(
-            report.Verdict,
+            report.OverallStatusText,
             Release.Version,
             report.Severity == Severity.Critical ? ToResponse(report.Problems[0]) : null,
             [.. report.Findings.Select(ToResponse)]
@@ -18,7 +18,7 @@ public static class HealthResponses
 
     public static FindingResponse ToResponse(this Finding finding) =>
         new(
-            finding.Check,
+            finding.CheckName,
             finding.Code,
             finding.Severity.ToString().ToLowerInvariant(),
             finding.Subject,
@@ -29,33 +29,33 @@ public static class HealthResponses
 
     /// <param name="hasDetails">False for an unauthenticated caller, such as a load balancer, which must not see
     /// names.</param>
-    public static HealthResponse ToReadiness(this HealthReport report, bool hasDetails)
+    public static HealthResponse ToReadinessResponse(this HealthReport report, bool hasDetails)
     {
         var checks = report
-            .Findings.GroupBy(finding => finding.Check)
-            .ToDictionary(same => same.Key, same => ToCheck([.. same], hasDetails));
+            .Findings.GroupBy(finding => finding.CheckName)
+            .ToDictionary(same => same.Key, same => ToHealthCheckItem([.. same], hasDetails));
         return new HealthResponse(checks.Values.Any(check => check.Status == "failed") ? "failed" : "ok", checks);
     }
 
-    private static HealthCheckItem ToCheck(List<Finding> findings, bool hasDetails)
+    private static HealthCheckItem ToHealthCheckItem(List<Finding> findings, bool hasDetails)
     {
         var worst = findings.MaxBy(finding => finding.Severity)!;
         var detail =
             !hasDetails ? ""
-            : worst is { Check: "work", IsProblem: true } ? SummarizeWork(findings)
+            : worst is { CheckName: "work", IsProblem: true } ? SummarizeBlockedWork(findings)
             : worst.Cause;
         var isCritical = worst.Severity == Severity.Critical;
-        return ReadinessChecks.Contains(worst.Check) || (worst.Code == "no-response" && isCritical)
+        return ReadinessChecks.Contains(worst.CheckName) || (worst.Code == "no-response" && isCritical)
             ? new HealthCheckItem(isCritical ? "failed" : "ok", detail, Critical: false)
             : new HealthCheckItem(worst.IsProblem ? "warning" : "ok", detail, isCritical);
     }
 
     // Names no jobs, because the caller may be label-restricted.
-    private static string SummarizeWork(List<Finding> work) =>
-        work.Where(one => one.Node is not null).Select(one => $"{one.Node} ({one.Code})").ToList() switch
+    private static string SummarizeBlockedWork(List<Finding> work) =>
+        work.Where(one => one.NodeName is not null).Select(one => $"{one.NodeName} ({one.Code})").ToList() switch
         {
             [] =>
-                $"Jobs are not running: {string.Join(", ", work.Where(one => one.Job is not null).Select(one => one.Code).Distinct())}",
+                $"Jobs are not running: {string.Join(", ", work.Where(one => one.JobName is not null).Select(one => one.Code).Distinct())}",
             var stalls => $"Stalled: {NameList.Summarize(stalls)}",
         };
 }

@@ -5,7 +5,7 @@ namespace Dcron.Application.Health;
 /// <summary>Pure functions that compute findings about jobs, alerts and notification channels.</summary>
 internal static class JobChecks
 {
-    private static readonly Finding[] Passed =
+    private static readonly Finding[] OkFindings =
     [
         Finding.Ok("work", "Due work is starting, and results are arriving"),
         Finding.Ok("targets", "every job has a matching node"),
@@ -18,33 +18,33 @@ internal static class JobChecks
         Func<JobId, bool> exists
     )
     {
-        var failing = JobsHealth.Evaluate(jobs, blockers).Failing.Select(job => job.Finding);
+        var failing = JobsHealth.Evaluate(jobs, blockers).FailingJobs.Select(job => job.Finding);
         // A missing upstream job does not block a job that is paused, or that runs after any one of several jobs.
         var lost =
             from job in jobs
-            let missing = MissingParentRules.Find(job.Definition, exists)
-            where !missing.IsEmpty && blockers.Find(job)?.Reason != MissReason.UpstreamMissing
-            select Advice(
+            let missing = MissingParentRules.FindMissingParents(job.Definition, exists)
+            where !missing.IsEmpty && blockers.FindBlockingProblem(job)?.Reason != MissReason.UpstreamMissing
+            select CreateAdviceFinding(
                 job,
                 "parents",
-                MissReason.UpstreamMissing.Code(),
+                MissReason.UpstreamMissing.ToCode(),
                 $"upstream job not found: {string.Join(", ", missing)}"
             ) with
             {
-                Remedy = MissReason.UpstreamMissing.Remedy(""),
+                Remedy = MissReason.UpstreamMissing.GetRemedy(""),
             };
         // Only advice: such a schedule may be intended, and must not keep the cluster degraded.
         var schedules =
             from job in jobs
             where job.Definition.Crontab is null
-            from warning in ScheduleWarnings(job).Take(1)
-            select Advice(job, "schedules", "schedule-suspect", warning);
+            from warning in GetScheduleWarnings(job).Take(1)
+            select CreateAdviceFinding(job, "schedules", "schedule-suspect", warning);
         return JobFindings.LimitPerCode(failing.Concat(lost).Concat(schedules));
     }
 
     /// <summary>Adds an OK finding for each job check that found no problem.</summary>
-    public static IEnumerable<Finding> WithPassed(List<Finding> found, int checks = int.MaxValue) =>
-        found.Concat(Passed.Take(checks).Where(passed => !found.Exists(one => one.Check == passed.Check)));
+    public static IEnumerable<Finding> WithOkFindings(List<Finding> found, int checks = int.MaxValue) =>
+        found.Concat(OkFindings.Take(checks).Where(passed => !found.Exists(one => one.CheckName == passed.CheckName)));
 
     public static IEnumerable<Finding> CheckAlerts(int firing) =>
         firing == 0
@@ -104,11 +104,11 @@ internal static class JobChecks
             Subject = $"channel/{channel.Name}",
         };
 
-    private static IEnumerable<string> ScheduleWarnings(JobView job) =>
+    private static IEnumerable<string> GetScheduleWarnings(JobView job) =>
         JobWarnings
             .ForSchedule(job.Definition.Schedule)
-            .Concat(OneOffs.Warnings(job.Definition.Schedule, job, job.UpdatedAt));
+            .Concat(OneOffs.GetPastTimeWarnings(job.Definition.Schedule, job, job.UpdatedAt));
 
-    private static Finding Advice(JobView job, string check, string code, string cause) =>
+    private static Finding CreateAdviceFinding(JobView job, string check, string code, string cause) =>
         new Finding(check, code, Severity.Advice, cause, "").ForJob(job.Definition.Name);
 }

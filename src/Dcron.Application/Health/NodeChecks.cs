@@ -25,7 +25,7 @@ internal static class NodeChecks
                     "Correct the file."
                 ),
             ];
-        if (crontabs.Settings.File is not null)
+        if (crontabs.Settings.StandaloneCrontabPath is not null)
             return [];
 
         var behavior = $"This node runs crontabs as {crontabs.Settings.Flavor.Title} does";
@@ -35,9 +35,9 @@ internal static class NodeChecks
             return [new("cron", "cron-flavor", Severity.Advice, $"{behavior}, but its system has {own.Title}", remedy)];
         }
 
-        if (crontabs.Misnamed is [] || hidesCause)
+        if (crontabs.MisnamedFiles is [] || hidesCause)
             return [Finding.Ok("cron", behavior)];
-        var skipped = $"{behavior}, and so skips {string.Join(", ", crontabs.Misnamed)}";
+        var skipped = $"{behavior}, and so skips {string.Join(", ", crontabs.MisnamedFiles)}";
         return
         [
             new(
@@ -57,7 +57,7 @@ internal static class NodeChecks
     {
         List<NodeView> nodes = [.. all];
         var members = CheckMembers(nodes)
-            ?? CheckDowned(nodes, list, now)
+            ?? CheckDownedNodes(nodes, list, now)
             ?? Finding.Ok("nodes", $"{nodes.Count} of {nodes.Count} reachable");
         return
         [
@@ -65,14 +65,14 @@ internal static class NodeChecks
             CheckClocks(nodes),
             CheckVersions(nodes),
             .. CheckReportedProblems(nodes),
-            .. GetAdvice(nodes),
+            .. GetConfigurationAdvice(nodes),
         ];
     }
 
     private static Finding? CheckMembers(List<NodeView> nodes)
     {
         if (nodes.FindAll(IsUnreachableOrDown) is { Count: > 0 } away)
-            return Warning(
+            return CreateWarningFinding(
                 "nodes",
                 "node-unreachable",
                 away,
@@ -84,7 +84,7 @@ internal static class NodeChecks
 
     // A failed node disappears from the members once it is downed, so only the membership table shows that it is
     // missing.
-    private static Finding? CheckDowned(List<NodeView> nodes, MemberList? list, DateTimeOffset now)
+    private static Finding? CheckDownedNodes(List<NodeView> nodes, MemberList? list, DateTimeOffset now)
     {
         var changes = (list?.Changes ?? []).SelectMany(
             change => change.Nodes,
@@ -119,7 +119,7 @@ internal static class NodeChecks
                 "; ",
                 wrong.Select(node => $"{node.Name} is off by {(long)node.ClockOffset!.Value.TotalMilliseconds}ms")
             );
-            return Warning(
+            return CreateWarningFinding(
                 "clocks",
                 "clock-skew",
                 wrong,
@@ -135,7 +135,7 @@ internal static class NodeChecks
         return
             nodes.FindAll(node => nodes.Count > 1 && IsExecutor(node) && node.ClockOffset is null)
                 is { Count: > 0 } unknown
-            ? Warning("clocks", "clock-unknown", unknown, names => $"not measured on {names}", remedy)
+            ? CreateWarningFinding("clocks", "clock-unknown", unknown, names => $"not measured on {names}", remedy)
             : Finding.Ok("clocks", "all executor clocks agree within half a second");
     }
 
@@ -148,7 +148,10 @@ internal static class NodeChecks
             .ToList();
         if (versions.Count <= 1)
             return Finding.Ok("versions", $"{versions.FirstOrDefault()?.Key ?? Release.Version} on all nodes");
-        var each = string.Join("; ", versions.Select(same => $"{same.Key} on {NameList.Summarize(NamesOf(same))}"));
+        var each = string.Join(
+            "; ",
+            versions.Select(same => $"{same.Key} on {NameList.Summarize(GetNodeNames(same))}")
+        );
         return new(
             "versions",
             "versions-differ",
@@ -170,11 +173,11 @@ internal static class NodeChecks
     private static IEnumerable<Finding> DescribeReportedProblem(string check, List<NodeView> affected)
     {
         // These problems concern each node's own files, so list every distinct one.
-        if (check is "crontabs" or NodeProblems.Security)
+        if (check is "crontabs" or NodeProblems.SecurityKey)
         {
             // A node with a security problem still runs work, so this is only advice.
-            var severity = check == NodeProblems.Security ? Severity.Advice : Severity.Warning;
-            return from same in NodeProblems.ByProblem(
+            var severity = check == NodeProblems.SecurityKey ? Severity.Advice : Severity.Warning;
+            return from same in NodeProblems.GroupNodesByProblem(
                     affected.Select(node => (node.Name, (string?)node.Problems[check]))
                 )
                 select new Finding(
@@ -186,10 +189,10 @@ internal static class NodeChecks
                 ).ForNodes([.. same]);
         }
 
-        if (check == NodeProblems.NameClash)
+        if (check == NodeProblems.NameClashKey)
         {
             return affected.Select(node =>
-                Warning(
+                CreateWarningFinding(
                     check,
                     "name-clash",
                     [node],
@@ -207,14 +210,14 @@ internal static class NodeChecks
         };
         var example = affected.Find(node => node.Problems[check].Length > 0);
         var remedy = example is null ? "Check their logs." : $"On {example.Name}: {example.Problems[check]}";
-        return [Warning(check, $"{check}-problem", affected, names => $"{summary} on {names}", remedy)];
+        return [CreateWarningFinding(check, $"{check}-problem", affected, names => $"{summary} on {names}", remedy)];
     }
 
-    private static IEnumerable<Finding> GetAdvice(List<NodeView> nodes)
+    private static IEnumerable<Finding> GetConfigurationAdvice(List<NodeView> nodes)
     {
         if (nodes.FindAll(node => node.InheritsAllVariables) is { Count: > 0 } open)
         {
-            yield return Warning(
+            yield return CreateWarningFinding(
                 "environment",
                 "environment-inherited",
                 open,
@@ -228,7 +231,7 @@ internal static class NodeChecks
 
         if (nodes.FindAll(node => node.CouldAdopt) is { Count: > 0 } exposed)
         {
-            yield return Warning(
+            yield return CreateWarningFinding(
                 "adoption",
                 "adoption-off",
                 exposed,
@@ -241,18 +244,18 @@ internal static class NodeChecks
         }
     }
 
-    private static Finding Warning(
+    private static Finding CreateWarningFinding(
         string check,
         string code,
         List<NodeView> nodes,
         Func<string, string> cause,
         string remedy
     ) =>
-        new Finding(check, code, Severity.Warning, cause(NameList.Summarize(NamesOf(nodes))), remedy).ForNodes(
-            NamesOf(nodes)
+        new Finding(check, code, Severity.Warning, cause(NameList.Summarize(GetNodeNames(nodes))), remedy).ForNodes(
+            GetNodeNames(nodes)
         );
 
     private static bool IsExecutor(NodeView node) => node.Roles.Contains(NodeRoles.Executor);
 
-    private static List<string> NamesOf(IEnumerable<NodeView> nodes) => [.. nodes.Select(node => node.Name)];
+    private static List<string> GetNodeNames(IEnumerable<NodeView> nodes) => [.. nodes.Select(node => node.Name)];
 }

@@ -1,15 +1,15 @@
 namespace Dcron.Application.Jobs;
 
 /// <summary>The result for one document of a bulk apply, or for one job that was pruned.</summary>
-/// <param name="Item">The 1-based position in the request, or null for a pruned job.</param>
+/// <param name="ItemNumber">The 1-based position in the request, or null for a pruned job.</param>
 /// <param name="Result">One of <see cref="ResultNames"/>.</param>
 /// <param name="Problems">Why the document was rejected. Empty if it was applied.</param>
 public sealed record AppliedJob(
-    int? Item,
+    int? ItemNumber,
     string Job,
     string Result,
     IReadOnlyList<Problem> Problems,
-    IReadOnlyList<string> Unreached
+    IReadOnlyList<string> UnconfirmedNodes
 )
 {
     /// <summary>Problems that may keep the job or its dependent jobs from running as defined.</summary>
@@ -20,17 +20,21 @@ public sealed record AppliedJob(
 
     public static readonly string[] ResultNames = ["created", "changed", "unchanged", "deleted", "refused"];
 
-    public static AppliedJob Applied(int? item, JobId job, JobChange change, IReadOnlyList<string>? unreached = null) =>
-        new(item, job.Value, ToResultName(change), [], unreached ?? []);
+    public static AppliedJob CreateApplied(
+        int? item,
+        JobId job,
+        JobChange change,
+        IReadOnlyList<string>? unreached = null
+    ) => new(item, job.Value, ToResultName(change), [], unreached ?? []);
 
-    public static AppliedJob Applied(
+    public static AppliedJob CreateApplied(
         int item,
         CalendarId calendar,
         JobChange change,
         IReadOnlyList<string> unreached
     ) => new(item, "", ToResultName(change), [], unreached) { Calendar = calendar.Value };
 
-    public static AppliedJob Refused(int? item, string job, params IReadOnlyList<Problem> problems) =>
+    public static AppliedJob CreateRejected(int? item, string job, params IReadOnlyList<Problem> problems) =>
         new(item, job, "refused", problems, []);
 
     private static string ToResultName(JobChange change) =>

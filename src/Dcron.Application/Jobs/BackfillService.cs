@@ -15,9 +15,9 @@ public sealed class BackfillService(GuardedClient client)
     )
     {
         var definition = (
-            await client.FindToChangeAsync(job, "job.backfill", cancel) ?? throw RefusalException.NotFound(job)
+            await client.FindToChangeAsync(job, "job.backfill", cancel) ?? throw RefusalException.JobNotFound(job)
         ).Definition;
-        if (WatchedJobs.WhyNoRerun(definition) is { } why)
+        if (WatchedJobs.WhyRerunRefused(definition) is { } why)
             throw RefusalException.FromReply(new JobReply.Refused(why));
         var schedule = definition.Schedule;
         if (schedule is AfterSchedule or ManualSchedule or ClusterStartSchedule)
@@ -31,16 +31,16 @@ public sealed class BackfillService(GuardedClient client)
 
         try
         {
-            var plan = await client.PlanBackfillAsync(job, from, to, cancel) ?? throw RefusalException.NotFound(job);
-            var due = plan.Missing[..Math.Min(plan.Missing.Length, Backfill.MaxDueTimes)];
+            var plan = await client.PlanBackfillAsync(job, from, to, cancel) ?? throw RefusalException.JobNotFound(job);
+            var due = plan.MissingDueTimes[..Math.Min(plan.MissingDueTimes.Length, Backfill.MaxDueTimes)];
             return (
                 plan,
                 new JobCommand.Backfill(
                     job,
-                    RunSuffix.Backfill(),
+                    RunSuffix.CreateForBackfill(),
                     plan.Revision,
                     from,
-                    due.Length < plan.Missing.Length ? due[^1] : to,
+                    due.Length < plan.MissingDueTimes.Length ? due[^1] : to,
                     due,
                     1
                 )
@@ -48,12 +48,12 @@ public sealed class BackfillService(GuardedClient client)
         }
         catch (TooManyDueTimesException e)
         {
-            throw RefusalException.Invalid(new Problem("from", e.Message));
+            throw RefusalException.ValidationFailed(new Problem("from", e.Message));
         }
     }
 
     /// <summary>Runs all missing due times of a period, or none.</summary>
-    public async Task<BackfillPlan> BeginAsync(
+    public async Task<BackfillPlan> PlanAndStartAsync(
         JobId job,
         DateTimeOffset from,
         DateTimeOffset to,
@@ -63,17 +63,21 @@ public sealed class BackfillService(GuardedClient client)
     )
     {
         var (plan, command) = await PlanAsync(job, from, to, cancel);
-        if (command.Due.Length < plan.Missing.Length)
+        if (command.DueTimes.Length < plan.MissingDueTimes.Length)
         {
             var limit =
                 $"more than the limit of {Backfill.MaxDueTimes} per backfill; use an earlier time to run the first {Backfill.MaxDueTimes}";
-            throw RefusalException.Invalid(
-                new Problem("to", $"leaves {plan.Missing.Length} due times to run, {limit}", Instants.Text(command.To))
+            throw RefusalException.ValidationFailed(
+                new Problem(
+                    "to",
+                    $"leaves {plan.MissingDueTimes.Length} due times to run, {limit}",
+                    Instants.Format(command.To)
+                )
             );
         }
 
         // A dry run with an empty plan is not an error: clients use it to check that nothing is missing.
-        if (!dryRun || !command.Due.IsEmpty)
+        if (!dryRun || !command.DueTimes.IsEmpty)
             await SendAsync(
                 dryRun ? client.DryRun() : client,
                 command with
@@ -89,10 +93,10 @@ public sealed class BackfillService(GuardedClient client)
     /// <summary>
     /// Starts a backfill from an earlier <see cref="PlanAsync"/>, unless some of its due times have run since.
     /// </summary>
-    public async Task ConfirmAsync(JobCommand.Backfill command, CancellationToken cancel)
+    public async Task StartPlannedAsync(JobCommand.Backfill command, CancellationToken cancel)
     {
         var (plan, _) = await PlanAsync(command.Job, command.From, command.To, cancel);
-        if (command.Due.Except(plan.Missing).Any())
+        if (command.DueTimes.Except(plan.MissingDueTimes).Any())
             throw new RefusalException(
                 ProblemKind.Refused,
                 "The backfill was not started because some of these due times are no longer missing. Preview it again."
@@ -107,10 +111,10 @@ public sealed class BackfillService(GuardedClient client)
         CancellationToken cancel
     )
     {
-        if (command.Due.IsEmpty)
+        if (command.DueTimes.IsEmpty)
         {
             var why =
-                $"{plan.Executed} already ran or are running, {plan.Pending} are pending, and {plan.Unknown} have an unknown outcome";
+                $"{plan.ExecutedCount} already ran or are running, {plan.PendingCount} are pending, and {plan.UnknownCount} have an unknown outcome";
             throw new RefusalException(
                 ProblemKind.Refused,
                 $"Job '{command.Job}' has no missing due times from {command.From:u} to {command.To:u}: {why}."

@@ -8,7 +8,7 @@ namespace Dcron.Application.Jobs;
 /// <summary>Job operations that need more than a single <see cref="GuardedClient"/> command.</summary>
 public sealed class JobService(GuardedClient client, CallerContext access)
 {
-    private const int MaxParallelResets = 100;
+    private const int MaxParallelClockResets = 100;
 
     /// <summary>A rerun inherits the overrides of the execution it replaces, unless it sets its own.</summary>
     public async Task<JobReply> RunAsync(JobCommand.Run run, CancellationToken cancel)
@@ -23,7 +23,7 @@ public sealed class JobService(GuardedClient client, CallerContext access)
         var replaced = await client.FindExecutionAsync(id, cancel);
         // A scheduled due time without a record had no overrides.
         var given = replaced?.Request.Overrides ?? (id.Suffix.Length == 0 ? RunOverrides.None : null);
-        var (values, refusal) = InputInheritance.ForRerun(job.Definition, given, run.Overrides);
+        var (values, refusal) = InputInheritance.ResolveRerunValues(job.Definition, given, run.Overrides);
         // The rerun of a rerun replaces the original execution.
         return refusal is null
             ? await client.SendAsync(run with { Overrides = values, InPlaceOf = replaced?.InPlaceOf ?? id }, cancel)
@@ -32,7 +32,7 @@ public sealed class JobService(GuardedClient client, CallerContext access)
 
     public ChangeRun RunAll(IReadOnlyList<JobId> jobs, string by)
     {
-        var suffix = RunSuffix.Manual();
+        var suffix = RunSuffix.CreateForManualRun();
         return ChangeRun.Start(
             jobs,
             job => job.Value,
@@ -45,9 +45,9 @@ public sealed class JobService(GuardedClient client, CallerContext access)
     {
         List<JobId> reset = [];
         var affected = jobs.Where(job =>
-            job.Problem?.Reason == MissReason.ClockSetBack || ClockResets.IsAhead(job.Cursor, access.Now)
+            job.Problem?.Reason == MissReason.ClockSetBack || ClockResets.IsAhead(job.ScheduleCursor, access.Now)
         );
-        foreach (var some in affected.Select(job => job.Definition.Name).Chunk(MaxParallelResets))
+        foreach (var some in affected.Select(job => job.Definition.Name).Chunk(MaxParallelClockResets))
         {
             var replies = await Task.WhenAll(
                 some.Select(job => client.SendAsync(new JobCommand.ResetClock(job), cancel))
@@ -60,8 +60,8 @@ public sealed class JobService(GuardedClient client, CallerContext access)
 
     public Task<JobReply> KillAsync(ExecutionId execution, OperatorNote note, CancellationToken cancel)
     {
-        var signed = access.Sign(note);
-        return client.SendAsync(JobCommand.Kill.FromRequest(execution, signed.By, signed.Reason), cancel);
+        var signed = access.WithCallerAsAuthor(note);
+        return client.SendAsync(JobCommand.Kill.FromRequest(execution, signed.Author, signed.Reason), cancel);
     }
 
     /// <summary>Restores a deleted job with its pause and its revisions. Idempotent.</summary>
@@ -69,7 +69,7 @@ public sealed class JobService(GuardedClient client, CallerContext access)
     /// job has its name.</returns>
     public async Task<JobReply> RestoreAsync(JobId job, CancellationToken cancel)
     {
-        if (await client.FindDeletedAsync(job, cancel) is not { } deleted)
+        if (await client.FindDeletedJobAsync(job, cancel) is not { } deleted)
         {
             var restored = await client.FindToChangeAsync(job, "job.restore", cancel);
             return restored is null
@@ -97,7 +97,7 @@ public sealed class JobService(GuardedClient client, CallerContext access)
 
     public ChangeRun RestoreAll(IReadOnlyList<JobId> jobs)
     {
-        var together = AsOneChange();
+        var together = WithSingleChangeRecord();
         return ChangeRun.Start(
             jobs,
             job => job.Value,
@@ -113,26 +113,32 @@ public sealed class JobService(GuardedClient client, CallerContext access)
 
     /// <summary>Creates or updates a crontab's jobs, keeping fields that the crontab does not set.</summary>
     public ChangeRun ImportAll(IReadOnlyList<CrontabJob> lines) =>
-        ChangeRun.Start(lines, line => line.Definition.Name.Value, AsOneChange().ImportAsync);
+        ChangeRun.Start(lines, line => line.Definition.Name.Value, WithSingleChangeRecord().ImportAsync);
 
     /// <summary>
     /// Returns the definition that importing the line would store. It adds the caller's labels, which a
     /// label-restricted caller needs to save a job.
     /// </summary>
-    public JobDefinition AsImported(CrontabJob line, JobDefinition? existing)
+    public JobDefinition BuildImportedDefinition(CrontabJob line, JobDefinition? existing)
     {
         var labels = line.Definition.Labels.SetItems(
             access.Caller!.Labels.Select(label => KeyValuePair.Create(label.Name, label.Value))
         );
-        return CrontabMerge.Apply(line with { Definition = line.Definition with { Labels = labels } }, existing);
+        return CrontabMerge.MergeImportedLine(
+            line with
+            {
+                Definition = line.Definition with { Labels = labels },
+            },
+            existing
+        );
     }
 
-    private JobService AsOneChange() => new(client.AsOneChange(), access);
+    private JobService WithSingleChangeRecord() => new(client.AsOneChange(), access);
 
     private async Task<JobReply> ImportAsync(CrontabJob line)
     {
         var existing = await client.FindJobAsync(line.Definition.Name, CancellationToken.None);
-        var job = AsImported(line, existing?.Definition);
+        var job = BuildImportedDefinition(line, existing?.Definition);
         // A retained field may conflict with the line. For example, an input without a default requires the schedule
         // @manually.
         if (

@@ -11,22 +11,22 @@ namespace Dcron.Application.Jobs;
 /// One bulk apply request. Documents are saved concurrently as they arrive. Each has its own result, so a rejected one
 /// does not block the others. During a failover, it waits a limited time for the next scheduler.
 /// </summary>
-/// <param name="paused">Whether to pause every job in the request.</param>
+/// <param name="startPaused">Whether to pause every job in the request.</param>
 /// <param name="owner">An optional label that is added to every job in the request. Existing jobs without it are not
 /// modified.</param>
 public sealed class JobsApply(
     Caller caller,
-    GuardedClient guarded,
+    GuardedClient guardedClient,
     TimeProvider clock,
     JobLabel? owner,
     bool dryRun,
-    bool paused = false
+    bool startPaused = false
 )
 {
     public const string OwnerLabel = "owner";
 
     /// <summary>The JSON property that marks a document as a calendar.</summary>
-    public const string CalendarMember = "calendar";
+    public const string CalendarPropertyName = "calendar";
 
     private const int MaxParallelDeletes = 64;
     private const int PageSize = 1000;
@@ -39,16 +39,16 @@ public sealed class JobsApply(
     private static readonly TimeSpan SchedulerWaitTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
-    private readonly GuardedClient client = dryRun ? guarded.DryRun() : guarded;
+    private readonly GuardedClient client = dryRun ? guardedClient.DryRun() : guardedClient;
 
     // In request order. Each is filled in when its reply arrives.
-    private readonly List<Slot> slots = [];
-    private readonly Dictionary<JobId, int> itemByJob = [];
+    private readonly List<Slot> resultSlots = [];
+    private readonly Dictionary<JobId, int> itemNumberByJob = [];
     private IReadOnlyList<AppliedJob> pruneResults = [];
     private IReadOnlyList<JobView> prunedJobs = [];
     private int problemCount;
 
-    public IEnumerable<AppliedJob> Results => slots.Select(s => s.Result!).Concat(pruneResults);
+    public IEnumerable<AppliedJob> Results => resultSlots.Select(s => s.Result!).Concat(pruneResults);
 
     /// <exception cref="RefusalException">The body could not be read completely. Earlier documents remain
     /// applied.</exception>
@@ -58,10 +58,10 @@ public sealed class JobsApply(
         try
         {
             await using var reader = documents.GetAsyncEnumerator(cancel);
-            while (await NextAsync(reader, runner))
+            while (await MoveNextOrFlushAsync(reader, runner))
             {
                 var document = reader.Current;
-                if (JsonText.FindMember(document, CalendarMember) is { } calendar)
+                if (JsonText.FindMember(document, CalendarPropertyName) is { } calendar)
                 {
                     // Save the calendar before continuing, because later jobs may refer to it.
                     runner.Flush();
@@ -69,23 +69,23 @@ public sealed class JobsApply(
                     continue;
                 }
 
-                if (PrepareJob(document, cancel) is { } put)
+                if (PrepareJobSave(document, cancel) is { } put)
                     await runner.AddAsync(put, JsonMarshal.GetRawUtf8Value(document).Length);
                 if (Volatile.Read(ref problemCount) >= MaxProblems)
-                    throw TooManyProblems();
+                    throw CreateTooManyProblemsError();
             }
         }
-        catch (RefusalException unreadable) when (!unreadable.IsDenial)
+        catch (RefusalException unreadable) when (!unreadable.IsAccessDenied)
         {
             await runner.FinishAsync();
             throw new RefusalException(unreadable.Kind, $"{unreadable.Message} {DescribePartialResult()}")
             {
-                Fields = unreadable.Fields,
+                FieldErrors = unreadable.FieldErrors,
             };
         }
 
         await runner.FinishAsync();
-        if (slots.Count == 0)
+        if (resultSlots.Count == 0)
             throw new RefusalException(
                 ProblemKind.InvalidJson,
                 "The request body contains no job documents. Nothing was changed."
@@ -98,7 +98,7 @@ public sealed class JobsApply(
     /// </summary>
     public async Task PruneAsync(CancellationToken cancel)
     {
-        if (slots.Exists(s => s.Result!.Problems.Count > 0))
+        if (resultSlots.Exists(s => s.Result!.Problems.Count > 0))
             return;
         var old = await Paging
             .ReadJobPagesAsync(after =>
@@ -108,7 +108,7 @@ public sealed class JobsApply(
             .Where(j =>
                 j.Definition.Crontab is null
                 && owner!.Value.IsSetOn(j.Definition)
-                && !itemByJob.ContainsKey(j.Definition.Name)
+                && !itemNumberByJob.ContainsKey(j.Definition.Name)
             )
             .ToListAsync(cancel);
 
@@ -127,17 +127,17 @@ public sealed class JobsApply(
     public async Task AddWarningsAsync(JobWarner warner, CancellationToken cancel)
     {
         var pruned = prunedJobs.Select(j => j.Definition.Name).ToHashSet();
-        var warn = await warner.CreateTargetCheckAsync(cancel, job => pruned.Contains(job) ? false
+        var warn = await warner.CreateTargetWarningCheckAsync(cancel, job => pruned.Contains(job) ? false
             : WasSaved(job) ? true
             : null);
-        foreach (var slot in slots)
+        foreach (var slot in resultSlots)
             if (slot is { Result: { Problems.Count: 0 } put, WarningInputs: var (target, schedule, ofWork) })
                 slot.Result = put with
                 {
                     Warnings =
                     [
                         .. warn(target, schedule),
-                        .. warner.WarnIfPassed(JobId.Of(put.Job), schedule),
+                        .. warner.GetPastOneOffWarnings(JobId.Parse(put.Job), schedule),
                         .. ofWork,
                     ],
                 };
@@ -159,28 +159,28 @@ public sealed class JobsApply(
     }
 
     private bool WasSaved(JobId job) =>
-        itemByJob.TryGetValue(job, out var item) && slots[item - 1].Result!.Problems.Count == 0;
+        itemNumberByJob.TryGetValue(job, out var item) && resultSlots[item - 1].Result!.Problems.Count == 0;
 
-    private RefusalException TooManyProblems()
+    private RefusalException CreateTooManyProblemsError()
     {
-        var first = slots.Select(s => s.Result).First(r => r?.Problems.Count > 0)!;
+        var first = resultSlots.Select(s => s.Result).First(r => r?.Problems.Count > 0)!;
         var message =
             $"Stopped reading the documents after finding at least {MaxProblems} problems. "
-            + $"The first is in item {first.Item}: {first.Problems[0]}.";
-        return new RefusalException(ProblemKind.InvalidDocument, message) { Fields = first.Problems };
+            + $"The first is in item {first.ItemNumber}: {first.Problems[0]}.";
+        return new RefusalException(ProblemKind.InvalidDocument, message) { FieldErrors = first.Problems };
     }
 
     private string DescribePartialResult()
     {
         if (dryRun)
             return "";
-        var refused = slots.Count(s => s.Result!.Problems.Count > 0);
-        return $"Of the preceding documents, {slots.Count - refused} were applied and {refused} were rejected. "
+        var refused = resultSlots.Count(s => s.Result!.Problems.Count > 0);
+        return $"Of the preceding documents, {resultSlots.Count - refused} were applied and {refused} were rejected. "
             + "Fix the error and apply all documents again; applying is idempotent.";
     }
 
     // Flush while waiting for input, so that received documents do not wait for a slow client.
-    private static ValueTask<bool> NextAsync(IAsyncEnumerator<JsonElement> reader, BulkRunner runner)
+    private static ValueTask<bool> MoveNextOrFlushAsync(IAsyncEnumerator<JsonElement> reader, BulkRunner runner)
     {
         var next = reader.MoveNextAsync();
         if (!next.IsCompleted)
@@ -189,11 +189,11 @@ public sealed class JobsApply(
     }
 
     // Returns the action that saves the job, or null if the document is rejected.
-    private Func<Task>? PrepareJob(JsonElement document, CancellationToken cancel)
+    private Func<Task>? PrepareJobSave(JsonElement document, CancellationToken cancel)
     {
-        var item = slots.Count + 1;
+        var item = resultSlots.Count + 1;
         var slot = new Slot();
-        slots.Add(slot);
+        resultSlots.Add(slot);
         slot.Result = ReadJobDocument(document, item, out var definition, out var pause);
         if (definition is not null)
             slot.WarningInputs = (
@@ -210,25 +210,29 @@ public sealed class JobsApply(
                 slot.Result = await PutAsync(
                     item,
                     definition!,
-                    pause ?? (paused ? new Pause(default, "imported as paused") : null),
+                    pause ?? (startPaused ? new Pause(default, "imported as paused") : null),
                     cancel
                 );
             }
             catch (RefusalException denied) when (!denied.IsUnauthenticated)
             {
-                slot.Result = Reject(item, definition!.Name.Value, new Problem("", denied.Message.TrimEnd('.')));
+                slot.Result = RecordRejection(
+                    item,
+                    definition!.Name.Value,
+                    new Problem("", denied.Message.TrimEnd('.'))
+                );
             }
         }
     }
 
     private async Task ApplyCalendarAsync(JsonElement document, CancellationToken cancel)
     {
-        var item = slots.Count + 1;
+        var item = resultSlots.Count + 1;
         var slot = new Slot();
-        slots.Add(slot);
+        resultSlots.Add(slot);
         slot.Result = CalendarDocument.TryRead(document, null, out var calendar, out var problems)
             ? await PutAsync(item, calendar, cancel)
-            : Reject(item, "", [.. problems]);
+            : RecordRejection(item, "", [.. problems]);
     }
 
     private async Task<AppliedJob> PutAsync(int item, CalendarDefinition calendar, CancellationToken cancel)
@@ -239,11 +243,11 @@ public sealed class JobsApply(
             return calendar.Equals(
                 await RetryWhileUnavailableAsync(() => client.FindCalendarAsync(calendar.Name, cancel), cancel)
             )
-                ? AppliedJob.Applied(item, calendar.Name, JobChange.None, [])
-                : Reject(
+                ? AppliedJob.CreateApplied(item, calendar.Name, JobChange.None, [])
+                : RecordRejection(
                     item,
                     "",
-                    new Problem(CalendarMember, caller.DescribeMissingRight(Right.EditAll).TrimEnd('.'))
+                    new Problem(CalendarPropertyName, caller.DescribeMissingRight(Right.EditAll).TrimEnd('.'))
                 );
         }
 
@@ -252,13 +256,17 @@ public sealed class JobsApply(
             cancel
         ) switch
         {
-            CalendarReply.Accepted accepted => AppliedJob.Applied(
+            CalendarReply.Accepted accepted => AppliedJob.CreateApplied(
                 item,
                 calendar.Name,
                 accepted.Change,
                 accepted.Unreached
             ),
-            CalendarReply.Refused refused => Reject(item, "", new Problem(CalendarMember, refused.Reason)),
+            CalendarReply.Refused refused => RecordRejection(
+                item,
+                "",
+                new Problem(CalendarPropertyName, refused.Reason)
+            ),
             var other => throw new InvalidOperationException(
                 $"Unexpected reply {other.GetType().Name} to this command."
             ),
@@ -270,31 +278,31 @@ public sealed class JobsApply(
         definition = null;
         pause = null;
         if (document.ValueKind != JsonValueKind.Object)
-            return Reject(
+            return RecordRejection(
                 item,
                 "",
                 new Problem("", $"is {JsonText.DescribeKind(document)}, but a job document must be an object")
             );
         var shown = JsonText.FindMember(document, "name") is { ValueKind: JsonValueKind.String } name
-            ? Excerpt.Shorten(JsonText.DecodeString(name) ?? "")
+            ? Excerpt.TruncateForErrorMessage(JsonText.DecodeString(name) ?? "")
             : "";
         if (!JobDocument.TryReadExported(document, out definition, out pause, out var problems))
-            return Reject(item, shown, [.. problems]);
-        if (!itemByJob.TryAdd(definition.Name, item))
-            return Reject(
+            return RecordRejection(item, shown, [.. problems]);
+        if (!itemNumberByJob.TryAdd(definition.Name, item))
+            return RecordRejection(
                 item,
                 shown,
-                new Problem("name", $"duplicates the name of item {itemByJob[definition.Name]}")
+                new Problem("name", $"duplicates the name of item {itemNumberByJob[definition.Name]}")
             );
         if (owner is not { } label)
             return null;
         if (definition.Labels.TryGetValue(label.Name, out var other) && other != label.Value)
-            return Reject(
+            return RecordRejection(
                 item,
                 shown,
                 new Problem(
                     $"labels.{label.Name}",
-                    $"is '{Excerpt.Shorten(other)}', but the request specifies owner '{label.Value}'"
+                    $"is '{Excerpt.TruncateForErrorMessage(other)}', but the request specifies owner '{label.Value}'"
                 )
             );
         definition = definition with { Labels = definition.Labels.SetItem(label.Name, label.Value) };
@@ -321,7 +329,7 @@ public sealed class JobsApply(
                 var whose = present.Definition.Labels.TryGetValue(mine.Name, out var theirs)
                     ? $"owner '{theirs}'"
                     : "no owner";
-                return Reject(
+                return RecordRejection(
                     item,
                     definition.Name.Value,
                     new Problem(
@@ -341,8 +349,8 @@ public sealed class JobsApply(
         if (reply is JobReply.Changed && attempt < MaxAttempts)
             return await PutAsync(item, definition, pause, cancel, attempt + 1);
         return reply is JobReply.Accepted accepted
-            ? AppliedJob.Applied(item, definition.Name, accepted.Change, accepted.Unreached)
-            : Reject(item, definition.Name.Value, new Problem("", JobReplies.GetError(reply)!.TrimEnd('.')));
+            ? AppliedJob.CreateApplied(item, definition.Name, accepted.Change, accepted.Unreached)
+            : RecordRejection(item, definition.Name.Value, new Problem("", JobReplies.GetError(reply)!.TrimEnd('.')));
     }
 
     private async Task<AppliedJob> DeleteAsync(JobView job, CancellationToken cancel)
@@ -354,9 +362,9 @@ public sealed class JobsApply(
         );
         return reply switch
         {
-            JobReply.Accepted accepted => AppliedJob.Applied(null, name, JobChange.Deleted, accepted.Unreached),
-            JobReply.NotFound => AppliedJob.Applied(null, name, JobChange.Deleted),
-            _ => Reject(null, name.Value, new Problem("", JobReplies.GetError(reply)!.TrimEnd('.'))),
+            JobReply.Accepted accepted => AppliedJob.CreateApplied(null, name, JobChange.Deleted, accepted.Unreached),
+            JobReply.NotFound => AppliedJob.CreateApplied(null, name, JobChange.Deleted),
+            _ => RecordRejection(null, name.Value, new Problem("", JobReplies.GetError(reply)!.TrimEnd('.'))),
         };
     }
 
@@ -375,10 +383,10 @@ public sealed class JobsApply(
         }
     }
 
-    private AppliedJob Reject(int? item, string job, params IReadOnlyList<Problem> problems)
+    private AppliedJob RecordRejection(int? item, string job, params IReadOnlyList<Problem> problems)
     {
         Interlocked.Add(ref problemCount, problems.Count);
-        return AppliedJob.Refused(item, job, problems);
+        return AppliedJob.CreateRejected(item, job, problems);
     }
 
     private sealed class Slot

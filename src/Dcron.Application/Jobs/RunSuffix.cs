@@ -8,9 +8,9 @@ namespace Dcron.Application.Jobs;
 /// </summary>
 public static class RunSuffix
 {
-    public static string Manual() => "m" + RandomNumberGenerator.GetHexString(8, lowercase: true);
+    public static string CreateForManualRun() => "m" + RandomNumberGenerator.GetHexString(8, lowercase: true);
 
-    public static string Backfill() => "b" + RandomNumberGenerator.GetHexString(8, lowercase: true);
+    public static string CreateForBackfill() => "b" + RandomNumberGenerator.GetHexString(8, lowercase: true);
 
     /// <summary>
     /// Hashed, because an idempotency key is arbitrary text, but an execution id allows only letters and digits.

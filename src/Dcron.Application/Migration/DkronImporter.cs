@@ -9,10 +9,10 @@ namespace Dcron.Application.Migration;
 /// <summary>Imports Dkron jobs from a running server or from a backup.</summary>
 public sealed class DkronImporter(DkronJobs jobs, CallerContext access)
 {
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan FetchTimeout = TimeSpan.FromSeconds(30);
 
     /// <param name="Notes">How the job would behave differently in Dcron.</param>
-    public sealed record JobPreview(DkronJob Job, string? Refusal, ImmutableArray<string> Notes);
+    public sealed record JobPreview(DkronJob Job, string? RejectionReason, ImmutableArray<string> Notes);
 
     /// <summary>Dry-runs the import of all of a server's jobs, parents first.</summary>
     /// <exception cref="RefusalException">The caller may not make this node fetch a URL, or there is no Dkron server at
@@ -23,15 +23,20 @@ public sealed class DkronImporter(DkronJobs jobs, CallerContext access)
             ?? throw new DkronRefusal("Enter a valid server URL, such as http://old:8080");
         var change = new Change("dkron.read", $"dkron/{server.JobsUrl.Authority}", server.JobsUrl.AbsoluteUri);
         // The node itself sends the request, and no executor's allow-list applies to it.
-        if (access.Demand(Right.Edit, change) is { IsLimitedToLabels: true } caller)
+        if (access.RequirePermission(Right.Edit, change) is { IsLimitedToLabels: true } caller)
             throw access.RecordDenial(
                 change,
                 $"'{caller.Name}' has the role {caller.RoleDescription} and cannot make this node fetch a URL. Use 'dcron migrate dkron'."
             );
         var previews = new List<JobPreview>();
         foreach (
-            var job in DkronOrder.ParentsFirst(
-                await access.ChangeAsync(Right.EditAll, change, () => ReadAsync(server, cancel), cancel)
+            var job in DkronOrder.SortParentsFirst(
+                await access.RunAuthorizedChangeAsync(
+                    Right.EditAll,
+                    change,
+                    () => FetchJobsAsync(server, cancel),
+                    cancel
+                )
             )
         )
             previews.Add(await PreviewJobAsync(job, cancel));
@@ -40,9 +45,9 @@ public sealed class DkronImporter(DkronJobs jobs, CallerContext access)
 
     /// <summary>Imports sequentially, because a job is rejected until its parent exists.</summary>
     /// <param name="disabled">Imports the jobs paused, so that Dkron and Dcron do not both run them.</param>
-    public ChangeRun CopyAll(IReadOnlyList<DkronJob> found, bool disabled)
+    public ChangeRun ImportAll(IReadOnlyList<DkronJob> found, bool disabled)
     {
-        var together = jobs.AsOneChange();
+        var together = jobs.WithSingleChangeRecord();
         return ChangeRun.Start(
             found,
             job => job.Name,
@@ -71,7 +76,7 @@ public sealed class DkronImporter(DkronJobs jobs, CallerContext access)
     {
         var names = backup.Select(job => job.Name).ToHashSet(StringComparer.Ordinal);
         // Watched jobs are rejected individually when saved, and must not block the rest.
-        foreach (var job in backup.Where(job => job.Metadata?.ContainsKey(DkronView.CrontabKey) != true))
+        foreach (var job in backup.Where(job => job.Metadata?.ContainsKey(DkronView.CrontabMetadataKey) != true))
         {
             await jobs.TranslateAsync(job, cancel);
             if (
@@ -82,10 +87,10 @@ public sealed class DkronImporter(DkronJobs jobs, CallerContext access)
                 throw new DkronRefusal($"the parent '{job.ParentJob}' of job '{job.Name}' does not exist");
         }
 
-        var ordered = DkronOrder.ParentsFirst(backup).ToList();
-        var run = CopyAll(ordered, disabled: false);
+        var ordered = DkronOrder.SortParentsFirst(backup).ToList();
+        var run = ImportAll(ordered, disabled: false);
         await run.WaitForCompletionAsync(cancel);
-        return [.. ordered.Select((job, i) => (job.Name, run.IsDone(i)))];
+        return [.. ordered.Select((job, i) => (job.Name, run.HasStepSucceeded(i)))];
     }
 
     private async Task<JobPreview> PreviewJobAsync(DkronJob job, CancellationToken cancel)
@@ -100,11 +105,11 @@ public sealed class DkronImporter(DkronJobs jobs, CallerContext access)
         }
     }
 
-    private static async Task<List<DkronJob>> ReadAsync(DkronServer server, CancellationToken cancel)
+    private static async Task<List<DkronJob>> FetchJobsAsync(DkronServer server, CancellationToken cancel)
     {
         try
         {
-            return [.. (await server.ReadJobsAsync(Timeout, cancel)).Select(DkronJobReader.Read)];
+            return [.. (await server.ReadJobsAsync(FetchTimeout, cancel)).Select(DkronJobReader.Read)];
         }
         catch (Exception e) when (e is HttpRequestException or GoJsonException)
         {

@@ -21,11 +21,11 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
         await FindViewAsync(name, cancel) is { } view ? ToDkronJob(view) : null;
 
     public async Task<IReadOnlyList<JobView>> ListViewsAsync(CancellationToken cancel) =>
-        (await projection.FreshAsync(cancel)).Jobs;
+        (await projection.GetWithLocalChangesAsync(cancel)).Jobs;
 
     /// <summary>Includes executions of deleted jobs.</summary>
-    public async Task<IEnumerable<ExecutionView>> ListOpenAsync(CancellationToken cancel) =>
-        (await projection.FreshAsync(cancel)).Open;
+    public async Task<IEnumerable<ExecutionView>> ListUnfinishedExecutionsAsync(CancellationToken cancel) =>
+        (await projection.GetWithLocalChangesAsync(cancel)).OpenExecutions;
 
     /// <summary>Creates or replaces a job.</summary>
     /// <param name="dryRun">Only previews the result. The parent need not exist yet.</param>
@@ -53,7 +53,7 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
                 DkronView.FromDefinition(translation.Definition),
                 [.. translation.Notes, .. DkronDifferences.Describe(sent, translation.Definition)]
             );
-        if (stored is not null && DkronSchedule.ParentOf(stored.Definition.Schedule) != sent.ParentJob)
+        if (stored is not null && DkronSchedule.GetParentJobName(stored.Definition.Schedule) != sent.ParentJob)
             await RemoveFromParentAsync(stored, cancel);
         var view = await client.FindJobAsync(name, cancel)
             ?? throw new DkronRefusal($"job '{name}' was saved, and has been deleted since", 500);
@@ -79,12 +79,12 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
     {
         var now = clock.GetUtcNow();
         if (DkronAfter.FromJob(sent) is not { } after || !after.ShouldRunNow(saved, now) || !IsSavedLate(after))
-            return OneOffs.Warnings(saved.Definition.Schedule, saved, now);
+            return OneOffs.GetPastTimeWarnings(saved.Definition.Schedule, saved, now);
 
         // Repeated and concurrent requests get the same suffix, so they start only one run.
         var run = new JobCommand.Run(
             saved.Definition.Name,
-            RunSuffix.FromIdempotencyKey(DkronAfter.Prefix + Instants.Text(after.At))
+            RunSuffix.FromIdempotencyKey(DkronAfter.Prefix + Instants.Format(after.DueAt))
         )
         {
             By = "Dkron API",
@@ -98,13 +98,13 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
         bool IsSavedLate(DkronAfter schedule) =>
             before is null
             || ToDkronJob(before).Schedule != sent.Schedule
-            || (saved.Revision == 1 && saved.CreatedAt >= schedule.At);
+            || (saved.Revision == 1 && saved.CreatedAt >= schedule.DueAt);
     }
 
     /// <summary>Returns null if the job does not exist or has dependent jobs.</summary>
     public async Task<DkronJob?> DeleteAsync(string name, CancellationToken cancel)
     {
-        if (await FindToChangeAsync(name, "job.delete", cancel) is not { } view)
+        if (await FindForUpdateAsync(name, "job.delete", cancel) is not { } view)
             return null;
         if (!view.Dependents.IsEmpty)
             return null;
@@ -136,7 +136,7 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
     /// </summary>
     public async Task<DkronJob?> DeleteExecutionsAsync(string name, CancellationToken cancel)
     {
-        if (await FindToChangeAsync(name, "job.delete-history", cancel) is not { } view)
+        if (await FindForUpdateAsync(name, "job.delete-history", cancel) is not { } view)
             return null;
         if (!await client.DeleteHistoryAsync(view.Definition.Name, cancel))
             return null;
@@ -149,16 +149,16 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
     }
 
     /// <summary>Returns null if the job does not exist.</summary>
-    public async Task<DkronJob?> ToggleAsync(string name, CancellationToken cancel)
+    public async Task<DkronJob?> ToggleEnabledAsync(string name, CancellationToken cancel)
     {
-        if (await FindToChangeAsync(name, "job.pause", cancel) is not { } view)
+        if (await FindForUpdateAsync(name, "job.pause", cancel) is not { } view)
             return null;
         var job = view.Definition.Name;
-        return await SchedulerUnavailableException.SendOnceAsync(
+        return await SchedulerUnavailableException.SendNonIdempotentAsync(
             async () =>
             {
                 await SendAsync(
-                    view.Pause is { Rule: null } ? Enable(job) : new JobCommand.Pause(job, DisabledReason),
+                    view.Pause is { Rule: null } ? CreateResumeCommand(job) : new JobCommand.Pause(job, DisabledReason),
                     cancel
                 );
                 return await FindAsync(name, cancel);
@@ -168,22 +168,22 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
     }
 
     // Dkron never runs missed due times when a job is enabled, regardless of the misfire policy.
-    private static JobCommand.Resume Enable(JobId job) => new(job) { SkipsMissed = true };
+    private static JobCommand.Resume CreateResumeCommand(JobId job) => new(job) { SkipsMissed = true };
 
     /// <summary>Starts a manual run. Returns null if the job does not exist.</summary>
     /// <param name="maxWait">How long to wait for the run to finish.</param>
     /// <exception cref="DkronRefusal">The job cannot run now.</exception>
     public async Task<DkronJob?> RunAsync(string name, TimeSpan maxWait, CancellationToken cancel)
     {
-        if (await FindToChangeAsync(name, "job.run", cancel) is not { } view)
+        if (await FindForUpdateAsync(name, "job.run", cancel) is not { } view)
             return null;
         // Dkron ignores the overlap policy for manual runs.
-        var command = new JobCommand.Run(view.Definition.Name, RunSuffix.Manual())
+        var command = new JobCommand.Run(view.Definition.Name, RunSuffix.CreateForManualRun())
         {
             By = "Dkron API",
             Force = view.Definition.Overlap != OverlapPolicy.Allow,
         };
-        var reply = await SchedulerUnavailableException.SendOnceAsync(
+        var reply = await SchedulerUnavailableException.SendNonIdempotentAsync(
             () => client.SendAsync(command, cancel),
             $"Job '{command.Job}' may or may not have started, so retrying could run it twice. Check /v1/jobs/{command.Job}/executions first."
         );
@@ -220,13 +220,15 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
     public DkronJob ToDkronJob(JobView view) => DkronView.FromJob(view, clock.GetUtcNow());
 
     public async Task<JobView?> FindViewAsync(string name, CancellationToken cancel) =>
-        JobId.TryOf(name, out var job) ? await client.FindJobAsync(job, cancel) : null;
+        JobId.TryParse(name, out var job) ? await client.FindJobAsync(job, cancel) : null;
 
     public async Task<DkronTranslation> TranslateAsync(DkronJob sent, CancellationToken cancel)
     {
         var stored = await FindViewAsync(sent.Name, cancel);
         if (
-            (stored?.Definition.Crontab?.ToString() ?? sent.Metadata?.GetValueOrDefault(DkronView.CrontabKey)) is
+            (
+                stored?.Definition.Crontab?.ToString() ?? sent.Metadata?.GetValueOrDefault(DkronView.CrontabMetadataKey)
+            ) is
             { } source
         )
             throw new DkronRefusal($"Job validation failed: it is defined by {source}; edit that line instead.");
@@ -239,17 +241,17 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
         );
     }
 
-    internal DkronJobs AsOneChange() => WithClient(client.AsOneChange());
+    internal DkronJobs WithSingleChangeRecord() => WithClient(client.AsOneChange());
 
     private DkronJobs WithClient(GuardedClient other) => new(other, projection, clock);
 
-    private async Task<JobView?> FindToChangeAsync(string name, string action, CancellationToken cancel) =>
-        JobId.TryOf(name, out var job) ? await client.FindToChangeAsync(job, action, cancel) : null;
+    private async Task<JobView?> FindForUpdateAsync(string name, string action, CancellationToken cancel) =>
+        JobId.TryParse(name, out var job) ? await client.FindToChangeAsync(job, action, cancel) : null;
 
     // Otherwise the parent's stored dependent_jobs would still list this job.
     private async Task RemoveFromParentAsync(JobView child, CancellationToken cancel)
     {
-        if (!JobId.TryOf(DkronSchedule.ParentOf(child.Definition.Schedule), out var parent))
+        if (!JobId.TryParse(DkronSchedule.GetParentJobName(child.Definition.Schedule), out var parent))
             return;
         var name = child.Definition.Name.Value;
         await UpdateAsync(
@@ -315,7 +317,7 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
             var unreached = await SendAsync(new JobCommand.Put(job), cancel);
             try
             {
-                return [.. unreached.Union(await SendAsync(Enable(job.Name), cancel))];
+                return [.. unreached.Union(await SendAsync(CreateResumeCommand(job.Name), cancel))];
             }
             catch (RefusalException)
             {

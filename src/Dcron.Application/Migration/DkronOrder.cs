@@ -6,7 +6,7 @@ public static class DkronOrder
 {
     // Jobs in a dependency cycle come last, in their original order. The first one then fails, because its parent does
     // not exist.
-    public static IEnumerable<DkronJob> ParentsFirst(List<DkronJob> jobs)
+    public static IEnumerable<DkronJob> SortParentsFirst(List<DkronJob> jobs)
     {
         var left = new LinkedList<DkronJob>(jobs);
         var waiting = jobs.Select(job => job.Name).ToHashSet(StringComparer.Ordinal);

@@ -3,20 +3,24 @@ using Dcron.Core.Trust;
 namespace Dcron.Application.Nodes;
 
 /// <summary>The nodes of a cluster and their certificates, as the API and UI show them.</summary>
-/// <param name="Authority">Null if the cluster has no CA of its own.</param>
-/// <param name="Rotation">Null if no rotation is in progress.</param>
-public sealed record CertificateList(string? Authority, string? Rotation, ImmutableArray<CertificateView> Nodes)
+/// <param name="CaFingerprint">Null if the cluster has no CA of its own.</param>
+/// <param name="CaRotationStatus">Null if no rotation is in progress.</param>
+public sealed record CertificateList(
+    string? CaFingerprint,
+    string? CaRotationStatus,
+    ImmutableArray<CertificateView> Nodes
+)
 {
     public static CertificateList FromTrustState(TrustState trust, DateTimeOffset now) =>
         new(
-            trust.Cluster.HasAuthority()
+            trust.Cluster.HasBuiltInAuthority()
                 ? Fingerprints.Compute(Pem.ReadCertificates(trust.Cluster.Authority)[0])
                 : null,
             DescribeRotation(trust),
             [
                 .. trust
                     .Cluster.Nodes.OrderBy(node => node.Name, StringComparer.Ordinal)
-                    .Select(node => ToView(node, trust.CertificateOf(node), now)),
+                    .Select(node => ToView(node, trust.FindReportedCertificate(node), now)),
             ]
         );
 

@@ -15,7 +15,7 @@ namespace Dcron.Application.Nodes;
 /// <param name="trustClient">Null if the cluster is unauthenticated.</param>
 public sealed class NodeAdmission(
     CallerContext access,
-    [FromKeyedServices(Unguarded.Key)] IDcronClient client,
+    [FromKeyedServices(Unguarded.ServiceKey)] IDcronClient client,
     TimeProvider clock,
     ITrustClient? trustClient = null,
     ApplicationOptions? options = null
@@ -35,10 +35,10 @@ public sealed class NodeAdmission(
 
     public async Task<CertificateList> ListAsync(CancellationToken cancel)
     {
-        access.Demand(Right.See);
+        access.RequirePermission(Right.See);
         return IsEnabled
             ? CertificateList.FromTrustState(
-                (await TrustClient.AskAsync(new TrustCommand.Show(), cancel)).Book,
+                (await TrustClient.SendCommandAsync(new TrustCommand.Show(), cancel)).Book,
                 clock.GetUtcNow()
             )
             : new(null, null, []);
@@ -59,12 +59,12 @@ public sealed class NodeAdmission(
         if (validFor < TimeSpan.FromSeconds(1) || validFor > TrustRules.MaxInvitationLifetime)
             problems.Add(new Problem("for", "must be a duration from 1s to 30d", "1h"));
         RefusalException.ThrowIfAny(problems);
-        var token = Token.New(Token.Join, fingerprint: null);
-        var invite = new TrustCommand.Invite(token.Id, token.Hash, [.. roles.Distinct()], validFor);
-        var book = (await ChangeAsync("node.invite", $"invitation/{token.Id}", invite, cancel)).Book;
+        var token = Token.New(Token.JoinKind, fingerprint: null);
+        var invite = new TrustCommand.Invite(token.Id, token.SecretHash, [.. roles.Distinct()], validFor);
+        var book = (await SendAuditedCommandAsync("node.invite", $"invitation/{token.Id}", invite, cancel)).Book;
         var up = await ListUpNodesAsync(cancel);
-        var signer = book.Cluster.Signers()
-            .OrderByDescending(node => (node.Name == TrustClient.Node, up.Contains(node.Name)))
+        var signer = book.Cluster.GetCertificateSigningNodes()
+            .OrderByDescending(node => (node.Name == TrustClient.NodeName, up.Contains(node.Name)))
             .FirstOrDefault()
             ?? throw new RefusalException(
                 ProblemKind.ClusterRefused,
@@ -74,7 +74,7 @@ public sealed class NodeAdmission(
         var text = (
             token with
             {
-                Fingerprint = CertificateList.FromTrustState(book, clock.GetUtcNow()).Authority,
+                Fingerprint = CertificateList.FromTrustState(book, clock.GetUtcNow()).CaFingerprint,
             }
         ).Text;
         ImmutableArray<string> notes =
@@ -92,21 +92,26 @@ public sealed class NodeAdmission(
     /// </summary>
     public async Task<NodeRevocation> RevokeAsync(string name, CancellationToken cancel)
     {
-        access.Demand(Right.Administer);
-        if (name == TrustClient.Node)
+        access.RequirePermission(Right.Administer);
+        if (name == TrustClient.NodeName)
             throw new RefusalException(
                 ProblemKind.ClusterRefused,
                 $"{name} cannot revoke itself. Send the request to another node."
             );
-        var known = (await TrustClient.AskAsync(new TrustCommand.Show(), cancel)).Book.Cluster;
+        var known = (await TrustClient.SendCommandAsync(new TrustCommand.Show(), cancel)).Book.Cluster;
         var node = known.Nodes.LastOrDefault(n => n.Name == name)
             ?? throw new RefusalException(
                 ProblemKind.NodeNotFound,
-                $"No certificate was found for node '{Excerpt.Shorten(name)}'. Run 'dcron node certificates' to list them."
+                $"No certificate was found for node '{Excerpt.TruncateForErrorMessage(name)}'. Run 'dcron node certificates' to list them."
             );
-        if (options is not null && await options.WhyNotRevocableAsync(name, cancel) is { } objection)
+        if (options is not null && await options.FindRevocationBlockerAsync(name, cancel) is { } objection)
             throw new RefusalException(ProblemKind.ClusterRefused, objection);
-        var answer = await ChangeAsync("node.revoke", $"node/{name}", new TrustCommand.Revoke(name), cancel);
+        var answer = await SendAuditedCommandAsync(
+            "node.revoke",
+            $"node/{name}",
+            new TrustCommand.Revoke(name),
+            cancel
+        );
         var unconfirmed = await DownAndAwaitConfirmationsAsync(name, answer.Behind, cancel);
         List<string> notes = [];
         if (!unconfirmed.IsEmpty)
@@ -115,7 +120,7 @@ public sealed class NodeAdmission(
             );
         if (node.Roles.Contains(NodeRoles.Scheduler))
         {
-            if (known.HasAuthority())
+            if (known.HasBuiltInAuthority())
                 notes.Add(
                     $"{name} has the CA's private key, so the CA is being rotated. Run 'dcron node certificates' to see the progress."
                 );
@@ -129,9 +134,9 @@ public sealed class NodeAdmission(
     }
 
     /// <summary>Starts a CA rotation, unless one is in progress.</summary>
-    public async Task<CertificateList> RotateAsync(CancellationToken cancel) =>
+    public async Task<CertificateList> RotateCaAsync(CancellationToken cancel) =>
         CertificateList.FromTrustState(
-            (await ChangeAsync("authority.rotate", "authority", new TrustCommand.Rotate(), cancel)).Book,
+            (await SendAuditedCommandAsync("authority.rotate", "authority", new TrustCommand.Rotate(), cancel)).Book,
             clock.GetUtcNow()
         );
 
@@ -144,12 +149,15 @@ public sealed class NodeAdmission(
         var began = clock.GetTimestamp();
         try
         {
-            await client.DownAsync([name], "it was revoked", cancel);
+            await client.DownNodesAsync([name], "it was revoked", cancel);
             var up = await ListUpNodesAsync(cancel);
             while (behind.Any(up.Contains) && clock.GetElapsedTime(began) < ConfirmationTimeout)
             {
                 await Task.Delay(PollInterval, clock, cancel);
-                behind = [.. behind.Intersect((await TrustClient.AskAsync(new TrustCommand.Show(), cancel)).Behind)];
+                behind =
+                [
+                    .. behind.Intersect((await TrustClient.SendCommandAsync(new TrustCommand.Show(), cancel)).Behind),
+                ];
             }
         }
         catch (Exception e) when (e is SchedulerUnavailableException or Akka.Actor.AskTimeoutException)
@@ -168,7 +176,7 @@ public sealed class NodeAdmission(
                 .Select(node => node.Name),
         ];
 
-    private async Task<TrustAnswer> ChangeAsync(
+    private async Task<TrustAnswer> SendAuditedCommandAsync(
         string action,
         string thing,
         TrustCommand command,
@@ -176,10 +184,10 @@ public sealed class NodeAdmission(
     )
     {
         var asked = TrustClient;
-        var answer = await access.ChangeAsync(
+        var answer = await access.RunAuthorizedChangeAsync(
             Right.Administer,
             new Change(action, thing, command),
-            () => asked.AskAsync(command, cancel),
+            () => asked.SendCommandAsync(command, cancel),
             cancel
         );
         return answer.Refusal is { } refusal ? throw new RefusalException(ProblemKind.ClusterRefused, refusal) : answer;
@@ -196,9 +204,9 @@ public sealed record NodeInvitation(
 )
 {
     /// <summary>An IPv6 address is quoted to prevent shell globbing.</summary>
-    public string Command =>
+    public string JoinCommand =>
         Address.StartsWith('[') ? $"dcrond join \"{Address}\" {Token}" : $"dcrond join {Address} {Token}";
 }
 
 /// <param name="Notes">Follow-up instructions for the operator.</param>
-public sealed record NodeRevocation(string Name, ImmutableArray<string> Unconfirmed, ImmutableArray<string> Notes);
+public sealed record NodeRevocation(string Name, ImmutableArray<string> UnconfirmedNodes, ImmutableArray<string> Notes);

@@ -40,7 +40,7 @@ public sealed class NodeService(
             || !int.TryParse(address[(colon + 1)..], out var port)
         )
             throw Refusal($"'{address}' is not a valid host:port address.");
-        await access.ChangeAsync(
+        await access.RunAuthorizedChangeAsync(
             Right.Administer,
             new Change("node.join", "cluster", $"through {address}"),
             () =>
@@ -61,8 +61,8 @@ public sealed class NodeService(
     {
         var why = ValidateAndFormatNote(note);
         var nodes = await client.ListNodesAsync(cancel);
-        ThrowIfHarmful(Departures.WhyNotLeave(nodes.GetByName(name, jobs), nodes), force);
-        if (await client.LeaveAsync(name, rejoin: false, why, cancel))
+        ThrowIfUnsafeUnlessForced(NodeRemovalChecks.WhyUnsafeToLeave(nodes.GetNodeByName(name, jobs), nodes), force);
+        if (await client.RequestNodeLeaveAsync(name, rejoin: false, why, cancel))
             return;
         throw new RefusalException(
             ProblemKind.ClusterRefused,
@@ -73,7 +73,7 @@ public sealed class NodeService(
 
     /// <param name="name">If null, all unreachable nodes are downed.</param>
     /// <returns>The names of the downed nodes.</returns>
-    public async Task<string[]> DownAsync(string? name, OperatorNote note, bool force, CancellationToken cancel)
+    public async Task<string[]> MarkDownAsync(string? name, OperatorNote note, bool force, CancellationToken cancel)
     {
         var why = ValidateAndFormatNote(note);
         var nodes = await client.ListNodesAsync(cancel);
@@ -83,26 +83,29 @@ public sealed class NodeService(
             && jobs.Current.AwaitedNodes.Any(node => node.Name == name)
         )
         {
-            await client.DownAsync([name], why, cancel);
+            await client.DownNodesAsync([name], why, cancel);
             return [name];
         }
 
         NodeView[] down = name is null
             ? [.. nodes.Where(node => node.Status == NodeStatus.Unreachable)]
-            : [nodes.GetByName(name, jobs)];
-        ThrowIfHarmful(Departures.WhyNotDown(down, nodes), force);
+            : [nodes.GetNodeByName(name, jobs)];
+        ThrowIfUnsafeUnlessForced(NodeRemovalChecks.WhyUnsafeToDown(down, nodes), force);
         var names = Array.ConvertAll(down, node => node.Name);
         if (names.Length > 0)
-            await client.DownAsync(names, why, cancel);
+            await client.DownNodesAsync(names, why, cancel);
         return names;
     }
 
     /// <summary>Runs the checks of <see cref="HandOverAsync"/> and returns the current cluster state.</summary>
     public async Task<ClusterView> CheckHandOverAsync(bool force, CancellationToken cancel)
     {
-        var cluster = await client.ShowClusterAsync(cancel);
-        ThrowIfHarmful(
-            Departures.WhyNotHandOver(cluster.Members.GetByName(cluster.SchedulerNode, jobs), cluster.Members),
+        var cluster = await client.GetClusterStatusAsync(cancel);
+        ThrowIfUnsafeUnlessForced(
+            NodeRemovalChecks.WhyUnsafeToHandOver(
+                cluster.Members.GetNodeByName(cluster.SchedulerNode, jobs),
+                cluster.Members
+            ),
             force
         );
         return cluster;
@@ -113,7 +116,7 @@ public sealed class NodeService(
     {
         var why = ValidateAndFormatNote(note);
         var cluster = await CheckHandOverAsync(force, cancel);
-        if (await client.LeaveAsync(cluster.SchedulerNode, rejoin: true, why, cancel))
+        if (await client.RequestNodeLeaveAsync(cluster.SchedulerNode, rejoin: true, why, cancel))
             return cluster;
         throw new RefusalException(
             ProblemKind.ClusterRefused,
@@ -130,11 +133,11 @@ public sealed class NodeService(
     )
     {
         var nodes = await client.ListNodesAsync(cancel);
-        var answer = await client.DrainNodeAsync(new DrainNode(name, note.Reason, note.By), cancel);
+        var answer = await client.DrainNodeAsync(new DrainNode(name, note.Reason, note.Author), cancel);
         return (
             answer,
-            jobs.Current is { Complete: true } all
-                ? PinnedJobs.FindPinnedTo(nodes.GetByName(name, jobs), nodes, all.Jobs)
+            jobs.Current is { IsComplete: true } all
+                ? PinnedJobs.FindJobsPinnedTo(nodes.GetNodeByName(name, jobs), nodes, all.Jobs)
                 : null
         );
     }
@@ -144,7 +147,7 @@ public sealed class NodeService(
     {
         while (true)
         {
-            var left = await client.ShowAttemptsAsync(name, cancel);
+            var left = await client.GetNodeAttemptsAsync(name, cancel);
             if (left is { IsEmpty: true } || clock.GetUtcNow() >= until)
                 return left;
             await Task.Delay(PollInterval, clock, cancel);
@@ -156,11 +159,11 @@ public sealed class NodeService(
         var answer = await client.UndrainNodeAsync(name, cancel);
         // A drained node may be absent. Only a name that is neither drained nor a member is refused.
         if (answer.Drain is null)
-            _ = (await client.ListNodesAsync(cancel)).GetByName(name, jobs);
+            _ = (await client.ListNodesAsync(cancel)).GetNodeByName(name, jobs);
         return answer;
     }
 
-    private static void ThrowIfHarmful(string? harm, bool force)
+    private static void ThrowIfUnsafeUnlessForced(string? harm, bool force)
     {
         if (harm is not null && !force)
             throw new RefusalException(ProblemKind.ClusterRefused, harm) { CanBeForced = true };

@@ -10,9 +10,9 @@ namespace Dcron.Application.Notifications;
 /// </summary>
 public sealed class NotifierActor(IExecutionNotifier notifier) : UntypedActor
 {
-    private readonly Dictionary<ExecutionId, Task> started = [];
-    private readonly HashSet<ExecutionId> ending = [];
-    private readonly CancellationTokenSource stopping = new();
+    private readonly Dictionary<ExecutionId, Task> startNotificationTasks = [];
+    private readonly HashSet<ExecutionId> pendingEndNotifications = [];
+    private readonly CancellationTokenSource shutdownSource = new();
     private readonly ILoggingAdapter log = Context.GetLogger();
 
     protected override void OnReceive(object message)
@@ -24,12 +24,12 @@ public sealed class NotifierActor(IExecutionNotifier notifier) : UntypedActor
                     _ = NotifyStart(id);
                 break;
             case ExecutionsEnded m:
-                foreach (var end in m.Executions.Where(end => ending.Add(end.Id)))
+                foreach (var end in m.Executions.Where(end => pendingEndNotifications.Add(end.Id)))
                     NotifyEnd(end, Sender);
                 break;
             case NotificationFinished m:
-                started.Remove(m.Execution);
-                ending.Remove(m.Execution);
+                startNotificationTasks.Remove(m.Execution);
+                pendingEndNotifications.Remove(m.Execution);
                 m.Partition.Tell(new NotificationsSettled([m.Execution]));
                 break;
             default:
@@ -40,24 +40,24 @@ public sealed class NotifierActor(IExecutionNotifier notifier) : UntypedActor
 
     protected override void PostStop()
     {
-        stopping.Cancel();
-        stopping.Dispose();
+        shutdownSource.Cancel();
+        shutdownSource.Dispose();
     }
 
     // A multi-node execution reports a start per node, but only one notification is sent.
     private Task NotifyStart(ExecutionId id)
     {
-        if (started.TryGetValue(id, out var begun))
+        if (startNotificationTasks.TryGetValue(id, out var begun))
             return begun;
-        var cancel = stopping.Token;
-        return started[id] = Task.Run(() => notifier.NotifyStartedAsync(id, cancel), cancel);
+        var cancel = shutdownSource.Token;
+        return startNotificationTasks[id] = Task.Run(() => notifier.NotifyStartedAsync(id, cancel), cancel);
     }
 
     // Send the start first: it may be missing if the execution began under another scheduler.
     private void NotifyEnd(OwedEnd end, IActorRef partition)
     {
         var start = NotifyStart(end.Id);
-        var cancel = stopping.Token;
+        var cancel = shutdownSource.Token;
         _ = Task.Run(
                 async () =>
                 {

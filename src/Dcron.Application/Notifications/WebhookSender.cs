@@ -45,7 +45,7 @@ public sealed partial class WebhookSender(HttpClient http, TimeProvider clock, I
         {
             if (clock.GetElapsedTime(since) + delay > RetryPeriod)
             {
-                GivenUp(log, execution, RetryPeriod.TotalMinutes, failure);
+                LogRetriesExhausted(log, execution, RetryPeriod.TotalMinutes, failure);
                 return;
             }
 
@@ -75,7 +75,7 @@ public sealed partial class WebhookSender(HttpClient http, TimeProvider clock, I
             if (status is >= 500 or 408 or 429)
                 return $"it returned HTTP {status}";
             if (!answer.IsSuccessStatusCode)
-                Refused(log, execution, status);
+                LogPermanentHttpError(log, execution, status);
             return null;
         }
         catch (HttpRequestException e)
@@ -96,11 +96,11 @@ public sealed partial class WebhookSender(HttpClient http, TimeProvider clock, I
         LogLevel.Warning,
         "Gave up sending the webhook notification for {Execution} after {Minutes} minutes: {Failure}"
     )]
-    private static partial void GivenUp(ILogger log, ExecutionId execution, double minutes, string failure);
+    private static partial void LogRetriesExhausted(ILogger log, ExecutionId execution, double minutes, string failure);
 
     [LoggerMessage(
         LogLevel.Warning,
         "The webhook returned HTTP {Status} for {Execution}; the notification will not be retried"
     )]
-    private static partial void Refused(ILogger log, ExecutionId execution, int status);
+    private static partial void LogPermanentHttpError(ILogger log, ExecutionId execution, int status);
 }

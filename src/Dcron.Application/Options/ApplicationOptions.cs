@@ -4,6 +4,6 @@ namespace Dcron.Application.Options;
 public sealed record ApplicationOptions(string NodeName, string DataDir, bool IsScheduler)
 {
     /// <summary>Returns why the store still needs the named node, or null if the node can be revoked.</summary>
-    public Func<string, CancellationToken, Task<string?>> WhyNotRevocableAsync { get; init; } =
+    public Func<string, CancellationToken, Task<string?>> FindRevocationBlockerAsync { get; init; } =
         (_, _) => Task.FromResult<string?>(null);
 }

@@ -10,7 +10,7 @@ namespace Dcron.Application.RunReports;
 /// <param name="deadline">Jobs that are not counted by then are reported as unread.</param>
 internal sealed class DueTimeCounter(
     IDcronClient client,
-    RunReportQuestion question,
+    RunReportQuery reportQuery,
     TimeProvider clock,
     DateTimeOffset deadline
 )
@@ -19,27 +19,27 @@ internal sealed class DueTimeCounter(
 
     // Relative costs of a summarized record, a record read per job, a per-job query and a summary query.
     private const int SummarizedRecordCost = 1,
-        RecordCost = 20,
-        JobCost = 2_000,
-        SummaryCost = 50 * JobCost;
+        RecordReadCost = 20,
+        JobQueryCost = 2_000,
+        SummaryQueryCost = 50 * JobQueryCost;
 
     // Keeps each request well within the client's timeout.
     private const int RecordsPerRequest = 1_200_000;
 
     // Memory limits.
     private const int MaxEntriesPerJob = 300_000;
-    private const int MaxNotable = 500_000;
+    private const int MaxNotableDueTimes = 500_000;
 
-    private readonly RunReportTally tally = new(question, clock.GetUtcNow());
-    private readonly RunReportWindow window = question.Window;
+    private readonly RunReportTally tally = new(reportQuery, clock.GetUtcNow());
+    private readonly RunReportWindow window = reportQuery.Window;
     private Dictionary<JobId, JobSummary> summaries = [];
 
-    private bool IsOverBudget => clock.GetUtcNow() > deadline || tally.Notable.Count > MaxNotable;
+    private bool IsOverBudget => clock.GetUtcNow() > deadline || tally.DueTimesToDescribe.Count > MaxNotableDueTimes;
 
     /// <param name="all">The read model that the jobs come from.</param>
     public async Task<RunReportTally> CountAsync(IEnumerable<JobView> jobs, JobReadModel all, CancellationToken cancel)
     {
-        var bulk = new BulkAccounting(tally, window, clock.GetUtcNow(), isLive: all.StaleSince is null);
+        var bulk = new BulkAccounting(tally, window, clock.GetUtcNow(), areViewsCurrent: all.StaleSince is null);
         var left = new List<ScheduledJob>();
         var asked = 0;
         var records = 0L;
@@ -48,27 +48,32 @@ internal sealed class DueTimeCounter(
         {
             var job = bulk.GetScheduledJob(view);
             asked = asked + 1;
-            records = records + job.Records;
+            records = records + job.EstimatedRecordCount;
             if (view.CreatedAt >= window.To || bulk.TryCountFromRecentOutcomes(job))
                 continue;
             left.Add(job);
-            cost += JobCost + ((long)RecordCost * job.Records);
+            cost += JobQueryCost + ((long)RecordReadCost * job.EstimatedRecordCount);
         }
 
         // A summary also covers the jobs that were not requested.
-        if (cost > SummaryCost && asked < all.Count)
-            records = all.Jobs.Sum(job => (long)bulk.GetScheduledJob(job).Records);
-        if (cost > SummaryCost + (SummarizedRecordCost * records) && await SummarizeAsync(records, cancel) is { } read)
+        if (cost > SummaryQueryCost && asked < all.Count)
+            records = all.Jobs.Sum(job => (long)bulk.GetScheduledJob(job).EstimatedRecordCount);
+        if (
+            cost > SummaryQueryCost + (SummarizedRecordCost * records)
+            && await SummarizeHistoryAsync(records, cancel) is { } read
+        )
         {
             summaries = read;
-            left.RemoveAll(job => tally.Notable.Count <= MaxNotable && TryCount(job, job.View.Definition.Name));
+            left.RemoveAll(job =>
+                tally.DueTimesToDescribe.Count <= MaxNotableDueTimes && TryCount(job, job.View.Definition.Name)
+            );
         }
 
         // Read jobs with failures or skips first, in case time runs out.
         await CountIndividuallyAsync(
             left.Select(job => job.View)
                 .OrderByDescending(job =>
-                    job.Counters.LastFailure >= window.From || job.Recent.Contains(Outcome.Skipped)
+                    job.Counters.LastFailure >= window.From || job.RecentOutcomes.Contains(Outcome.Skipped)
                 ),
             cancel
         );
@@ -76,10 +81,13 @@ internal sealed class DueTimeCounter(
 
         bool TryCount(ScheduledJob job, JobId name)
         {
-            var isRecorded = all.Remains.IsEmpty || !all.Remains.ContainsKey(name);
+            var isRecorded = all.LeftoversByJob.IsEmpty || !all.LeftoversByJob.ContainsKey(name);
             if (
                 isRecorded
-                && bulk.TryCount(job, summaries.TryGetValue(name, out var summary) ? summary : JobSummary.Empty(name))
+                && bulk.TryCountFromSummary(
+                    job,
+                    summaries.TryGetValue(name, out var summary) ? summary : JobSummary.Empty(name)
+                )
             )
                 return true;
             summaries.Remove(name);
@@ -90,23 +98,24 @@ internal sealed class DueTimeCounter(
     /// <summary>
     /// Returns an unsuccessful execution from the summary, without output, or null if it must be read from the history.
     /// </summary>
-    public ExecutionView? Find(ExecutionId id) =>
-        summaries.GetValueOrDefault(id.Job)?.Others.Executions.LastOrDefault(one => one.Id == id) is { } recorded
+    public ExecutionView? FindSummarizedExecution(ExecutionId id) =>
+        summaries.GetValueOrDefault(id.Job)?.OtherRecords.Executions.LastOrDefault(one => one.Id == id) is { } recorded
             ? ExecutionViews.FromRecord(recorded, withOutput: false)
             : null;
 
     /// <returns>Null if no summary is available in time.</returns>
-    private async Task<Dictionary<JobId, JobSummary>?> SummarizeAsync(long records, CancellationToken cancel)
+    private async Task<Dictionary<JobId, JobSummary>?> SummarizeHistoryAsync(long records, CancellationToken cancel)
     {
         var found = new Dictionary<JobId, JobSummary>();
         var seconds = (long)
             Math.Ceiling(
-                (window.Through - window.After).TotalSeconds * Math.Min(1, RecordsPerRequest / (records + 1.0))
+                (window.LastIncludedSecond - window.SecondBeforeStart).TotalSeconds
+                    * Math.Min(1, RecordsPerRequest / (records + 1.0))
             );
-        for (var through = window.Through; through > window.After; )
+        for (var through = window.LastIncludedSecond; through > window.SecondBeforeStart; )
         {
-            var after = Instants.Later(through.AddSeconds(-seconds), window.After);
-            if (IsOverBudget || await client.SummarizeAsync(after, through, cancel) is not { } part)
+            var after = Instants.Later(through.AddSeconds(-seconds), window.SecondBeforeStart);
+            if (IsOverBudget || await client.SummarizeExecutionsAsync(after, through, cancel) is not { } part)
                 return null;
             found.EnsureCapacity(part.Length);
             var count = 0L;
@@ -114,8 +123,8 @@ internal sealed class DueTimeCounter(
             {
                 if (!found.TryAdd(job.Job, job))
                     found[job.Job] = job.Append(found[job.Job]);
-                count += job.Others.Executions.Length;
-                foreach (var series in job.Successes)
+                count += job.OtherRecords.Executions.Length;
+                foreach (var series in job.SuccessfulDueTimes)
                     count += series.Count;
             }
 
@@ -133,23 +142,26 @@ internal sealed class DueTimeCounter(
         foreach (var some in jobs.Chunk(MaxParallelRequests))
         foreach (
             var (job, entries) in some.Zip(
-                await Task.WhenAll(some.Select(job => ReadAsync(job.Definition.Name, cancel)))
+                await Task.WhenAll(some.Select(job => ReadDueTimeOutcomesAsync(job.Definition.Name, cancel)))
             )
         )
         {
             if (entries is null)
-                tally.UnreadJobs.Add(job.Definition.Name);
+                tally.UncountedJobs.Add(job.Definition.Name);
             else
                 tally.Add(job.Definition, DueFate.FromEntries(job, entries, clock.GetUtcNow()));
         }
     }
 
-    private async Task<List<AccountingEntry>?> ReadAsync(JobId job, CancellationToken cancel)
+    private async Task<List<AccountingEntry>?> ReadDueTimeOutcomesAsync(JobId job, CancellationToken cancel)
     {
         var entries = new List<AccountingEntry>();
         for (
-            var (after, seconds) = (window.After, (long)(window.Through - window.After).TotalSeconds);
-            after < window.Through;
+            var (after, seconds) = (
+                window.SecondBeforeStart,
+                (long)(window.LastIncludedSecond - window.SecondBeforeStart).TotalSeconds
+            );
+            after < window.LastIncludedSecond;
 
         )
         {
@@ -157,7 +169,7 @@ internal sealed class DueTimeCounter(
                 return null;
             try
             {
-                var through = Instants.Earlier(after.AddSeconds(seconds), window.Through);
+                var through = Instants.Earlier(after.AddSeconds(seconds), window.LastIncludedSecond);
                 entries.AddRange(await client.ListDueTimeOutcomesAsync(job, after, through, cancel) ?? []);
                 after = through;
             }

@@ -14,7 +14,7 @@ public delegate Task<Page<AuditEntry>> JobAuditSource(JobId job, string? cursor,
 /// <param name="audit">If null, the authors of edits are not reported.</param>
 internal sealed class LastGoodRun(IDcronClient client, JobAuditSource? audit, bool maskSecrets)
 {
-    private const int MaxPages = 5;
+    private const int MaxHistoryPages = 5;
     private const int MaxEdits = 12;
     private const int MaxValueLength = 400;
 
@@ -33,19 +33,22 @@ internal sealed class LastGoodRun(IDcronClient client, JobAuditSource? audit, bo
         if (good is null || good.Revision == failed.Revision)
             return comparison;
 
-        var earlier = await client.ListEarlierAsync(failed.Id.Job, cancel) ?? [];
+        var earlier = await client.ListEarlierDefinitionsAsync(failed.Id.Job, cancel) ?? [];
         if (maskSecrets)
             earlier = [.. earlier.Select(one => Masking.Apply(one)).OfType<EarlierDefinition>()];
         var edits = await ReadEditsAsync(failed.Id.Job, good.Revision, failed.Revision, cancel);
-        var before = FindDocument(good.Revision, job, earlier);
-        var after = FindDocument(failed.Revision, job, earlier);
+        var before = FindDocumentAtRevision(good.Revision, job, earlier);
+        var after = FindDocumentAtRevision(failed.Revision, job, earlier);
         return comparison with
         {
-            Edits =
+            EditedFields =
                 before is null || after is null
                     ? []
                     : [.. DocumentChanges.Between(before, after).Take(MaxEdits).Select(ToDifference)],
-            Authors = [.. edits.Where(edit => edit.Who.Kind != "anonymous").Select(edit => edit.Who.Name).Distinct()],
+            EditAuthors =
+            [
+                .. edits.Where(edit => edit.Who.Kind != "anonymous").Select(edit => edit.Who.Name).Distinct(),
+            ],
             EditedAt = edits.FirstOrDefault()?.At
                 ?? earlier
                     .FirstOrDefault(one => one.Revision < failed.Revision && one.Revision >= good.Revision)
@@ -62,7 +65,7 @@ internal sealed class LastGoodRun(IDcronClient client, JobAuditSource? audit, bo
             To = failed.Due,
         };
         var success = await Paging
-            .ReadItemsAsync(cursor => client.FindExecutionsAsync(query, cursor, 1, cancel), MaxPages)
+            .ReadItemsAsync(cursor => client.FindExecutionsAsync(query, cursor, 1, cancel), MaxHistoryPages)
             .FirstOrDefaultAsync(cancel);
         return success is null ? null : await client.FindExecutionAsync(success.Id, cancel);
     }
@@ -93,9 +96,13 @@ internal sealed class LastGoodRun(IDcronClient client, JobAuditSource? audit, bo
 
     // A gap between retained revisions means that only descriptive fields changed, so the next retained one is used.
     // Returns null if the revision may have been discarded as too old.
-    private static JsonObject? FindDocument(long revision, JobView job, ImmutableArray<EarlierDefinition> earlier)
+    private static JsonObject? FindDocumentAtRevision(
+        long revision,
+        JobView job,
+        ImmutableArray<EarlierDefinition> earlier
+    )
     {
-        if (earlier.Length >= EarlierDefinition.MaxKept && earlier[^1].Revision > revision)
+        if (earlier.Length >= EarlierDefinition.MaxCountPerJob && earlier[^1].Revision > revision)
             return null;
         var kept = earlier.LastOrDefault(one => one.Revision >= revision);
         return (
@@ -120,10 +127,10 @@ internal sealed class LastGoodRun(IDcronClient client, JobAuditSource? audit, bo
         var was = string.Join('\n', before[head..^tail]);
         var isNow = string.Join('\n', after[head..^tail]);
         var from = Math.Max(0, was.AsSpan().CommonPrefixLength(isNow) - (MaxValueLength / 2));
-        return new Difference(change.Field, Truncate(was), Truncate(isNow));
+        return new Difference(change.DottedPath, Truncate(was), Truncate(isNow));
 
         string Truncate(string text) =>
-            Excerpt.Head(Excerpt.Tail(text, text.Length - from), MaxValueLength + Math.Min(from, 1));
+            Excerpt.TakeAndAppendEllipsis(Excerpt.Tail(text, text.Length - from), MaxValueLength + Math.Min(from, 1));
     }
 
     private static string[] SplitLines(JsonNode? value) =>

@@ -22,18 +22,18 @@ public sealed class MarkService(GuardedClient client, TimeProvider clock)
         RefusalException.ThrowIfAny([.. missing, .. note.Validate(clock.GetUtcNow())]);
         if (await client.FindToChangeAsync(id.Job, "job.mark-succeeded", cancel) is not { } job)
             return null;
-        if (WatchedJobs.WhyNoMark(job.Definition) is { } local)
-            throw Refusal(local);
+        if (WatchedJobs.WhyMarkSucceededRefused(job.Definition) is { } local)
+            throw CreateRejectionError(local);
 
         var original = (await client.FindExecutionAsync(id, cancel))?.InPlaceOf ?? id;
         if (original.Due > clock.GetUtcNow())
-            throw Refusal($"{id} cannot be marked as succeeded because it is not due yet");
+            throw CreateRejectionError($"{id} cannot be marked as succeeded because it is not due yet");
         if (await new WorkflowReader(client, clock).GetStateAsync(job, original, cancel) is not { } due)
             return null;
         if (due is { Fate: Fate.Marked, Entry.Execution: { } earlier })
             return new Mark(due.RerunTarget, earlier, IsNew: false);
         if (!due.CanBeMarked)
-            throw Refusal($"{id} cannot be marked as succeeded because {WhyNotMarkable(due)}");
+            throw CreateRejectionError($"{id} cannot be marked as succeeded because {DescribeWhyNotMarkable(due)}");
 
         var failed = due.Entry.Execution ?? due.RerunTarget;
         var run = due.IsRerun ? await client.FindExecutionAsync(failed, cancel) : null;
@@ -43,9 +43,9 @@ public sealed class MarkService(GuardedClient client, TimeProvider clock)
             note.Reason.Trim()
         )
         {
-            By = note.By,
+            RequestedBy = note.Author,
             BackfillId = run is { Trigger: Trigger.Backfill, InPlaceOf: null } ? failed.Suffix : "",
-            CheckedThrough = job.Last.Max(last => (DateTimeOffset?)last.At),
+            LatestCheckedResultAt = job.LastOutcomes.Max(last => (DateTimeOffset?)last.At),
         };
         return await client.SendAsync(mark, cancel) switch
         {
@@ -62,7 +62,7 @@ public sealed class MarkService(GuardedClient client, TimeProvider clock)
         };
     }
 
-    private static string WhyNotMarkable(DueFate due) =>
+    private static string DescribeWhyNotMarkable(DueFate due) =>
         due.Fate switch
         {
             Fate.Ran => due.IsRerun ? $"its rerun {due.Entry.Execution} already succeeded" : "it already succeeded",
@@ -72,5 +72,6 @@ public sealed class MarkService(GuardedClient client, TimeProvider clock)
             _ => "the job is paused and may still run it; resume the job first",
         };
 
-    private static RefusalException Refusal(string reason) => RefusalException.FromReply(new JobReply.Refused(reason));
+    private static RefusalException CreateRejectionError(string reason) =>
+        RefusalException.FromReply(new JobReply.Refused(reason));
 }

@@ -28,7 +28,7 @@ public sealed record QueuedRerun(
 /// </summary>
 /// <param name="allJobs">A workflow must also wait for steps that the caller cannot see.</param>
 public sealed class RerunQueue(
-    [FromKeyedServices(Unguarded.Key)] IJobProjection allJobs,
+    [FromKeyedServices(Unguarded.ServiceKey)] IJobProjection allJobs,
     TimeProvider clock,
     ILogger<RerunQueue> log
 ) : IDisposable
@@ -38,17 +38,17 @@ public sealed class RerunQueue(
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
     private readonly Lock gate = new();
-    private readonly Dictionary<ExecutionId, QueuedRerun> queued = [];
+    private readonly Dictionary<ExecutionId, QueuedRerun> queuedByDueTime = [];
 
     // Reruns that were sent but are not in the read model yet.
-    private readonly Dictionary<ExecutionId, DateTimeOffset> unseen = [];
-    private readonly CancellationTokenSource stopped = new();
-    private bool isRunning;
+    private readonly Dictionary<ExecutionId, DateTimeOffset> unconfirmedStartTimes = [];
+    private readonly CancellationTokenSource shutdownSource = new();
+    private bool isPolling;
 
     public bool Contains(ExecutionId dueTime)
     {
         lock (gate)
-            return queued.ContainsKey(dueTime);
+            return queuedByDueTime.ContainsKey(dueTime);
     }
 
     /// <summary>Starts the oldest due time of each workflow that is ready, and queues the others.</summary>
@@ -56,29 +56,32 @@ public sealed class RerunQueue(
     {
         if (reruns.Count == 0)
             return [];
-        var workflows = new Workflows(await allJobs.FreshAsync(cancel));
+        var workflows = new Workflows(await allJobs.GetWithLocalChangesAsync(cancel));
         var results = new List<Rerun>();
         var first = new List<QueuedRerun>();
         lock (gate)
         {
-            var busy = queued.Keys.Select(place => workflows.GetWorkflow(place.Job)).ToHashSet();
+            var busy = queuedByDueTime.Keys.Select(place => workflows.GetWorkflow(place.Job)).ToHashSet();
             foreach (var same in reruns.GroupBy(rerun => workflows.GetWorkflow(rerun.DueTime.Job)))
             {
-                var oldest = WithOldestDueTime(same);
-                var startsNow = !busy.Contains(same.Key) && (oldest.Count == same.Count() || IsReady(same.Key, oldest));
+                var oldest = SelectOldestReruns(same);
+                var startsNow =
+                    !busy.Contains(same.Key) && (oldest.Count == same.Count() || IsWorkflowReady(same.Key, oldest));
                 if (startsNow)
                     first.AddRange(oldest);
                 results.AddRange((startsNow ? same.Except(oldest) : same).Select(Enqueue));
             }
 
-            first.ForEach(rerun => unseen[rerun.Execution] = clock.GetUtcNow());
+            first.ForEach(rerun => unconfirmedStartTimes[rerun.Execution] = clock.GetUtcNow());
         }
 
         try
         {
             foreach (var some in first.Chunk(DueTimeCounter.MaxParallelRequests))
             foreach (
-                var (rerun, refusal) in some.Zip(await Task.WhenAll(some.Select(rerun => StartAsync(rerun, cancel))))
+                var (rerun, refusal) in some.Zip(
+                    await Task.WhenAll(some.Select(rerun => StartRerunAsync(rerun, cancel)))
+                )
             )
                 results.Add(new Rerun(rerun.DueTime, refusal is null ? rerun.Execution : null, refusal));
         }
@@ -86,37 +89,37 @@ public sealed class RerunQueue(
         {
             // The caller gets an error, so remove the queued reruns, which would run unnoticed.
             lock (gate)
-                results.FindAll(result => result.IsQueued).ForEach(result => queued.Remove(result.DueTime));
+                results.FindAll(result => result.IsQueued).ForEach(result => queuedByDueTime.Remove(result.DueTime));
             throw;
         }
 
         LogQueued(results);
         lock (gate)
         {
-            if (queued.Count > 0 && !isRunning)
+            if (queuedByDueTime.Count > 0 && !isPolling)
             {
-                isRunning = true;
-                _ = Task.Run(RunAsync, CancellationToken.None);
+                isPolling = true;
+                _ = Task.Run(PollUntilEmptyAsync, CancellationToken.None);
             }
         }
 
         return results;
     }
 
-    internal async Task AdvanceAsync(CancellationToken cancel)
+    internal async Task StartReadyRerunsAsync(CancellationToken cancel)
     {
-        var jobs = await allJobs.FreshAsync(cancel);
-        if (jobs is not { Complete: true, StaleSince: null })
+        var jobs = await allJobs.GetWithLocalChangesAsync(cancel);
+        if (jobs is not { IsComplete: true, StaleSince: null })
             return;
         var workflows = new Workflows(jobs);
         var next = new List<QueuedRerun>();
         lock (gate)
         {
-            foreach (var rerun in queued.Values.ToList())
+            foreach (var rerun in queuedByDueTime.Values.ToList())
                 if (jobs.Find(rerun.DueTime.Job) is not { Pause: null })
                     Drop(rerun, "the job was paused or deleted");
-            foreach (var same in queued.Values.GroupBy(rerun => workflows.GetWorkflow(rerun.DueTime.Job)))
-                if (WithOldestDueTime(same) is var oldest && IsReady(same.Key, oldest))
+            foreach (var same in queuedByDueTime.Values.GroupBy(rerun => workflows.GetWorkflow(rerun.DueTime.Job)))
+                if (SelectOldestReruns(same) is var oldest && IsWorkflowReady(same.Key, oldest))
                     next.AddRange(oldest);
         }
 
@@ -125,7 +128,7 @@ public sealed class RerunQueue(
             string? refusal;
             try
             {
-                refusal = await StartAsync(rerun, cancel);
+                refusal = await StartRerunAsync(rerun, cancel);
             }
             catch (RefusalException e)
             {
@@ -135,7 +138,7 @@ public sealed class RerunQueue(
             lock (gate)
             {
                 if (refusal is null)
-                    queued.Remove(rerun.DueTime);
+                    queuedByDueTime.Remove(rerun.DueTime);
                 else
                     Drop(rerun, refusal);
             }
@@ -144,22 +147,22 @@ public sealed class RerunQueue(
 
     public void Dispose()
     {
-        stopped.Cancel();
+        shutdownSource.Cancel();
         DropAll("this node is stopping");
     }
 
-    private static List<QueuedRerun> WithOldestDueTime(IEnumerable<QueuedRerun> reruns) =>
+    private static List<QueuedRerun> SelectOldestReruns(IEnumerable<QueuedRerun> reruns) =>
         [.. reruns.GroupBy(rerun => rerun.DueTime.Due).MinBy(same => same.Key)!];
 
     private Rerun Enqueue(QueuedRerun rerun)
     {
-        if (stopped.IsCancellationRequested)
+        if (shutdownSource.IsCancellationRequested)
             return Rejected("this node is stopping; try again on another node");
-        if (queued.Count >= MaxQueued)
+        if (queuedByDueTime.Count >= MaxQueued)
             return Rejected($"this node already has {MaxQueued:N0} queued reruns; try again later");
         if (!HasRoomFor(rerun.Owner))
             return Rejected("you have used your share of this node's queued reruns; try again later");
-        if (!queued.TryAdd(rerun.DueTime, rerun))
+        if (!queuedByDueTime.TryAdd(rerun.DueTime, rerun))
             return Rejected("it is already queued");
         return new Rerun(rerun.DueTime, rerun.Execution, null) { IsQueued = true };
 
@@ -167,49 +170,56 @@ public sealed class RerunQueue(
     }
 
     private bool HasRoomFor(string? owner) =>
-        owner is null || FairShare.Admits(queued.Values.Count(one => one.Owner == owner), queued.Count, MaxQueued);
+        owner is null
+        || FairShare.AllowsOneMore(
+            queuedByDueTime.Values.Count(one => one.Owner == owner),
+            queuedByDueTime.Count,
+            MaxQueued
+        );
 
-    private bool IsReady(IReadOnlyList<JobView> workflow, List<QueuedRerun> next)
+    private bool IsWorkflowReady(IReadOnlyList<JobView> workflow, List<QueuedRerun> next)
     {
         var now = clock.GetUtcNow();
         var due = next[0].DueTime.Due;
         foreach (var job in workflow)
-        foreach (var id in job.Open.Select(open => open.Id).Concat(job.Last.Select(last => last.Execution)))
-            unseen.Remove(id);
-        foreach (var (id, sentAt) in unseen)
+        foreach (
+            var id in job.OpenExecutions.Select(open => open.Id).Concat(job.LastOutcomes.Select(last => last.Execution))
+        )
+            unconfirmedStartTimes.Remove(id);
+        foreach (var (id, sentAt) in unconfirmedStartTimes)
             if (now - sentAt > RerunOrder.DependentStartTimeout)
-                unseen.Remove(id);
-        var awaited = unseen.Keys.Where(id => id.Due < due).Select(id => id.Job).ToHashSet();
+                unconfirmedStartTimes.Remove(id);
+        var awaited = unconfirmedStartTimes.Keys.Where(id => id.Due < due).Select(id => id.Job).ToHashSet();
         var starting = next.Select(one => one.DueTime.Job).ToHashSet();
-        return RerunOrder.IsReady(workflow, due, now)
+        return RerunOrder.IsWorkflowReadyForRerun(workflow, due, now)
             && !workflow.Any(job =>
                 awaited.Contains(job.Definition.Name)
                 || (starting.Contains(job.Definition.Name) && RerunOrder.WouldOverlap(job, now))
             );
     }
 
-    private async Task<string?> StartAsync(QueuedRerun rerun, CancellationToken cancel)
+    private async Task<string?> StartRerunAsync(QueuedRerun rerun, CancellationToken cancel)
     {
         var refusal = await rerun.StartAsync(cancel);
         lock (gate)
         {
-            if (refusal is null && queued.Count > 0)
-                unseen[rerun.Execution] = clock.GetUtcNow();
+            if (refusal is null && queuedByDueTime.Count > 0)
+                unconfirmedStartTimes[rerun.Execution] = clock.GetUtcNow();
             else
-                unseen.Remove(rerun.Execution);
+                unconfirmedStartTimes.Remove(rerun.Execution);
         }
 
         return refusal;
     }
 
-    private async Task RunAsync()
+    private async Task PollUntilEmptyAsync()
     {
         while (true)
         {
             try
             {
-                await Task.Delay(PollInterval, clock, stopped.Token);
-                await AdvanceAsync(stopped.Token);
+                await Task.Delay(PollInterval, clock, shutdownSource.Token);
+                await StartReadyRerunsAsync(shutdownSource.Token);
             }
             catch (SchedulerUnavailableException e)
             {
@@ -218,7 +228,7 @@ public sealed class RerunQueue(
             }
             catch (Exception e)
             {
-                if (stopped.IsCancellationRequested)
+                if (shutdownSource.IsCancellationRequested)
                     return;
                 log.LogError(e, "Could not start the queued reruns.");
                 DropAll(e.Message);
@@ -226,8 +236,8 @@ public sealed class RerunQueue(
 
             lock (gate)
             {
-                isRunning = queued.Count > 0;
-                if (!isRunning)
+                isPolling = queuedByDueTime.Count > 0;
+                if (!isPolling)
                     return;
             }
         }
@@ -246,8 +256,8 @@ public sealed class RerunQueue(
                 "Queued {Count} reruns of {Job}, due {First} to {Last}. If this node stops before they start, rerun them from the run report.",
                 job.Count(),
                 job.Key,
-                Instants.Text(job.Min()),
-                Instants.Text(job.Max())
+                Instants.Format(job.Min()),
+                Instants.Format(job.Max())
             );
         }
     }
@@ -255,12 +265,12 @@ public sealed class RerunQueue(
     private void DropAll(string reason)
     {
         lock (gate)
-            queued.Values.ToList().ForEach(rerun => Drop(rerun, reason));
+            queuedByDueTime.Values.ToList().ForEach(rerun => Drop(rerun, reason));
     }
 
     private void Drop(QueuedRerun rerun, string reason)
     {
-        if (queued.Remove(rerun.DueTime))
+        if (queuedByDueTime.Remove(rerun.DueTime))
             log.LogWarning("Cancelled the queued rerun of {DueTime}: {Reason}", rerun.DueTime, reason);
     }
 
@@ -268,15 +278,15 @@ public sealed class RerunQueue(
     private sealed class Workflows(JobReadModel jobs)
     {
         private readonly JobChains chains = new(jobs.Find);
-        private readonly Dictionary<JobId, IReadOnlyList<JobView>> known = [];
+        private readonly Dictionary<JobId, IReadOnlyList<JobView>> workflowByJob = [];
 
         public IReadOnlyList<JobView> GetWorkflow(JobId job)
         {
-            if (known.TryGetValue(job, out var workflow))
+            if (workflowByJob.TryGetValue(job, out var workflow))
                 return workflow;
-            var members = chains.Workflow(job).ToList();
+            var members = chains.GetWorkflowJobs(job).ToList();
             workflow = members.Select(jobs.Find).OfType<JobView>().ToList();
-            members.ForEach(member => known[member] = workflow);
+            members.ForEach(member => workflowByJob[member] = workflow);
             return workflow;
         }
     }

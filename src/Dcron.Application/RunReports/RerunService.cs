@@ -4,7 +4,7 @@ using Dcron.Application.Access;
 namespace Dcron.Application.RunReports;
 
 /// <param name="Execution">Null if the rerun was rejected.</param>
-public sealed record Rerun(ExecutionId DueTime, ExecutionId? Execution, string? Refusal)
+public sealed record Rerun(ExecutionId DueTime, ExecutionId? Execution, string? RejectionReason)
 {
     /// <summary>Whether it waits in <see cref="RerunQueue"/>, so that the execution does not exist yet.</summary>
     public bool IsQueued { get; init; }
@@ -24,7 +24,7 @@ public sealed class RerunService(
 {
     private const string JobNotFoundMessage = "the job does not exist";
 
-    private readonly WorkflowReader workflows = new(client, clock);
+    private readonly WorkflowReader workflowReader = new(client, clock);
 
     /// <returns>One result per due time, oldest first.</returns>
     public async Task<List<Rerun>> RunAsync(IEnumerable<ExecutionId> dueTimes, string by, CancellationToken cancel)
@@ -61,8 +61,8 @@ public sealed class RerunService(
             var due =
                 id.Due > now
                     ? null
-                    : await workflows.GetStateAsync(job, id, cancel)
-                        ?? await workflows.GetStateAsync(job, ExecutionId.Scheduled(id.Job, id.Due), cancel);
+                    : await workflowReader.GetStateAsync(job, id, cancel)
+                        ?? await workflowReader.GetStateAsync(job, ExecutionId.Scheduled(id.Job, id.Due), cancel);
             if (WhyNotRerunnable(job, due) is { } refusal)
                 done.Add(new Rerun(id, null, refusal));
             else
@@ -115,7 +115,10 @@ public sealed class RerunService(
                 By = by,
                 Overrides = overrides,
             };
-            if (overrides != overrides.OnlyInputs() || overrides.Environment.ContainsValue(SecretNames.Mask))
+            if (
+                overrides != overrides.WithOnlyInputVariables()
+                || overrides.Environment.ContainsValue(SecretNames.Mask)
+            )
                 done.Add(
                     new Rerun(
                         due.RerunTarget,
@@ -126,7 +129,7 @@ public sealed class RerunService(
             else
                 planned.Add(
                     new QueuedRerun(due.RerunTarget, due.RerunTarget with { Suffix = run.Suffix }, stop =>
-                        StartAsync(due, run, stop)
+                        RevalidateAndStartAsync(due, run, stop)
                     )
                     {
                         Owner = access?.Caller is { IsLimitedToLabels: true } limited ? limited.Subject : null,
@@ -147,11 +150,11 @@ public sealed class RerunService(
 
     // This may run hours after the request. The client checks the caller's permissions again, and audits the run under
     // their name.
-    private async Task<string?> StartAsync(DueFate asked, JobCommand.Run run, CancellationToken cancel)
+    private async Task<string?> RevalidateAndStartAsync(DueFate asked, JobCommand.Run run, CancellationToken cancel)
     {
         if (await client.FindJobAsync(run.Job, cancel) is not { } job)
             return JobNotFoundMessage;
-        var due = await workflows.GetStateAsync(job, asked.RerunTarget, cancel);
+        var due = await workflowReader.GetStateAsync(job, asked.RerunTarget, cancel);
         if (WhyNotRerunnable(job, due) is { } refusal)
             return refusal;
         if (due!.Entry.Execution != asked.Entry.Execution)
@@ -168,8 +171,8 @@ public sealed class RerunService(
             { IsBlockedByUpstream: true } => "it is waiting for an upstream job; rerun from that job",
             { Fate: Fate.Ran } => "it already succeeded",
             { Fate: Fate.Marked } => "it was marked as succeeded",
-            { IsLocal: true } => WatchedJobs.WhyNoRerun(job.Definition),
-            { CanRunAgain: false } => $"it is {RunReportWords.State(due)}",
+            { IsLocal: true } => WatchedJobs.WhyRerunRefused(job.Definition),
+            { CanRunAgain: false } => $"it is {RunReportFormatter.State(due)}",
             _ when job.Pause is not null => "the job is paused; resume it first",
             _ => job.Backfill?.Left.Contains(due.Due) == true ? "it is already queued" : null,
         };
@@ -181,7 +184,7 @@ public sealed class RerunService(
         var suffix = string.Join(' ', failures.Select(due => due.Entry.Execution ?? due.RerunTarget));
         do suffix = $"r{StableHash.Compute(suffix):x16}";
         while (
-            job.Last.Any(last => last.Execution.Suffix == suffix)
+            job.LastOutcomes.Any(last => last.Execution.Suffix == suffix)
             || (job.Backfill is { EndedAt: not null } over && over.Id == suffix)
         );
         return suffix;

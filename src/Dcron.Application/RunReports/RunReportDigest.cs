@@ -9,18 +9,18 @@ using Dcron.Core.Audit;
 namespace Dcron.Application.RunReports;
 
 /// <summary>The run report as an email digest.</summary>
-public sealed record RunReportDigest(string Subject, string Text, string Html, bool IsQuiet)
+public sealed record RunReportDigest(string Subject, string Text, string Html, bool IsAllClear)
 {
     /// <summary>
     /// Works on a node of any role. The content is masked as for a viewer, so no variable or header value is emailed.
     /// </summary>
     /// <param name="audit">If null, the authors of edits are not named.</param>
     /// <param name="site">The cluster's public URL. If null, the digest has no links.</param>
-    public static async Task<RunReportDigest> WriteAsync(
+    public static async Task<RunReportDigest> CreateAsync(
         IDcronClient client,
         IAudit? audit,
         IAlertClient? alerts,
-        RunReportQuestion question,
+        RunReportQuery question,
         Uri? site,
         TimeProvider clock,
         CancellationToken cancel
@@ -37,12 +37,17 @@ public sealed record RunReportDigest(string Subject, string Text, string Html, b
         JobAuditSource? edits = audit is null
             ? null
             : (job, cursor, limit, stop) =>
-                audit.ListAsync(new AuditQuery { Thing = AuditObserver.JobPrefix + job.Value }, cursor, limit, stop);
+                audit.ListAsync(
+                    new AuditQuery { Thing = AuditObserver.JobResourcePrefix + job.Value },
+                    cursor,
+                    limit,
+                    stop
+                );
         var reader = new RunReportReader(client, edits, clock)
         {
             CountTimeout = TimeSpan.FromMinutes(2),
             MaskSecrets = true,
-            Alerts = alerts,
+            AlertClient = alerts,
         };
         var report = await reader.ReadAsync(
             question,
@@ -50,14 +55,14 @@ public sealed record RunReportDigest(string Subject, string Text, string Html, b
             cancel
         );
         return new RunReportDigest(
-            RunReportText.Subject(report),
+            RunReportText.FormatSubject(report),
             RunReportText.Render(report, site),
             RunReportHtml.Render(report, site),
             report.IsAllClear
         );
     }
 
-    public static string Link(Uri site, RunReportQuestion question) =>
+    public static string GetPermalink(Uri site, RunReportQuery question) =>
         $"{site.AbsoluteUri.TrimEnd('/')}/{GetPagePath(question.Window.AbsoluteRangeText, question.Label?.ToString(), question.Owner)}";
 
     public static string GetPagePath(string? when, string? label, string? owner)

@@ -5,39 +5,39 @@ namespace Dcron.Application.RunReports;
 /// <summary>Renders the run report as HTML email, with inline styles and no external resources.</summary>
 public static class RunReportHtml
 {
-    private const string Mono =
+    private const string MonospaceStyle =
         "font:13px/1.5 ui-monospace,Menlo,Consolas,monospace;white-space:pre-wrap;word-break:break-word;";
-    private const string Muted = "color:#57617a;";
-    private const string Subheading = Muted + "font-size:13px;font-weight:600;margin-top:16px;";
+    private const string MutedTextStyle = "color:#57617a;";
+    private const string SubheadingStyle = MutedTextStyle + "font-size:13px;font-weight:600;margin-top:16px;";
 
     public static string Render(RunReport report, Uri? site)
     {
-        var question = report.Question;
+        var question = report.Query;
         var counts = report.Counts;
-        var link = site is null ? null : RunReportDigest.Link(site, question);
-        var numbers = counts.DisplayedFates.Select(fate =>
+        var link = site is null ? null : RunReportDigest.GetPermalink(site, question);
+        var numbers = counts.DisplayedOutcomes.Select(fate =>
             RenderCount(counts[fate], fate.DisplayName(), counts[fate] > 0 ? GetColours(fate).OnDark : "#b4bfdc")
         );
         return $"""
             <!DOCTYPE html>
             <html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
-            <title>{Encode(RunReportText.Subject(report))}</title></head>
+            <title>{Encode(RunReportText.FormatSubject(report))}</title></head>
             <body style="margin:0;padding:16px 12px;background:#f5f6f9;color:#1b2333;font:15px/1.45 Inter,'Segoe UI',Helvetica,Arial,sans-serif">
             <div style="max-width:680px;margin:0 auto;word-break:break-word">
             <div style="padding:22px;border-radius:12px;background:#151d3f;color:#ffffff">
-            <div style="color:#b4bfdc;font-size:13px">{Encode(RunReportText.Heading(question))} · {Encode(
+            <div style="color:#b4bfdc;font-size:13px">{Encode(RunReportText.FormatHeading(question))} · {Encode(
                 question.Window.DisplayRange
             )}</div>
-            <h1 style="margin:4px 0 6px;font-size:22px">{report.Verdict}</h1>
-            {RenderCount(counts.Due, "due", "#ffffff")}{string.Concat(numbers)}
+            <h1 style="margin:4px 0 6px;font-size:22px">{report.StatusSummary}</h1>
+            {RenderCount(counts.TotalDueTimes, "due", "#ffffff")}{string.Concat(numbers)}
             </div>
             {string.Concat(
                 report.Alerts.Select(alert =>
-                    Paragraph(EncodeWithBoldNames(alert.Sentence), $"color:{GetColours(Fate.Failed).Text}")
+                    RenderParagraph(EncodeWithBoldNames(alert.SummaryText), $"color:{GetColours(Fate.Failed).Text}")
                 )
             )}
-            {string.Concat(report.Notes.Select(note => Paragraph(EncodeWithBoldNames(note), Muted)))}
-            {string.Join('\n', report.Groups.Select(group => RenderGroup(group, question.Window, link)))}
+            {string.Concat(report.Notes.Select(note => RenderParagraph(EncodeWithBoldNames(note), MutedTextStyle)))}
+            {string.Join('\n', report.CauseGroups.Select(group => RenderGroup(group, question.Window, link)))}
             {(
                 link is null
                     ? ""
@@ -51,27 +51,27 @@ public static class RunReportHtml
     {
         const string Button =
             "display:inline-block;margin-top:16px;padding:9px 16px;border-radius:8px;background:#2a4fd0;color:#ffffff;text-decoration:none";
-        var colour = GetColours(group.Root.Fate).Text;
+        var colour = GetColours(group.PrimaryFailure.Fate).Text;
         return $"""
             <div style="margin-top:14px;padding:18px;border-radius:12px;background:#ffffff;border-left:4px solid {colour}">
-            <h2 style="margin:0;font-size:17px;font-weight:400">{EncodeWithBoldNames(group.Title())}</h2>
-            {Paragraph(Encode(StoredReason.Display(group.Cause)), $"color:{colour};font-weight:600")}{Paragraph(
-                EncodeWithBoldNames(group.Consequence())
+            <h2 style="margin:0;font-size:17px;font-weight:400">{EncodeWithBoldNames(group.FormatTitle())}</h2>
+            {RenderParagraph(Encode(StoredReason.ToDisplayText(group.Cause)), $"color:{colour};font-weight:600")}{RenderParagraph(
+                EncodeWithBoldNames(group.DescribeBlockedJobs())
             )}
-            {Paragraph(Encode(group.Circumstances(window)), Muted + "font-size:13px")}
-            {Paragraph(
+            {RenderParagraph(Encode(group.FormatRunDetails(window)), MutedTextStyle + "font-size:13px")}
+            {RenderParagraph(
                 string.Join(
                     " → ",
-                    group.Chain.GroupBy(step => step.Depth, RenderStep).Select(same => string.Join(' ', same))
+                    group.WorkflowSteps.GroupBy(step => step.Depth, RenderStep).Select(same => string.Join(' ', same))
                 )
             )}
             {(
-                group.Comparison is { } comparison
+                group.LastSuccessComparison is { } comparison
                     ? string.Concat(RenderComparison(comparison, group.Cause, window))
                     : ""
-            )}{Paragraph(EncodeWithBoldNames(group.Since), Muted)}
+            )}{RenderParagraph(EncodeWithBoldNames(group.LaterEventsText), MutedTextStyle)}
             {(
-                link is null || group.Reruns.IsEmpty
+                link is null || group.RerunTargets.IsEmpty
                     ? ""
                     : $"<a href=\"{Encode(link)}\" style=\"{Button}\">Open in Dcron to rerun</a>"
             )}
@@ -81,37 +81,46 @@ public static class RunReportHtml
 
     private static IEnumerable<string> RenderComparison(RunComparison comparison, string cause, RunReportWindow window)
     {
-        yield return Paragraph(
-            comparison.Title + (comparison.LastGood is { } good ? $", {window.FormatTime(good.Due)}" : ""),
-            Subheading
+        yield return RenderParagraph(
+            comparison.Title + (comparison.LastSuccessfulRun is { } good ? $", {window.FormatTime(good.Due)}" : ""),
+            SubheadingStyle
         );
         foreach (var (what, before, after) in comparison.Differences)
-            yield return Paragraph(
-                $"{what}: {Encode(before)} → <b>{Encode(after)}</b>&ensp;{(what == RunComparison.Revision ? Encode(comparison.DescribeEdit(window)) : "")}"
+            yield return RenderParagraph(
+                $"{what}: {Encode(before)} → <b>{Encode(after)}</b>&ensp;{(what == RunComparison.RevisionPropertyName ? Encode(comparison.DescribeEdit(window)) : "")}"
             );
-        foreach (var (field, before, after) in comparison.Edits)
+        foreach (var (field, before, after) in comparison.EditedFields)
         {
-            yield return Paragraph(Encode(field), Mono + Muted);
+            yield return RenderParagraph(Encode(field), MonospaceStyle + MutedTextStyle);
             if (before.Length > 0)
-                yield return Paragraph("− " + Encode(before), Mono + "margin:0;padding:3px 8px;background:#fbeaea");
+                yield return RenderParagraph(
+                    "− " + Encode(before),
+                    MonospaceStyle + "margin:0;padding:3px 8px;background:#fbeaea"
+                );
             if (after.Length > 0)
-                yield return Paragraph("+ " + Encode(after), Mono + "margin:0;padding:3px 8px;background:#e7f3eb");
+                yield return RenderParagraph(
+                    "+ " + Encode(after),
+                    MonospaceStyle + "margin:0;padding:3px 8px;background:#e7f3eb"
+                );
         }
 
-        if (!comparison.Same.IsEmpty)
-            yield return Paragraph($"Unchanged: {string.Join(", ", comparison.Same)}", Muted + "font-size:13px");
-        if (!comparison.HasLinesBeyond(cause))
+        if (!comparison.UnchangedProperties.IsEmpty)
+            yield return RenderParagraph(
+                $"Unchanged: {string.Join(", ", comparison.UnchangedProperties)}",
+                MutedTextStyle + "font-size:13px"
+            );
+        if (!comparison.HasOutputOtherThan(cause))
             yield break;
-        yield return Paragraph(comparison.LinesTitle, Subheading);
-        yield return Paragraph(
-            string.Join("<br>", comparison.Lines.Select(Encode)),
-            Mono + "padding:10px 12px;border-radius:8px;background:#10151f;color:#dfe5f0"
+        yield return RenderParagraph(comparison.OutputExcerptTitle, SubheadingStyle);
+        yield return RenderParagraph(
+            string.Join("<br>", comparison.OutputExcerpt.Select(Encode)),
+            MonospaceStyle + "padding:10px 12px;border-radius:8px;background:#10151f;color:#dfe5f0"
         );
     }
 
-    private static string RenderStep(ChainStep step)
+    private static string RenderStep(WorkflowStep step)
     {
-        var (text, tint, _) = GetColours(step.Due?.Fate);
+        var (text, tint, _) = GetColours(step.Result?.Fate);
         return $"<span style=\"display:inline-block;margin:3px 0;padding:4px 10px;border-radius:8px;font-size:13px;color:{text};background:{tint}\">"
             + $"<b>{Encode(step.Job.Value)}</b> {step.State}</span>";
     }
@@ -130,7 +139,7 @@ public static class RunReportHtml
             _ => ("#57617a", "#eceef3", "#b4bfdc"),
         };
 
-    private static string Paragraph(string html, string style = "") =>
+    private static string RenderParagraph(string html, string style = "") =>
         html.Length == 0 ? "" : $"<p style=\"margin:6px 0 0;{style}\">{html}</p>";
 
     private static string EncodeWithBoldNames(string sentence) =>

@@ -5,9 +5,9 @@ using Dcron.Core.Connectors;
 
 namespace Dcron.Application.RunReports;
 
-/// <param name="Own">The current state of the execution's due time, which a rerun may have changed.</param>
-/// <param name="Group">Null if nothing went wrong.</param>
-public sealed record ExecutionCause(DueFate Own, RunReportGroup? Group);
+/// <param name="DueTimeState">The current state of the execution's due time, which a rerun may have changed.</param>
+/// <param name="RootCauseGroup">Null if nothing went wrong.</param>
+public sealed record ExecutionCause(DueFate DueTimeState, RunReportGroup? RootCauseGroup);
 
 /// <summary>Builds the run report on demand, for the jobs that its client can see. Nothing is precomputed.</summary>
 public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, TimeProvider clock)
@@ -16,7 +16,7 @@ public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, 
     private const int MaxOutputs = 1000;
     private const int MaxRelatedJobs = 500;
 
-    private readonly WorkflowReader workflows = new(client, clock);
+    private readonly WorkflowReader workflowReader = new(client, clock);
 
     /// <summary>The default suits an interactive request.</summary>
     public TimeSpan CountTimeout { get; init; } = TimeSpan.FromSeconds(20);
@@ -28,17 +28,17 @@ public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, 
     public bool MaskSecrets { get; init; }
 
     /// <summary>If true, causes must not name jobs that the caller cannot see.</summary>
-    public bool IsLimited { get; init; }
+    public bool IsLabelRestricted { get; init; }
 
     /// <summary>Used to find resolved SLA alerts. If null, only firing alerts are reported.</summary>
-    public IAlertClient? Alerts { get; init; }
+    public IAlertClient? AlertClient { get; init; }
 
-    /// <param name="jobs">Must come from <see cref="IJobProjection.LatestAsync"/>, because executions that it shows as
+    /// <param name="jobs">Must come from <see cref="IJobProjection.GetSyncedWithSchedulerAsync"/>, because executions that it shows as
     /// open are counted as open.</param>
-    public async Task<RunReport> ReadAsync(RunReportQuestion question, JobReadModel jobs, CancellationToken cancel)
+    public async Task<RunReport> ReadAsync(RunReportQuery question, JobReadModel jobs, CancellationToken cancel)
     {
         var chains = new JobChains(jobs.Find);
-        var selected = jobs.Jobs.Where(job => question.Covers(job.Definition)).ToList();
+        var selected = jobs.Jobs.Where(job => question.MatchesJob(job.Definition)).ToList();
         // Include upstream jobs, because the root cause may be another team's job.
         var upstream =
             selected.Count == jobs.Count
@@ -47,21 +47,28 @@ public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, 
         var census = new DueTimeCounter(client, question, clock, clock.GetUtcNow() + CountTimeout);
         var tally = await census.CountAsync(selected.Concat(upstream), jobs, cancel);
 
-        var diagnoses = await DiagnoseAsync(tally.Notable.FindAll(IsShown), jobs, census, cancel);
+        var diagnoses = await DiagnoseFailuresAsync(tally.DueTimesToDescribe.FindAll(IsShown), jobs, census, cancel);
         var groups = RootCauses
-            .GroupByCause(tally.Notable, chains, due => diagnoses.GetValueOrDefault(due.RerunTarget))
+            .GroupByCause(tally.DueTimesToDescribe, chains, due => diagnoses.GetValueOrDefault(due.RerunTarget))
             .FindAll(group =>
-                group.Roots.Concat(group.Downstream).Any(due => question.Covers(jobs.Find(due.Job)!.Definition))
+                group
+                    .RootFailures.Concat(group.DownstreamDueTimes)
+                    .Any(due => question.MatchesJob(jobs.Find(due.Job)!.Definition))
             );
         var shown = new List<RunReportGroup>();
         foreach (var some in groups.Take(RunReport.MaxGroups).Chunk(DueTimeCounter.MaxParallelRequests))
             shown.AddRange(await Task.WhenAll(some.Select(ExplainUnlessSkippedAsync)));
-        shown = shown.ConvertAll(group => IsShown(group.Root) ? group : group with { Comparison = null });
+        shown = shown.ConvertAll(group =>
+            IsShown(group.PrimaryFailure) ? group : group with { LastSuccessComparison = null }
+        );
 
-        var quarantined = selected.Where(job => job.Fault is not null).Select(job => job.Definition.Name).ToList();
-        var alerts = ReportedAlert.Collect(
+        var quarantined = selected
+            .Where(job => job.QuarantineReason is not null)
+            .Select(job => job.Definition.Name)
+            .ToList();
+        var alerts = ReportedAlert.CollectForReport(
             selected,
-            await ReadBreachesAsync(question.Window, cancel),
+            await ReadSlaBreachesAsync(question.Window, cancel),
             groups,
             question.Window
         );
@@ -71,38 +78,44 @@ public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, 
                 groups.Count - shown.Count + Math.Max(0, alerts.Count - RunReport.MaxGroups)
             )
             .ToList();
-        if (selected.Count == 0 && question.Scope.Length > 0)
+        if (selected.Count == 0 && question.FilterDescription.Length > 0)
             notes.Add("No job has this label or owner.");
 
         // An unfinished run has its own group, so its alerts are not counted as extra problems.
-        var open = groups.Where(group => group.Root.Fate == Fate.Open).SelectMany(group => group.Jobs).ToHashSet();
+        var open = groups
+            .Where(group => group.PrimaryFailure.Fate == Fate.Open)
+            .SelectMany(group => group.Jobs)
+            .ToHashSet();
         var otherAlerts = alerts.FindAll(alert => !alert.Jobs.All(open.Contains));
         return new RunReport(
             question,
             tally.Counts,
-            tally.Steps,
+            tally.TimeBuckets,
             [.. shown],
             [.. notes],
-            tally.UnreadJobs.Count == 0 && quarantined.Count == 0
+            tally.UncountedJobs.Count == 0 && quarantined.Count == 0
         )
         {
             ProblemCount = groups.Count(group => group.NeedsAttention) + otherAlerts.Count,
-            Recovered = groups.Count(HasRecovered) + otherAlerts.Count(alert => !alert.IsFiring),
+            RecoveredProblemCount = groups.Count(HasRecovered) + otherAlerts.Count(alert => !alert.IsFiring),
             Alerts =
             [
                 .. alerts
                     .Take(RunReport.MaxGroups)
-                    .Select(alert => IsLimited ? alert with { Cause = chains.Redact(alert.Cause) } : alert),
+                    .Select(alert => IsLabelRestricted ? alert with { Cause = chains.Redact(alert.Cause) } : alert),
             ],
         };
 
         Task<RunReportGroup> ExplainUnlessSkippedAsync(RunReportGroup group) =>
-            group.Root.Fate == Fate.LeftOut ? Task.FromResult(group) : ExplainAsync(group, [], chains, cancel);
+            group.PrimaryFailure.Fate == Fate.LeftOut
+                ? Task.FromResult(group)
+                : AddGroupDetailsAsync(group, [], chains, cancel);
 
         bool HasRecovered(RunReportGroup group) =>
-            group.Root.IsFailure && group.Roots.All(root => HasSucceededAfter(jobs.Find(root.Job)!, root.Due));
+            group.PrimaryFailure.IsFailure
+            && group.RootFailures.All(root => HasSucceededAfter(jobs.Find(root.Job)!, root.Due));
 
-        bool IsShown(DueFate due) => !MaskSecrets || question.Covers(jobs.Find(due.Job)!.Definition);
+        bool IsShown(DueFate due) => !MaskSecrets || question.MatchesJob(jobs.Find(due.Job)!.Definition);
     }
 
     /// <summary>
@@ -111,51 +124,57 @@ public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, 
     /// <param name="place">The execution, or the original one if it is a rerun.</param>
     public async Task<ExecutionCause?> ReadCauseAsync(ExecutionId place, JobReadModel jobs, CancellationToken cancel)
     {
-        if (jobs.Find(place.Job) is not { } job || await workflows.GetStateAsync(job, place, cancel) is not { } own)
+        if (
+            jobs.Find(place.Job) is not { } job
+            || await workflowReader.GetStateAsync(job, place, cancel) is not { } own
+        )
             return null;
         var chains = new JobChains(jobs.Find);
         var upstream = chains.GetAncestors([own.Job]).ToList();
-        var others = upstream.Union(chains.Workflow(own.Job)).Where(name => name != own.Job).Take(MaxRelatedJobs);
+        var others = upstream
+            .Union(chains.GetWorkflowJobs(own.Job))
+            .Where(name => name != own.Job)
+            .Take(MaxRelatedJobs);
         List<DueFate> fates =
         [
             own,
-            .. await workflows.GetStatesAsync(others.Select(jobs.Find).OfType<JobView>(), own.RerunTarget, cancel),
+            .. await workflowReader.GetStatesAsync(others.Select(jobs.Find).OfType<JobView>(), own.RerunTarget, cancel),
         ];
 
         var notable = fates.FindAll(due => due.IsFailure || due.IsRerun || (due == own && due.Fate == Fate.LeftOut));
-        var diagnoses = await DiagnoseAsync(notable, jobs, census: null, cancel);
+        var diagnoses = await DiagnoseFailuresAsync(notable, jobs, census: null, cancel);
         var groups = RootCauses.GroupByCause(notable, chains, due => diagnoses.GetValueOrDefault(due.RerunTarget));
-        var group = groups.Find(one => one.Roots.Contains(own) || one.Downstream.Contains(own))
-            ?? groups.Find(one => one.Roots.Any(root => root.IsRerun && upstream.Contains(root.Job)));
+        var group = groups.Find(one => one.RootFailures.Contains(own) || one.DownstreamDueTimes.Contains(own))
+            ?? groups.Find(one => one.RootFailures.Any(root => root.IsRerun && upstream.Contains(root.Job)));
         // This branch is repaired, but the workflow still waits for another.
-        if (group is { Reruns.IsEmpty: true, OtherBlockers: [var blocker, ..] })
-            group = groups.Find(one => one.Roots.Contains(blocker));
+        if (group is { RerunTargets.IsEmpty: true, OtherBlockingFailures: [var blocker, ..] })
+            group = groups.Find(one => one.RootFailures.Contains(blocker));
         if (group is null)
             return new ExecutionCause(own, null);
-        if (group.Root != own && group.Roots.Contains(own))
+        if (group.PrimaryFailure != own && group.RootFailures.Contains(own))
             group = new RunReportGroup(
                 diagnoses.GetValueOrDefault(own.RerunTarget)?.Text ?? group.Cause,
-                [own, .. group.Roots.Remove(own)],
-                group.Downstream
+                [own, .. group.RootFailures.Remove(own)],
+                group.DownstreamDueTimes
             )
             {
-                Blocked = group.Blocked,
-                OtherBlockers = group.OtherBlockers,
+                BlockedSteps = group.BlockedSteps,
+                OtherBlockingFailures = group.OtherBlockingFailures,
             };
-        return new ExecutionCause(own, await ExplainAsync(group, fates, chains, cancel));
+        return new ExecutionCause(own, await AddGroupDetailsAsync(group, fates, chains, cancel));
     }
 
-    private async Task<List<Alert>> ReadBreachesAsync(RunReportWindow window, CancellationToken cancel)
+    private async Task<List<Alert>> ReadSlaBreachesAsync(RunReportWindow window, CancellationToken cancel)
     {
         List<Alert> found = [];
-        if (Alerts is null)
+        if (AlertClient is null)
             return found;
         foreach (var kind in AlertWords.IncidentKinds.Where(kind => kind.IsSlaBreach()))
         {
             for (var before = ""; ; )
             {
-                var page = await Alerts.AskAsync(
-                    new ShowAlerts([], "", before, AlertsShown.MaxShown) { Search = kind.ToName() },
+                var page = await AlertClient.AskAsync(
+                    new ShowAlerts([], "", before, AlertsShown.MaxAlertsShown) { Search = kind.ToName() },
                     cancel
                 );
                 found.AddRange(page.Alerts.Where(alert => alert.Kind == kind));
@@ -170,13 +189,13 @@ public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, 
 
     private static IEnumerable<string> GetNotes(RunReportTally tally, List<JobId> quarantined, int unlisted)
     {
-        if (tally.UnreadJobs.Count > 0)
-            yield return $"Not counted (too much history to read): {RunReportWords.FormatJobNames([.. tally.UnreadJobs])}. "
+        if (tally.UncountedJobs.Count > 0)
+            yield return $"Not counted (too much history to read): {RunReportFormatter.FormatJobNames([.. tally.UncountedJobs])}. "
                 + "Choose a shorter period, or filter by label or owner.";
         if (quarantined.Count > 0)
-            yield return $"Quarantined (not run and not counted): {RunReportWords.FormatJobNames(quarantined)}.";
-        if (tally.Trimmed.Count > 0)
-            yield return $"The history of {RunReportWords.FormatJobNames([.. tally.Trimmed])} does not cover the whole period. "
+            yield return $"Quarantined (not run and not counted): {RunReportFormatter.FormatJobNames(quarantined)}.";
+        if (tally.JobsWithTrimmedHistory.Count > 0)
+            yield return $"The history of {RunReportFormatter.FormatJobNames([.. tally.JobsWithTrimmedHistory])} does not cover the whole period. "
                 + "Older runs were removed by history retention or deleted.";
         if (unlisted > 0)
             yield return $"Additional causes, counted but not listed: {unlisted:N0}. Choose a shorter period, or filter by label or owner.";
@@ -184,7 +203,7 @@ public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, 
 
     // Reads each job's latest failures first. A failure that is not read, or whose output was removed by retention,
     // gets the diagnosis of the job's next failure with the same recorded reason.
-    private async Task<Dictionary<ExecutionId, Diagnosis?>> DiagnoseAsync(
+    private async Task<Dictionary<ExecutionId, Diagnosis?>> DiagnoseFailuresAsync(
         List<DueFate> notable,
         JobReadModel jobs,
         DueTimeCounter? census,
@@ -235,44 +254,45 @@ public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, 
 
         // The diagnosis of an HTTP call does not use its output.
         async Task<ExecutionView?> FindAsync(ExecutionId id) =>
-            (IsHttp(id.Job) ? census?.Find(id) : null) ?? await client.FindExecutionAsync(id, cancel);
+            (IsHttp(id.Job) ? census?.FindSummarizedExecution(id) : null)
+            ?? await client.FindExecutionAsync(id, cancel);
     }
 
     private static bool HasSucceededAfter(JobView job, DateTimeOffset due) =>
-        job.Last is [{ Outcome: Outcome.Succeeded } last, ..]
+        job.LastOutcomes is [{ Outcome: Outcome.Succeeded } last, ..]
         && last.Execution.Due > due
-        && !StoredReason.IsMark(last.Outcome, last.Reason);
+        && !StoredReason.IsMarkedSucceeded(last.Outcome, last.Reason);
 
-    private async Task<RunReportGroup> ExplainAsync(
+    private async Task<RunReportGroup> AddGroupDetailsAsync(
         RunReportGroup group,
         List<DueFate> known,
         JobChains chains,
         CancellationToken cancel
     )
     {
-        var root = group.Root;
-        var job = chains.Find(group.Root.Job)!;
+        var root = group.PrimaryFailure;
+        var job = chains.Find(group.PrimaryFailure.Job)!;
         var sameRun = known
-            .Concat(group.Roots)
-            .Concat(group.OtherBlockers)
-            .Concat(group.Downstream)
+            .Concat(group.RootFailures)
+            .Concat(group.OtherBlockingFailures)
+            .Concat(group.DownstreamDueTimes)
             .Where(due => due.Due == root.Due);
         var failed = root is { Fate: Fate.Failed, Entry.Execution: { } id }
             ? await client.FindExecutionAsync(id, cancel)
             : null;
-        var hasRecovered = root.IsFailure && HasSucceededAfter(job, group.Roots.Max(one => one.Due));
+        var hasRecovered = root.IsFailure && HasSucceededAfter(job, group.RootFailures.Max(one => one.Due));
         return group with
         {
-            Cause = IsLimited ? chains.Redact(group.Cause) : group.Cause,
-            Workflow = await workflows.ReadAsync(chains, root.RerunTarget, sameRun, cancel),
-            Comparison = failed is null
+            Cause = IsLabelRestricted ? chains.Redact(group.Cause) : group.Cause,
+            Workflow = await workflowReader.ReadAsync(chains, root.RerunTarget, sameRun, cancel),
+            LastSuccessComparison = failed is null
                 ? null
                 : await new LastGoodRun(client, audit, MaskSecrets).CompareAsync(job, failed, cancel),
-            Since =
+            LaterEventsText =
                 hasRecovered ? $"A later run of `{root.Job}` succeeded."
                 : failed?.Revision < job.Revision
                     ? $"`{root.Job}` has since been edited; a new run uses revision {job.Revision}."
-                : group is { Root.Fate: Fate.Ran or Fate.Marked, NeedsAttention: true }
+                : group is { PrimaryFailure.Fate: Fate.Ran or Fate.Marked, NeedsAttention: true }
                     ? "If a dependent job does not start automatically, rerun it from its own page."
                 : "",
         };

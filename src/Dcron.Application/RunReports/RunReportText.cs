@@ -5,8 +5,8 @@ namespace Dcron.Application.RunReports;
 /// <summary>Renders the run report as plain text, for terminals and email.</summary>
 public static class RunReportText
 {
-    public static string Subject(RunReport report) =>
-        $"{Heading(report.Question)}: {report.Counts}"
+    public static string FormatSubject(RunReport report) =>
+        $"{FormatHeading(report.Query)}: {report.Counts}"
         + report.Alerts.Length switch
         {
             0 => "",
@@ -14,67 +14,71 @@ public static class RunReportText
             var many => $", {many} alerts",
         };
 
-    public static string Heading(RunReportQuestion question) =>
+    public static string FormatHeading(RunReportQuery question) =>
         OutputLines
-            .StripControlSequences(question.Window.Title + (question.Scope.Length > 0 ? $" ({question.Scope})" : ""))
+            .StripControlSequences(
+                question.Window.Title
+                    + (question.FilterDescription.Length > 0 ? $" ({question.FilterDescription})" : "")
+            )
             .ReplaceLineEndings(" ");
 
     public static string Render(RunReport report, Uri? site)
     {
-        var window = report.Question.Window;
+        var window = report.Query.Window;
         List<string> lines =
         [
-            Subject(report),
-            $"{window.DisplayRange}. {report.Verdict}.",
-            .. report.Alerts.Select(alert => alert.Sentence),
+            FormatSubject(report),
+            $"{window.DisplayRange}. {report.StatusSummary}.",
+            .. report.Alerts.Select(alert => alert.SummaryText),
             .. report.Notes,
         ];
-        foreach (var group in report.Groups)
+        foreach (var group in report.CauseGroups)
             lines.AddRange([
                 "",
-                group.Sentence(),
+                group.FormatSummary(),
                 .. RenderDetails(group, window).Where(line => line.Length > 0).Select(line => "  " + line),
             ]);
         List<JobId> branches =
         [
-            .. report.Groups.Where(group => !group.Reruns.IsEmpty).Take(1).SelectMany(GetJobsToRerun),
+            .. report.CauseGroups.Where(group => !group.RerunTargets.IsEmpty).Take(1).SelectMany(GetJobsToRerun),
         ];
         if (branches.Count > 0)
             lines.AddRange([
                 "",
                 $"To rerun: dcron report {window.AbsoluteRangeText} {string.Join(' ', branches.Select(job => $"--run-from {job}"))}",
             ]);
-        if (report.Groups.SelectMany(group => group.Reruns).Select(due => due.Job).Except(branches).Any())
+        if (report.CauseGroups.SelectMany(group => group.RerunTargets).Select(due => due.Job).Except(branches).Any())
             lines.Add("Add --run-from for each other failed job.");
         if (site is not null)
-            lines.AddRange(["", RunReportDigest.Link(site, report.Question)]);
+            lines.AddRange(["", RunReportDigest.GetPermalink(site, report.Query)]);
         return OutputLines.StripControlSequences(string.Join('\n', lines)) + "\n";
     }
 
     // A job with several upstream jobs continues only when all failed ones have been rerun.
     private static IEnumerable<JobId> GetJobsToRerun(RunReportGroup group) =>
-        (group.Blocked.IsEmpty ? group.Reruns.Take(1) : group.Repairs)
+        (group.BlockedSteps.IsEmpty ? group.RerunTargets.Take(1) : group.Repairs)
             .Select(due => due.Job)
             .Distinct()
             .Take(WorkflowRun.MaxSteps);
 
     private static IEnumerable<string> RenderDetails(RunReportGroup group, RunReportWindow window)
     {
-        yield return group.Circumstances(window);
+        yield return group.FormatRunDetails(window);
         yield return string.Join(
             " -> ",
             group
-                .Chain.GroupBy(step => step.Depth, step => $"{step.Job} ({step.State})")
+                .WorkflowSteps.GroupBy(step => step.Depth, step => $"{step.Job} ({step.State})")
                 .Select(same => string.Join(", ", same))
         );
-        yield return group.Since;
-        if (group.Comparison is not { } comparison)
+        yield return group.LaterEventsText;
+        if (group.LastSuccessComparison is not { } comparison)
             yield break;
 
-        yield return comparison.Title + (comparison.LastGood is { } good ? $" ({window.FormatTime(good.Due)}):" : ".");
+        yield return comparison.Title
+            + (comparison.LastSuccessfulRun is { } good ? $" ({window.FormatTime(good.Due)}):" : ".");
         foreach (var (what, before, after) in comparison.Differences)
-            yield return $"  {what, -10}{before} -> {after}  {(what == RunComparison.Revision ? comparison.DescribeEdit(window) : "")}".TrimEnd();
-        foreach (var (field, before, after) in comparison.Edits)
+            yield return $"  {what, -10}{before} -> {after}  {(what == RunComparison.RevisionPropertyName ? comparison.DescribeEdit(window) : "")}".TrimEnd();
+        foreach (var (field, before, after) in comparison.EditedFields)
         {
             yield return $"    {field}";
             foreach (var line in before.Split('\n', StringSplitOptions.RemoveEmptyEntries))
@@ -83,12 +87,12 @@ public static class RunReportText
                 yield return $"    + {line}";
         }
 
-        if (!comparison.Same.IsEmpty)
-            yield return $"  Unchanged: {string.Join(", ", comparison.Same)}";
-        if (!comparison.HasLinesBeyond(group.Cause))
+        if (!comparison.UnchangedProperties.IsEmpty)
+            yield return $"  Unchanged: {string.Join(", ", comparison.UnchangedProperties)}";
+        if (!comparison.HasOutputOtherThan(group.Cause))
             yield break;
-        yield return comparison.LinesTitle + ":";
-        foreach (var line in comparison.Lines)
+        yield return comparison.OutputExcerptTitle + ":";
+        foreach (var line in comparison.OutputExcerpt)
             yield return $"  | {line}";
     }
 }

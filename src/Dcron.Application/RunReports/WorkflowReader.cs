@@ -36,7 +36,7 @@ public sealed class WorkflowReader(IDcronClient client, TimeProvider clock)
             MaxExecutionsPerDueTime,
             cancel
         );
-        var runs = job.Open.Where(open => open.Id.Due == due).Concat(recorded.Items).ToList();
+        var runs = job.OpenExecutions.Where(open => open.Id.Due == due).Concat(recorded.Items).ToList();
         var original = runs.Find(run => run.Id.Suffix == place.Suffix);
         // A backfill has the state of the scheduled due time that it fills.
         if (original is { Trigger: Trigger.Backfill, InPlaceOf: null })
@@ -82,7 +82,7 @@ public sealed class WorkflowReader(IDcronClient client, TimeProvider clock)
             fates[due.Job] = due;
         return workflow with
         {
-            Steps = [.. workflow.Steps.Select(step => step with { Due = fates.GetValueOrDefault(step.Job) })],
+            Steps = [.. workflow.Steps.Select(step => step with { Result = fates.GetValueOrDefault(step.Job) })],
         };
     }
 
@@ -118,7 +118,7 @@ public sealed class WorkflowReader(IDcronClient client, TimeProvider clock)
 
         return RunGrid.Create(jobs.Select(job => job.Definition.Name), fates) with
         {
-            UnreadJobs = unread.ToImmutable(),
+            JobsWithUnreadableHistory = unread.ToImmutable(),
         };
 
         async Task<ImmutableArray<AccountingEntry>?> AccountAsync(JobView job)
@@ -150,10 +150,10 @@ public sealed class WorkflowReader(IDcronClient client, TimeProvider clock)
             cancel
         );
         var runs = job
-            .Open.Concat(recorded.Items)
+            .OpenExecutions.Concat(recorded.Items)
             .Where(run => run.Id.Due <= through && IsScheduled(run))
             .Select(run => run.Id.Due);
-        return job.Fault is null && job.UpdatedAt < through
+        return job.QuarantineReason is null && job.UpdatedAt < through
             ? runs.Concat(DueTimes.LatestBetween(job.Definition, job.UpdatedAt, through, limit))
             : runs;
     }

@@ -10,13 +10,15 @@ public static class JobSearch
         var words = text.ToLowerInvariant().Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
         if (words.Length == 0)
             return new JobSelection([], 0);
-        var anywhere = readModel.Select(JobQuery.All with { Text = text }, 0, limit);
+        var anywhere = readModel.SelectPage(JobQuery.All with { SearchText = text }, 0, limit);
         var named = readModel
-            .Jobs.Where(job => Array.TrueForAll(words, word => Name(job).Contains(word, StringComparison.Ordinal)))
-            .OrderBy(job => (!Name(job).StartsWith(words[0], StringComparison.Ordinal), Name(job).Length))
+            .Jobs.Where(job =>
+                Array.TrueForAll(words, word => GetJobName(job).Contains(word, StringComparison.Ordinal))
+            )
+            .OrderBy(job => (!GetJobName(job).StartsWith(words[0], StringComparison.Ordinal), GetJobName(job).Length))
             .Take(limit);
-        return new JobSelection([.. named.Concat(anywhere.Items).DistinctBy(Name).Take(limit)], anywhere.Total);
+        return new JobSelection([.. named.Concat(anywhere.Items).DistinctBy(GetJobName).Take(limit)], anywhere.Total);
     }
 
-    private static string Name(JobView job) => job.Definition.Name.Value;
+    private static string GetJobName(JobView job) => job.Definition.Name.Value;
 }

@@ -12,10 +12,10 @@ public sealed record OutputHit(ExecutionId Execution, Outcome? Outcome, Immutabl
 /// </summary>
 public static class OutputSearch
 {
-    public const int MinLength = 3;
-    public const int MaxLength = 200;
+    public const int MinQueryLength = 3;
+    public const int MaxQueryLength = 200;
 
-    private const int MaxLines = 3;
+    private const int MaxLinesPerHit = 3;
     private const int RunsPerPage = 10;
 
     /// <summary>A page may be empty. The search is complete only when a page has no next cursor.</summary>
@@ -36,7 +36,7 @@ public static class OutputSearch
                     .. run
                         .Attempts.SelectMany(attempt => OutputLines.FindContaining(attempt.Output, text))
                         .Distinct()
-                        .Take(MaxLines),
+                        .Take(MaxLinesPerHit),
                 ]
             ));
         return new Page<OutputHit>([.. hits.Where(hit => !hit.Lines.IsEmpty)], page.Next);

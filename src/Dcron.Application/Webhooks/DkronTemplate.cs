@@ -10,7 +10,7 @@ namespace Dcron.Application.Webhooks;
 /// </summary>
 public sealed partial class DkronTemplate
 {
-    public static readonly ImmutableArray<string> Variables =
+    public static readonly ImmutableArray<string> SupportedVariables =
     [
         "Report",
         "JobName",
@@ -27,7 +27,7 @@ public sealed partial class DkronTemplate
     private DkronTemplate(string text) => this.text = text;
 
     /// <exception cref="FormatException">The text contains an unsupported expression.</exception>
-    public static DkronTemplate Parse(string text) => Parse(text, Variables);
+    public static DkronTemplate Parse(string text) => Parse(text, SupportedVariables);
 
     /// <inheritdoc cref="Parse(string)"/>
     public static DkronTemplate Parse(string text, ImmutableArray<string> variables)
@@ -58,7 +58,7 @@ public sealed partial class DkronTemplate
                 return (action.Groups["function"] is { Success: true } named ? named.Value : function) switch
                 {
                     "js" => JavaScriptEncoder.Default.Encode(value),
-                    "html" => HtmlEncoder.Default.Encode(XmlText.ReplaceInvalid(value)),
+                    "html" => HtmlEncoder.Default.Encode(XmlText.ReplaceInvalidCharacters(value)),
                     "urlquery" => Uri.EscapeDataString(value),
                     _ => value,
                 };

@@ -31,9 +31,9 @@ public sealed record DkronWebhook(Uri Url, DkronTemplate Payload, ImmutableArray
 }
 
 /// <summary>Dkron's webhooks for an execution's start and end. Each is null if not configured.</summary>
-public sealed record DkronWebhooks(DkronWebhook? Before, DkronWebhook? After)
+public sealed record DkronWebhooks(DkronWebhook? OnStart, DkronWebhook? OnEnd)
 {
     public static readonly DkronWebhooks None = new(null, null);
 
-    public bool IsAnyConfigured => Before is not null || After is not null;
+    public bool IsAnyConfigured => OnStart is not null || OnEnd is not null;
 }

@@ -22,9 +22,9 @@ public sealed class DkronWebhookNotifier(
 
     public async Task NotifyStartedAsync(ExecutionId execution, CancellationToken cancel)
     {
-        if (webhooks.Before is not { } webhook)
+        if (webhooks.OnStart is not { } webhook)
             return;
-        var shown = ToDkronExecutions(await FindAsync(execution, cancel));
+        var shown = ToDkronExecutions(await FindExecutionAsync(execution, cancel));
         if (shown.Count > 0)
             await sender.SendAsync(
                 () => webhook.CreateRequest(name => GetVariable(name, shown, success: false)),
@@ -35,14 +35,14 @@ public sealed class DkronWebhookNotifier(
 
     public async Task NotifyEndedAsync(OwedEnd execution, CancellationToken cancel)
     {
-        if (webhooks.After is not { } webhook)
+        if (webhooks.OnEnd is not { } webhook)
             return;
         var since = clock.GetTimestamp();
-        var view = await FindAsync(execution.Id, cancel);
+        var view = await FindExecutionAsync(execution.Id, cancel);
         while (!IsFullyRecorded(view, execution) && clock.GetElapsedTime(since) < HistoryTimeout)
         {
             await Task.Delay(PollInterval, clock, cancel);
-            view = await FindAsync(execution.Id, cancel);
+            view = await FindExecutionAsync(execution.Id, cancel);
         }
 
         var shown = ToDkronExecutions(view);
@@ -73,7 +73,7 @@ public sealed class DkronWebhookNotifier(
         }
     }
 
-    private async Task<ExecutionView?> FindAsync(ExecutionId id, CancellationToken cancel)
+    private async Task<ExecutionView?> FindExecutionAsync(ExecutionId id, CancellationToken cancel)
     {
         try
         {
@@ -89,7 +89,12 @@ public sealed class DkronWebhookNotifier(
         view?.Outcome == execution.Outcome && view.Attempts.All(a => a.Result is not null);
 
     private static List<DkronExecution> ToDkronExecutions(ExecutionView? view) =>
-        [.. (view?.Attempts ?? []).Select(DkronExecution.From).OfType<DkronExecution>().OrderBy(e => e.Started)];
+        [
+            .. (view?.Attempts ?? [])
+                .Select(DkronExecution.FromAttempt)
+                .OfType<DkronExecution>()
+                .OrderBy(e => e.StartedAt),
+        ];
 
     private string GetVariable(string name, List<DkronExecution> executions, bool success)
     {
@@ -98,8 +103,8 @@ public sealed class DkronWebhookNotifier(
         {
             "JobName" => last.Execution.Job.Value,
             "ReportingNode" => nodeName,
-            "StartTime" => FormatTime(executions[0].Started),
-            "FinishedAt" => FormatTime(last.Finished),
+            "StartTime" => FormatTime(executions[0].StartedAt),
+            "FinishedAt" => FormatTime(last.FinishedAt),
             "Success" => FormatBool(success),
             "NodeName" => last.Node,
             "Output" => last.Output ?? "",
@@ -114,7 +119,7 @@ public sealed class DkronWebhookNotifier(
         string[] labels = ["Executed", "Reporting node", "Start time", "End time", "Success", "Node", "Output"];
         var lines = labels.Zip(names, (label, name) => $"{label}: {GetVariable(name, executions, success)}");
         var each = executions.Select(e =>
-            $"\t[Node]: {e.Node} [Start]: {FormatTime(e.Started)} [End]: {FormatTime(e.Finished)} [Success]: {FormatBool(e.Success)}"
+            $"\t[Node]: {e.Node} [Start]: {FormatTime(e.StartedAt)} [End]: {FormatTime(e.FinishedAt)} [Success]: {FormatBool(e.Success)}"
         );
         return string.Join('\n', lines.Concat(each)) + "\n";
     }

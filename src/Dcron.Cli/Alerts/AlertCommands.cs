@@ -9,19 +9,19 @@ namespace Dcron.Cli.Alerts;
 internal static class AlertCommands
 {
     public static Command Build(GlobalOptions options, Command channel) =>
-        Noun.Create(
+        CommandGroup.Create(
             "alert",
             "Lists, acknowledges and silences alerts, and manages notification channels.",
-            Status(options),
-            List(options),
-            SilenceCommands.Acknowledge(options),
+            CreateStatusCommand(options),
+            CreateListCommand(options),
+            SilenceCommands.BuildAcknowledgeVerb(options),
             SilenceCommands.Build(options),
             channel,
-            Deliveries(options),
-            Test(options)
+            CreateDeliveriesCommand(options),
+            CreateTestCommand(options)
         );
 
-    private static Verb Status(GlobalOptions options) =>
+    private static Verb CreateStatusCommand(GlobalOptions options) =>
         new(
             "status",
             "Shows the notification channels and the firing job and node alerts.",
@@ -39,7 +39,7 @@ internal static class AlertCommands
             }
         );
 
-    private static Verb List(GlobalOptions options)
+    private static Verb CreateListCommand(GlobalOptions options)
     {
         var job = new Option<string?>("--job") { Description = "Filter by job.", HelpName = "NAME" };
         var limit = new Option<int>("--limit", "-n")
@@ -57,23 +57,23 @@ internal static class AlertCommands
             {
                 var wanted = parsed.GetValue(limit);
                 if (wanted is < 1 or > 100)
-                    throw Failure.UsageError($"--limit must be from 1 to 100, not {wanted}.");
+                    throw Failure.CreateUsageError($"--limit must be from 1 to 100, not {wanted}.");
                 var answer = await session.Api.ListAlertsAsync(
                     await JobName.ResolveFilterAsync(parsed.GetValue(job), session, cancel),
                     wanted,
                     cancel
                 );
-                var grid = new Grid("At", "Alert", "Told", "Cause") { EndsWithReason = true };
+                var grid = new Grid("At", "Alert", "Told", "Cause") { IsLastColumnReason = true };
                 foreach (var alert in answer.Select(item => item.Value))
                 {
                     var told = (alert.Deliveries ?? [])
                         .Select(one => $"{one.Channel}: {one.State}")
                         .Distinct()
                         .DefaultIfEmpty("nobody");
-                    grid.Add(Instants.Text(alert.At), alert.Title, string.Join(", ", told), alert.Cause);
+                    grid.Add(Instants.Format(alert.At), alert.Title, string.Join(", ", told), alert.Cause);
                 }
 
-                Print(session, answer, alert => alert.Id, grid, "No alerts found.");
+                PrintGridOrEmptyMessage(session, answer, alert => alert.Id, grid, "No alerts found.");
             }
         )
         {
@@ -82,7 +82,7 @@ internal static class AlertCommands
         };
     }
 
-    private static Verb Deliveries(GlobalOptions options) =>
+    private static Verb CreateDeliveriesCommand(GlobalOptions options) =>
         new(
             "deliveries",
             "Lists recent notifications and email digests with their delivery status.",
@@ -91,7 +91,7 @@ internal static class AlertCommands
             async (_, session, cancel) => PrintDeliveries(session, await session.Api.ListDeliveriesAsync(cancel))
         );
 
-    private static Verb Test(GlobalOptions options)
+    private static Verb CreateTestCommand(GlobalOptions options)
     {
         var channel = new Argument<string?>("channel")
         {
@@ -120,7 +120,7 @@ internal static class AlertCommands
                     .Where(one => one.State != "delivered")
                     .Select(one => $"{FormatRecipient(one)}: {one.Detail}");
                 if (failed.ToList() is [_, ..] all)
-                    throw Failure.Refused("The test was not delivered to all recipients.", all);
+                    throw Failure.CreateRefused("The test was not delivered to all recipients.", all);
             }
         )
         {
@@ -151,8 +151,8 @@ internal static class AlertCommands
     {
         var grid = new Grid("At", "Channel", "State", "Tries", "Message", "Detail");
         foreach (var one in answer.Select(item => item.Value))
-            grid.Add(Instants.Text(one.ChangedAt), FormatRecipient(one), one.State, one.Tries, one.Title, one.Detail);
-        Print(
+            grid.Add(Instants.Format(one.ChangedAt), FormatRecipient(one), one.State, one.Tries, one.Title, one.Detail);
+        PrintGridOrEmptyMessage(
             session,
             answer,
             one => one.Id,
@@ -161,7 +161,7 @@ internal static class AlertCommands
         );
     }
 
-    private static void Print<T>(
+    private static void PrintGridOrEmptyMessage<T>(
         Session session,
         IReadOnlyList<Response<T>> answer,
         Func<T, string> id,
@@ -170,7 +170,7 @@ internal static class AlertCommands
     )
         where T : class => session.PrintAll(answer, answer.Select(one => id(one.Value)), _ =>
         {
-            if (grid.Count == 0)
+            if (grid.RowCount == 0)
                 session.Terminal.PrintNote(emptyMessage);
             else
                 grid.Print(session.Terminal);
@@ -182,30 +182,30 @@ internal static class AlertCommands
         if (alert.Acknowledged is { } given)
             suffix = given.By.Length > 0 ? $" (acknowledged by {given.By})" : " (acknowledged)";
         if (alert.SilencedUntil is { } until)
-            suffix += $" (silenced until {Instants.Text(until)})";
+            suffix += $" (silenced until {Instants.Format(until)})";
         return suffix;
     }
 
     private static void PrintStatus(Terminal terminal, AlertStatusResponse status)
     {
         var channels = new Grid("Channel", "Type", "Gets");
-        var open = new Grid("Since", "Not over", "Cause") { EndsWithReason = true };
+        var open = new Grid("Since", "Not over", "Cause") { IsLastColumnReason = true };
         foreach (var one in status.Channels)
             channels.Add(one.Name, one.Type, one.Gets);
         foreach (var one in status.Open)
-            open.Add(Instants.Text(one.At), one.Title + FormatStateSuffix(one), one.Cause);
-        if (channels.Count > 0)
+            open.Add(Instants.Format(one.At), one.Title + FormatStateSuffix(one), one.Cause);
+        if (channels.RowCount > 0)
             channels.Print(terminal);
         else
             terminal.Out.WriteLine(
                 "No notification channels are configured. Add one with 'dcron alert channel set' or on the Alerts page."
             );
         terminal.Out.WriteLine();
-        if (open.Count == 0)
+        if (open.RowCount == 0)
             terminal.Out.WriteLine("No alerts are firing.");
         else
             open.Print(terminal);
-        if (status.OpenCount != open.Count)
-            terminal.PrintNote($"Showing the latest {open.Count} of {status.OpenCount}.");
+        if (status.OpenCount != open.RowCount)
+            terminal.PrintNote($"Showing the latest {open.RowCount} of {status.OpenCount}.");
     }
 }

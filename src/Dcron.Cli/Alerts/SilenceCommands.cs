@@ -10,15 +10,15 @@ namespace Dcron.Cli.Alerts;
 internal static class SilenceCommands
 {
     public static Command Build(GlobalOptions options) =>
-        Noun.Create(
+        CommandGroup.Create(
             "silence",
             "Holds back alert notifications for a limited time.",
-            Create(options),
-            List(options),
-            Delete(options)
+            BuildCreateVerb(options),
+            BuildListVerb(options),
+            BuildDeleteVerb(options)
         );
 
-    public static Verb Acknowledge(GlobalOptions options)
+    public static Verb BuildAcknowledgeVerb(GlobalOptions options)
     {
         var job = new Argument<string?>("job") { Description = "Job name.", Arity = ArgumentArity.ZeroOrOne };
         var node = new Option<string?>("--node")
@@ -39,7 +39,7 @@ internal static class SilenceCommands
                 var nodeName = parsed.GetValue(node);
                 var removes = parsed.GetValue(remove);
                 if (jobName is null == nodeName is null)
-                    throw Failure.UsageError("Specify either a job name or --node NAME.");
+                    throw Failure.CreateUsageError("Specify either a job name or --node NAME.");
                 jobName = await JobName.ResolveFilterAsync(jobName, session, cancel);
                 var answer = await (
                     removes
@@ -52,7 +52,7 @@ internal static class SilenceCommands
                         )
                 );
                 if (answer.Count == 0)
-                    throw Failure.Refused(
+                    throw Failure.CreateRefused(
                         $"No alert is firing for '{jobName ?? nodeName}'. Run 'dcron alert status' to list them.",
                         []
                     );
@@ -74,7 +74,7 @@ internal static class SilenceCommands
         return verb;
     }
 
-    private static Verb Create(GlobalOptions options)
+    private static Verb BuildCreateVerb(GlobalOptions options)
     {
         var jobs = new Argument<string[]>("jobs")
         {
@@ -113,7 +113,7 @@ internal static class SilenceCommands
                 var (why, by) = reason.Read(parsed, session.Terminal);
                 var given = parsed.GetResult(until)!.IdentifierToken!.Value;
                 var request = new SilenceRequest(
-                    TimeText.Read(given, parsed.GetRequiredValue(until), session.Terminal, ahead: true)!,
+                    TimeText.ToRfc3339(given, parsed.GetRequiredValue(until), session.Terminal, ahead: true)!,
                     why,
                     by
                 )
@@ -128,7 +128,7 @@ internal static class SilenceCommands
                 session.PrintMessage(
                     answer,
                     silence.Id,
-                    $"created silence {silence.Id} for {silence.Description} until {Instants.Text(silence.Until)}"
+                    $"created silence {silence.Id} for {silence.Description} until {Instants.Format(silence.Until)}"
                 );
                 foreach (var unmatched in await FindUnmatchedFiltersAsync(session.Api, silence, cancel))
                     session.Terminal.PrintNote(
@@ -161,7 +161,7 @@ internal static class SilenceCommands
                 cancel
             );
 
-    private static Verb List(GlobalOptions options) =>
+    private static Verb BuildListVerb(GlobalOptions options) =>
         new("list", "Lists the active silences.", "dcron alert silence list", options, async (_, session, cancel) =>
         {
             var answer = await session.Api.ListSilencesAsync(cancel);
@@ -169,15 +169,21 @@ internal static class SilenceCommands
             {
                 var grid = new Grid("Id", "Until", "Matches", "By", "Reason");
                 foreach (var silence in silences)
-                    grid.Add(silence.Id, Instants.Text(silence.Until), silence.Description, silence.By, silence.Reason);
-                if (grid.Count == 0)
+                    grid.Add(
+                        silence.Id,
+                        Instants.Format(silence.Until),
+                        silence.Description,
+                        silence.By,
+                        silence.Reason
+                    );
+                if (grid.RowCount == 0)
                     session.Terminal.PrintNote("No silences are active.");
                 else
                     grid.Print(session.Terminal);
             });
         });
 
-    private static Verb Delete(GlobalOptions options)
+    private static Verb BuildDeleteVerb(GlobalOptions options)
     {
         var id = new Argument<string>("id") { Description = "Silence ID, as shown by 'dcron alert silence list'." };
         return new Verb(

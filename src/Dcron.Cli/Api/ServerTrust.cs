@@ -17,29 +17,29 @@ internal sealed class ServerTrust : IServerTrust
 {
     private const string CaFileVariable = "DCRON_CA_FILE";
 
-    private readonly string? fingerprint;
-    private readonly ImmutableArray<X509Certificate2> authorities;
+    private readonly string? caFingerprint;
+    private readonly ImmutableArray<X509Certificate2> trustedCaCertificates;
     private readonly TimeProvider clock;
 
     /// <exception cref="Failure">The token is malformed or would be sent in plain text, or the CA file is
     /// unusable.</exception>
     public ServerTrust(Uri endpoint, string? token, Terminal terminal)
     {
-        fingerprint = ReadFingerprint(token);
+        caFingerprint = ReadFingerprint(token);
         clock = terminal.Clock;
         var isPlain = endpoint.Scheme == Uri.UriSchemeHttp;
-        if (isPlain && fingerprint is not null && !endpoint.IsLoopback)
-            throw Failure.UsageError(
+        if (isPlain && caFingerprint is not null && !endpoint.IsLoopback)
+            throw Failure.CreateUsageError(
                 $"The token belongs to an HTTPS cluster and will not be sent over plain HTTP. Use https://{endpoint.Authority}."
             );
-        authorities =
-            !isPlain && terminal.Variable(CaFileVariable) is { Length: > 0 } file
-                ? LoadAuthorities(file, terminal)
+        trustedCaCertificates =
+            !isPlain && terminal.GetEnvironmentVariable(CaFileVariable) is { Length: > 0 } file
+                ? LoadCaCertificates(file, terminal)
                 : [];
     }
 
     /// <summary>Accept only API nodes of the token's cluster, even if this machine trusts other CAs.</summary>
-    public bool NodesOnly { get; init; }
+    public bool TrustsOnlyClusterNodes { get; init; }
 
     /// <summary>Why the last server was rejected, with a remedy. Null if it was accepted.</summary>
     public string? Refusal { get; private set; }
@@ -51,14 +51,14 @@ internal sealed class ServerTrust : IServerTrust
     public static string? ReadFingerprint(string? text)
     {
         if (text?.Any(c => c is < ' ' or > '~') == true)
-            throw Failure.UsageError("The token contains a control or non-ASCII character. Copy it again.");
+            throw Failure.CreateUsageError("The token contains a control or non-ASCII character. Copy it again.");
         if (!IsDcronToken(text))
             return null;
         if (!Token.TryParse(text, out var token, out var problem))
-            throw Failure.UsageError(problem);
-        return token.Kind != Token.Join
+            throw Failure.CreateUsageError(problem);
+        return token.Kind != Token.JoinKind
             ? token.Fingerprint
-            : throw Failure.UsageError(
+            : throw Failure.CreateUsageError(
                 "This is an invitation token for 'dcrond join'. Use an API token from 'dcrond init' or 'dcron token create'."
             );
     }
@@ -66,36 +66,45 @@ internal sealed class ServerTrust : IServerTrust
     public bool Accepts(X509Certificate? shown, X509Chain? chain, SslPolicyErrors errors)
     {
         var refusal = shown is X509Certificate2 certificate
-            ? WhyNotTrusted(certificate, chain?.ChainPolicy.ExtraStore ?? [], errors)
+            ? GetRejectionReason(certificate, chain?.ChainPolicy.ExtraStore ?? [], errors)
             : "it presented no certificate";
         Refusal = refusal;
         return refusal is null;
     }
 
-    private string? WhyNotTrusted(X509Certificate2 certificate, X509Certificate2Collection sent, SslPolicyErrors errors)
+    private string? GetRejectionReason(
+        X509Certificate2 certificate,
+        X509Certificate2Collection sent,
+        SslPolicyErrors errors
+    )
     {
         var now = clock.GetUtcNow();
         var isNode = NodeIdentity.FromCertificate(certificate) is not null;
         // Any API node of the token's cluster is trusted, regardless of its host name.
-        if (isNode && fingerprint is not null)
-            return Chains.ValidateByFingerprint(certificate, fingerprint, [NodeRoles.Api], now);
-        if (NodesOnly)
+        if (isNode && caFingerprint is not null)
+            return CertificateChains.ValidateByFingerprint(certificate, caFingerprint, [NodeRoles.Api], now);
+        if (TrustsOnlyClusterNodes)
             return "it is not a node of the token's cluster";
         if (NodeIdentity.FromCertificate(certificate)?.HasRole(NodeRoles.Api) == false)
             return "the node does not have the api role";
         if (errors == SslPolicyErrors.None)
             return null;
-        if (isNode && authorities.IsEmpty)
+        if (isNode && trustedCaCertificates.IsEmpty)
             return "verifying a node requires a token from its cluster. Set DCRON_TOKEN to a token from 'dcrond init' or 'dcron token create'";
         if (errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch))
-            return $"its certificate was issued for a different host name ({Chains.NameOf(certificate)})";
-        if (!authorities.IsEmpty)
-            return Chains.Validate(certificate, authorities.Where(Chains.IsRoot), authorities.Concat(sent), now);
-        return Chains.CheckValidityPeriod(certificate, now)
-            ?? $"this machine does not trust its certificate authority ({Chains.IssuerOf(certificate)}). Set {CaFileVariable} to the CA certificate file";
+            return $"its certificate was issued for a different host name ({CertificateChains.GetSubjectName(certificate)})";
+        if (!trustedCaCertificates.IsEmpty)
+            return CertificateChains.Validate(
+                certificate,
+                trustedCaCertificates.Where(CertificateChains.IsRoot),
+                trustedCaCertificates.Concat(sent),
+                now
+            );
+        return CertificateChains.CheckValidityPeriod(certificate, now)
+            ?? $"this machine does not trust its certificate authority ({CertificateChains.GetIssuerName(certificate)}). Set {CaFileVariable} to the CA certificate file";
     }
 
-    private static ImmutableArray<X509Certificate2> LoadAuthorities(string file, Terminal terminal)
+    private static ImmutableArray<X509Certificate2> LoadCaCertificates(string file, Terminal terminal)
     {
         try
         {
@@ -105,7 +114,7 @@ internal sealed class ServerTrust : IServerTrust
         }
         catch (CryptographicException)
         {
-            throw Failure.UsageError($"{file} ({CaFileVariable}) contains no PEM certificates.");
+            throw Failure.CreateUsageError($"{file} ({CaFileVariable}) contains no PEM certificates.");
         }
     }
 }

@@ -12,30 +12,30 @@ internal static class AuditVerb
 
     public static Verb Build(GlobalOptions options)
     {
-        var job = StringOption(
+        var job = CreateStringOption(
             "--job",
             "NAME",
             "Filter by job. Used alone, it needs only read access to the job; other queries need an administrator."
         );
-        var thing = StringOption(
+        var thing = CreateStringOption(
             "--thing",
             "THING",
             "Filter by resource, such as node/host2, or job/backup for a deleted job."
         );
-        var who = StringOption("--who", "NAME", "Filter by caller name or token ID.");
-        var action = StringOption(
+        var who = CreateStringOption("--who", "NAME", "Filter by caller name or token ID.");
+        var action = CreateStringOption(
             "--action",
             "ACTION",
             "Filter by action, such as job.put. 'job' matches all job actions."
         );
-        var outcome = StringOption(
+        var outcome = CreateStringOption(
             "--outcome",
             "OUTCOME",
             "Filter by outcome: Done, Unchanged, Failed, Denied or Unknown."
         );
-        var from = StringOption("--from", "TIME", "Only entries at or after this time.");
-        var to = StringOption("--to", "TIME", "Only entries before this time.");
-        var export = StringOption(
+        var from = CreateStringOption("--from", "TIME", "Only entries at or after this time.");
+        var to = CreateStringOption("--to", "TIME", "Only entries before this time.");
+        var export = CreateStringOption(
                 "--export",
                 "jsonl|csv",
                 "Export all matching entries with their documents, one per line."
@@ -71,18 +71,18 @@ internal static class AuditVerb
             var format = parsed.GetValue(export);
             var name = parsed.GetValue(job);
             if (most < 1)
-                throw Failure.UsageError($"--limit must be at least 1, not {most}.");
+                throw Failure.CreateUsageError($"--limit must be at least 1, not {most}.");
             if (format is not null && (most is not null || !session.IsHumanReadable))
-                throw Failure.UsageError("--export cannot be used with --limit or --output.");
+                throw Failure.CreateUsageError("--export cannot be used with --limit or --output.");
             if (name is not null && parsed.GetValue(thing) is not null)
-                throw Failure.UsageError("Specify --job or --thing, not both.");
+                throw Failure.CreateUsageError("Specify --job or --thing, not both.");
             name = await JobName.ResolveFilterAsync(name, session, cancel);
             var filter = new AuditFilter(
                 parsed.GetValue(who),
                 parsed.GetValue(action),
                 parsed.GetValue(outcome),
-                TimeText.ReadOption(parsed, from, session.Terminal),
-                TimeText.ReadOption(parsed, to, session.Terminal),
+                TimeText.ReadOptionAsRfc3339(parsed, from, session.Terminal),
+                TimeText.ReadOptionAsRfc3339(parsed, to, session.Terminal),
                 name is null ? parsed.GetValue(thing) : $"job/{name}"
             );
             var entries =
@@ -96,7 +96,7 @@ internal static class AuditVerb
         }
     }
 
-    private static Option<string?> StringOption(string name, string help, string description) =>
+    private static Option<string?> CreateStringOption(string name, string help, string description) =>
         new(name) { Description = description, HelpName = help };
 
     private static async Task ExportAsync(Session session, AuditFilter filter, string format, CancellationToken cancel)
@@ -111,7 +111,7 @@ internal static class AuditVerb
         await foreach (var entry in entries.Select(item => item.Value))
         {
             var times = entry.Count == 1 ? "" : $" ({entry.Count} times)";
-            var at = Instants.Text(new DateTimeOffset(entry.At));
+            var at = Instants.Format(new DateTimeOffset(entry.At));
             grid.Add(
                 at,
                 entry.Who,

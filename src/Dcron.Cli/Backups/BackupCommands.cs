@@ -9,14 +9,14 @@ namespace Dcron.Cli.Backups;
 internal static class BackupCommands
 {
     public static Command Build(GlobalOptions options) =>
-        Noun.Create(
+        CommandGroup.Create(
             "backup",
             "Backs up the cluster state to a file, and restores it on any storage backend.",
-            Create(options),
-            Restore(options)
+            BuildCreateVerb(options),
+            BuildRestoreVerb(options)
         );
 
-    private static Verb Create(GlobalOptions options)
+    private static Verb BuildCreateVerb(GlobalOptions options)
     {
         var file = new Argument<string>("file")
         {
@@ -53,7 +53,7 @@ internal static class BackupCommands
         };
     }
 
-    private static Verb Restore(GlobalOptions options)
+    private static Verb BuildRestoreVerb(GlobalOptions options)
     {
         var file = new Argument<string>("file")
         {
@@ -126,9 +126,9 @@ internal static class BackupCommands
         {
             return await api.RestoreBackupAsync(backup, catchUp, paused, dryRun, cancel);
         }
-        catch (Failure failure) when (failure is { ExitCode: ExitCode.Unreachable, Status: null })
+        catch (Failure failure) when (failure is { ExitCode: ExitCode.Unreachable, HttpStatus: null })
         {
-            throw Failure.Unreachable(
+            throw Failure.CreateUnreachable(
                 $"The connection to {api.Connection.Endpoint} was lost. "
                     + "Repeat the restore if 'dcron cluster show' lists its pause or there are no jobs. Otherwise it completed, and jobs may be running."
             );

@@ -14,7 +14,7 @@ internal sealed class BackupTarget : IDisposable
     private readonly string path;
     private readonly bool overwrite;
     private readonly string tempPath;
-    private readonly FileStream file;
+    private readonly FileStream tempFileStream;
 
     /// <exception cref="Failure">The file already exists or cannot be created.</exception>
     public BackupTarget(string path, bool overwrite)
@@ -23,17 +23,19 @@ internal sealed class BackupTarget : IDisposable
         this.overwrite = overwrite;
         tempPath = $"{path}.{Guid.NewGuid():n}.part";
         if (path.Length == 0 || Directory.Exists(path))
-            throw Failure.UsageError($"'{path}' is not a file. Specify one, such as dcron-backup.json.");
+            throw Failure.CreateUsageError($"'{path}' is not a file. Specify one, such as dcron-backup.json.");
         // Never replace a link, or a device or pipe (which have length 0), with a regular file.
         if (new FileInfo(path) is { Exists: true } and ({ Length: 0 } or { LinkTarget: not null }))
-            throw Failure.UsageError(
+            throw Failure.CreateUsageError(
                 $"{path} is empty, a link or a device, and will not be replaced. Specify another file, or '-' for standard output."
             );
         if (File.Exists(path) && !overwrite)
-            throw Failure.UsageError($"{path} already exists. Specify another file, or use --force to overwrite it.");
+            throw Failure.CreateUsageError(
+                $"{path} already exists. Specify another file, or use --force to overwrite it."
+            );
         try
         {
-            file = OperatingSystem.IsWindows()
+            tempFileStream = OperatingSystem.IsWindows()
                 ? CreateOnWindows(tempPath)
                 : new FileStream(
                     tempPath,
@@ -48,7 +50,7 @@ internal sealed class BackupTarget : IDisposable
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw WriteFailure(e);
+            throw CreateWriteFailure(e);
         }
     }
 
@@ -57,20 +59,20 @@ internal sealed class BackupTarget : IDisposable
     {
         try
         {
-            file.Write(backup);
-            file.Flush(flushToDisk: true);
-            file.Dispose();
+            tempFileStream.Write(backup);
+            tempFileStream.Flush(flushToDisk: true);
+            tempFileStream.Dispose();
             File.Move(tempPath, path, overwrite);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw WriteFailure(e);
+            throw CreateWriteFailure(e);
         }
     }
 
     public void Dispose()
     {
-        file.Dispose();
+        tempFileStream.Dispose();
         File.Delete(tempPath);
     }
 
@@ -93,8 +95,8 @@ internal sealed class BackupTarget : IDisposable
         );
     }
 
-    private Failure WriteFailure(Exception e) =>
-        Failure.UsageError(
+    private Failure CreateWriteFailure(Exception e) =>
+        Failure.CreateUsageError(
             $"{path} cannot be written: {e.Message.Replace(tempPath[path.Length..], "", StringComparison.Ordinal).TrimEnd('.')}."
         );
 }

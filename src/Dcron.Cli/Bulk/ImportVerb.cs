@@ -9,7 +9,7 @@ namespace Dcron.Cli.Bulk;
 /// <summary>Applies jobs in a single request, which scales to 100,000 jobs.</summary>
 internal static class ImportVerb
 {
-    private static readonly string[] Results = ["created", "changed", "unchanged", "deleted", "refused"];
+    private static readonly string[] ResultKinds = ["created", "changed", "unchanged", "deleted", "refused"];
 
     public static Verb Build(GlobalOptions options)
     {
@@ -43,15 +43,15 @@ internal static class ImportVerb
                 var whose = parsed.GetValue(owner);
                 var dry = parsed.GetValue(dryRun);
                 if (parsed.GetValue(prune) && whose is null)
-                    throw Failure.UsageError("--prune requires --owner, to limit which jobs can be deleted.");
+                    throw Failure.CreateUsageError("--prune requires --owner, to limit which jobs can be deleted.");
                 if (parsed.GetValue(prune) && !dry)
                 {
                     var question =
-                        $"Delete all jobs of owner {whose} that are not in {InputFile.DisplayName(from)}? (--dry-run lists them.)";
+                        $"Delete all jobs of owner {whose} that are not in {InputFile.GetDisplayName(from)}? (--dry-run lists them.)";
                     consent.Confirm(parsed, session.Terminal, question, named: false);
                 }
 
-                var answer = await SendAsync(session, from, documents =>
+                var answer = await UploadWithProgressAsync(session, from, documents =>
                     session.Api.ApplyJobsAsync(
                         documents,
                         whose,
@@ -63,7 +63,7 @@ internal static class ImportVerb
                 );
                 var applied = answer.Value;
                 session.Print(answer.Json, applied.Items.Where(IsChanged).Select(item => item.Job ?? ""), () =>
-                    Print(session.Terminal, applied, dry)
+                    PrintImportResult(session.Terminal, applied, dry)
                 );
                 ThrowIfRefused(applied);
             }
@@ -78,7 +78,11 @@ internal static class ImportVerb
         };
     }
 
-    private static async Task<T> SendAsync<T>(Session session, string file, Func<HttpContent, Task<T>> send)
+    private static async Task<T> UploadWithProgressAsync<T>(
+        Session session,
+        string file,
+        Func<HttpContent, Task<T>> send
+    )
     {
         if (!session.Terminal.ErrorIsTerminal)
         {
@@ -107,7 +111,7 @@ internal static class ImportVerb
 
     private static bool IsChanged(AppliedJobResponse item) => item.Result is "created" or "changed" or "deleted";
 
-    private static void Print(Terminal terminal, AppliedResponse answer, bool dryRun)
+    private static void PrintImportResult(Terminal terminal, AppliedResponse answer, bool dryRun)
     {
         foreach (var item in answer.Items.Where(item => dryRun && IsChanged(item)))
             terminal.Out.WriteLine(
@@ -115,12 +119,15 @@ internal static class ImportVerb
             );
         terminal.Out.WriteLine(
             (dryRun ? "would be: " : "")
-                + string.Join(", ", Results.Select(result => $"{answer.Summary.GetValueOrDefault(result)} {result}"))
+                + string.Join(
+                    ", ",
+                    ResultKinds.Select(result => $"{answer.Summary.GetValueOrDefault(result)} {result}")
+                )
         );
         foreach (var item in answer.Items)
         foreach (var warning in item.Warnings)
             terminal.PrintNote($"{DescribeLocation(item)}: {warning}");
-        Unreached.Warn(terminal, answer.Items.SelectMany(item => item.Unreached));
+        UnreachedNodeWarning.PrintIfAny(terminal, answer.Items.SelectMany(item => item.Unreached));
     }
 
     private static void ThrowIfRefused(AppliedResponse answer)
@@ -131,7 +138,7 @@ internal static class ImportVerb
         var lines = refused
             .SelectMany(item => item.Problems.Select(problem => $"{DescribeLocation(item)}: {problem}"))
             .ToList();
-        throw Failure.Refused(
+        throw Failure.CreateRefused(
             $"{refused.Count} of {answer.Items.Count} jobs {(refused.Count == 1 ? "was" : "were")} refused",
             lines
         );

@@ -13,14 +13,14 @@ internal sealed class JobUpload : HttpContent
     private const string JsonMediaType = "application/json";
 
     private readonly Stream source;
-    private readonly byte[] head;
-    private readonly Action<long> onSent;
+    private readonly byte[] bufferedPrefix;
+    private readonly Action<long> onBytesSent;
 
     private JobUpload(Stream source, byte[] head, string type, Action<long> onSent)
     {
         this.source = source;
-        this.head = head;
-        this.onSent = onSent;
+        this.bufferedPrefix = head;
+        this.onBytesSent = onSent;
         Headers.ContentType = new MediaTypeHeaderValue(type);
     }
 
@@ -34,7 +34,7 @@ internal sealed class JobUpload : HttpContent
         var source = InputFile.Open(file, terminal);
         try
         {
-            return Read(source, file, onSent);
+            return FromStream(source, file, onSent);
         }
         catch
         {
@@ -43,14 +43,14 @@ internal sealed class JobUpload : HttpContent
         }
     }
 
-    private static JobUpload Read(Stream source, string file, Action<long> onSent)
+    private static JobUpload FromStream(Stream source, string file, Action<long> onSent)
     {
         var head = new byte[4096];
         var length = source.ReadAtLeast(head, head.Length, throwOnEndOfStream: false);
         head = head[..length];
         var start = Encoding.UTF8.GetString(head).TrimStart('\uFEFF', ' ', '\t', '\r', '\n');
         if (start.StartsWith('[') || start.StartsWith('{'))
-            ValidateEncoding(source, InputFile.DisplayName(file));
+            ValidateEncoding(source, InputFile.GetDisplayName(file));
         if (start.StartsWith('['))
             return new JobUpload(source, head, JsonMediaType, onSent);
         if (start.StartsWith('{'))
@@ -63,8 +63,8 @@ internal sealed class JobUpload : HttpContent
             source.CopyTo(whole);
             whole.Position = 0;
             var documents = JobFile.Parse(
-                InputFile.ReadText(whole, InputFile.DisplayName(file)),
-                InputFile.DisplayName(file)
+                InputFile.ReadText(whole, InputFile.GetDisplayName(file)),
+                InputFile.GetDisplayName(file)
             );
             var lines = string.Concat(documents.Select(document => document.Json.GetRawText() + "\n"));
             return new JobUpload(new MemoryStream(Encoding.UTF8.GetBytes(lines)), [], NdjsonMediaType, onSent);
@@ -88,13 +88,13 @@ internal sealed class JobUpload : HttpContent
         CancellationToken cancellationToken
     )
     {
-        await stream.WriteAsync(head, cancellationToken);
-        onSent(head.Length);
+        await stream.WriteAsync(bufferedPrefix, cancellationToken);
+        onBytesSent(bufferedPrefix.Length);
         var buffer = new byte[64 * 1024];
         for (int read; (read = await source.ReadAsync(buffer, cancellationToken)) > 0; )
         {
             await stream.WriteAsync(buffer.AsMemory(0, read), cancellationToken);
-            onSent(read);
+            onBytesSent(read);
         }
     }
 

@@ -9,7 +9,7 @@ namespace Dcron.Cli.Calendars;
 
 internal static class CalendarChanges
 {
-    public static Verb Apply(GlobalOptions options)
+    public static Verb BuildApplyVerb(GlobalOptions options)
     {
         var file = new Option<string>("--file", "-f")
         {
@@ -22,16 +22,16 @@ internal static class CalendarChanges
             "Creates the calendars in a file, or replaces those of the same name. Applying a file twice changes nothing.",
             "dcron calendar apply -f calendars.yaml",
             options,
-            (parsed, session, cancel) => ApplyAsync(parsed.GetRequiredValue(file), session, cancel)
+            (parsed, session, cancel) => ApplyFileAsync(parsed.GetRequiredValue(file), session, cancel)
         )
         {
             file,
         };
     }
 
-    public static Verb Import(GlobalOptions options)
+    public static Verb BuildImportVerb(GlobalOptions options)
     {
-        var name = CalendarName.Argument(options);
+        var name = CalendarName.CreateArgument(options);
         var file = new Argument<string>("FILE") { Description = "iCalendar (.ics) file, or '-' for standard input." };
         var years = new Option<int>("--years")
         {
@@ -49,8 +49,8 @@ internal static class CalendarChanges
                 var calendar = CalendarName.Validate(parsed.GetRequiredValue(name));
                 var text = InputFile.ReadText(parsed.GetRequiredValue(file), session.Terminal);
                 var answer = await session.Api.ImportCalendarAsync(calendar, text, parsed.GetValue(years), cancel);
-                session.Print(answer, _ => [calendar], value => Print(session.Terminal, calendar, value));
-                Unreached.Warn(session.Terminal, answer.Value.Unreached);
+                session.Print(answer, _ => [calendar], value => PrintImportResult(session.Terminal, calendar, value));
+                UnreachedNodeWarning.PrintIfAny(session.Terminal, answer.Value.Unreached);
             }
         )
         {
@@ -60,9 +60,9 @@ internal static class CalendarChanges
         };
     }
 
-    public static Verb Delete(GlobalOptions options)
+    public static Verb BuildDeleteVerb(GlobalOptions options)
     {
-        var name = CalendarName.Argument(options);
+        var name = CalendarName.CreateArgument(options);
         var consent = new Confirmation();
         return new Verb(
             "delete",
@@ -75,7 +75,7 @@ internal static class CalendarChanges
                 consent.Confirm(parsed, session.Terminal, $"Delete calendar {calendar}?");
                 var answer = await session.Api.DeleteCalendarAsync(calendar, cancel);
                 session.PrintMessage(answer, calendar, $"deleted {calendar}");
-                Unreached.Warn(session.Terminal, answer.Value.Unreached);
+                UnreachedNodeWarning.PrintIfAny(session.Terminal, answer.Value.Unreached);
             }
         )
         {
@@ -85,11 +85,11 @@ internal static class CalendarChanges
     }
 
     // Apply sequentially: each calendar reaches every partition before the next is accepted.
-    private static async Task ApplyAsync(string file, Session session, CancellationToken cancel)
+    private static async Task ApplyFileAsync(string file, Session session, CancellationToken cancel)
     {
         var documents = JobFile.Parse(
             InputFile.ReadText(file, session.Terminal),
-            InputFile.DisplayName(file),
+            InputFile.GetDisplayName(file),
             "calendar document"
         );
         var answers = new List<Response<CalendarResponse>>();
@@ -99,7 +99,7 @@ internal static class CalendarChanges
             answers.Add(answer);
             if (session.IsHumanReadable)
                 session.Terminal.Out.WriteLine($"{ValueText.FormatChange(answer.Value.Change)} {answer.Value.Name}");
-            Unreached.Warn(session.Terminal, answer.Value.Unreached);
+            UnreachedNodeWarning.PrintIfAny(session.Terminal, answer.Value.Unreached);
         }
 
         session.PrintAll(answers, answers.Select(answer => answer.Value.Name), _ => { });
@@ -117,9 +117,9 @@ internal static class CalendarChanges
                 problems.Add($"{place}: a calendar document must be an object with a 'name' field");
             else if (json.FindMember(nameof(CalendarResponse.Name)) is not { } member)
                 problems.Add($"{place}: 'name' is required");
-            else if (!CalendarId.TryOf(member.AsText(), out var name))
+            else if (!CalendarId.TryParse(member.GetStringOrNull(), out var name))
                 problems.Add(
-                    $"{place}: name {member.GetRawText()} is not a valid calendar name: it must be {CalendarId.WhyNot(member.AsText() ?? "")}"
+                    $"{place}: name {member.GetRawText()} is not a valid calendar name: it must be {CalendarId.DescribeNameError(member.GetStringOrNull() ?? "")}"
                 );
             else if (!places.TryAdd(name, place))
                 problems.Add($"{place}: calendar '{name}' is already defined in {places[name]}");
@@ -127,14 +127,14 @@ internal static class CalendarChanges
                 puts.Add((name.Value, json.GetRawText()));
         }
 
-        return problems.Count == 0 ? puts : throw Failure.UsageError("nothing was applied", problems);
+        return problems.Count == 0 ? puts : throw Failure.CreateUsageError("nothing was applied", problems);
     }
 
-    private static void Print(Terminal terminal, string name, CalendarResponse answer)
+    private static void PrintImportResult(Terminal terminal, string name, CalendarResponse answer)
     {
         var imported = answer.Imported;
         terminal.Out.WriteLine(
-            $"{ValueText.FormatChange(answer.Change)} {name}: {imported?.Dates} dates from {imported?.From.Text()} and before {imported?.Before.Text()}"
+            $"{ValueText.FormatChange(answer.Change)} {name}: {imported?.Dates} dates from {imported?.From.ToDisplayText()} and before {imported?.Before.ToDisplayText()}"
         );
         if (imported is { TimedLeftOut: > 0 and var timed })
             terminal.PrintNote(

@@ -6,14 +6,14 @@ namespace Dcron.Cli.Calendars;
 internal static class CalendarCommands
 {
     public static Command Build(GlobalOptions options) =>
-        Noun.Create(
+        CommandGroup.Create(
             "calendar",
             "Manages calendars, which define the days and times when jobs do not run.",
-            CalendarViews.List(options),
-            CalendarViews.Show(options),
-            CalendarChanges.Apply(options),
-            CalendarChanges.Import(options),
-            CalendarChanges.Delete(options),
-            CalendarViews.Preview(options)
+            CalendarViews.BuildListVerb(options),
+            CalendarViews.BuildShowVerb(options),
+            CalendarChanges.BuildApplyVerb(options),
+            CalendarChanges.BuildImportVerb(options),
+            CalendarChanges.BuildDeleteVerb(options),
+            CalendarViews.BuildPreviewVerb(options)
         );
 }

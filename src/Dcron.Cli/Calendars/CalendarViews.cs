@@ -6,7 +6,7 @@ namespace Dcron.Cli.Calendars;
 
 internal static class CalendarViews
 {
-    public static Verb List(GlobalOptions options) =>
+    public static Verb BuildListVerb(GlobalOptions options) =>
         new("list", "Lists all calendars.", "dcron calendar list", options, async (_, session, cancel) =>
         {
             var calendars = await session.Api.ListCalendarsAsync(cancel);
@@ -33,9 +33,9 @@ internal static class CalendarViews
             );
         });
 
-    public static Verb Show(GlobalOptions options)
+    public static Verb BuildShowVerb(GlobalOptions options)
     {
-        var name = CalendarName.Argument(options);
+        var name = CalendarName.CreateArgument(options);
         return new Verb(
             "show",
             "Prints a calendar's document, ready to be edited and applied.",
@@ -55,9 +55,9 @@ internal static class CalendarViews
         };
     }
 
-    public static Verb Preview(GlobalOptions options)
+    public static Verb BuildPreviewVerb(GlobalOptions options)
     {
-        var name = CalendarName.Argument(options);
+        var name = CalendarName.CreateArgument(options);
         var from = new Option<string?>("--from")
         {
             Description = "Start of the period. Default: today.",
@@ -80,8 +80,8 @@ internal static class CalendarViews
             options,
             async (parsed, session, cancel) =>
             {
-                var begin = TimeText.ReadOption(parsed, from, session.Terminal);
-                var end = TimeText.ReadOption(parsed, to, session.Terminal);
+                var begin = TimeText.ReadOptionAsRfc3339(parsed, from, session.Terminal);
+                var end = TimeText.ReadOptionAsRfc3339(parsed, to, session.Terminal);
                 var answer = await session.Api.PreviewCalendarAsync(
                     CalendarName.Validate(parsed.GetRequiredValue(name)),
                     begin,
@@ -91,8 +91,8 @@ internal static class CalendarViews
                 );
                 session.Print(
                     answer,
-                    preview => preview.Days.Select(day => day.Day.Text()),
-                    preview => Print(session.Terminal, preview)
+                    preview => preview.Days.Select(day => day.Day.ToDisplayText()),
+                    preview => PrintPreview(session.Terminal, preview)
                 );
             }
         )
@@ -104,12 +104,12 @@ internal static class CalendarViews
         };
     }
 
-    private static void Print(Terminal terminal, CalendarPreviewResponse preview)
+    private static void PrintPreview(Terminal terminal, CalendarPreviewResponse preview)
     {
         foreach (var day in preview.Days)
-            terminal.Out.WriteLine($"{day.Day.Text()}  {day.Reason}");
+            terminal.Out.WriteLine($"{day.Day.ToDisplayText()}  {day.Reason}");
         foreach (var window in preview.Windows)
-            terminal.Out.WriteLine($"{window.Start.Text()} to {window.End.Text()}");
+            terminal.Out.WriteLine($"{window.Start.ToDisplayText()} to {window.End.ToDisplayText()}");
         if (preview is { Days: [], Windows: [] })
             terminal.PrintNote("Nothing is excluded in that period.");
         else if (preview.Days.Count > 0)

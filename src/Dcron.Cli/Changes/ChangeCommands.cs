@@ -12,11 +12,11 @@ internal static class ChangeCommands
     private delegate JsonNode ReadBody(ParseResult parsed, Terminal terminal);
 
     public static Command Build(GlobalOptions options) =>
-        Noun.Create(
+        CommandGroup.Create(
             "bulk",
             "Makes bulk changes, with a preview of their impact over the next 24 hours, and undoes them.",
-            Edit(options),
-            Pause(options),
+            BuildEditVerb(options),
+            BuildPauseVerb(options),
             CreateJobSelectionVerb("resume", "Resumes the selected jobs.", "--label team=billing", options, (_, _) =>
                 new JsonObject()
             ),
@@ -27,14 +27,14 @@ internal static class ChangeCommands
                 options,
                 (_, _) => new JsonObject()
             ),
-            Spread(options),
-            Calendar(options),
-            Drain(options),
-            List(options),
-            Undo(options)
+            BuildSpreadVerb(options),
+            BuildCalendarVerb(options),
+            BuildDrainVerb(options),
+            BuildListVerb(options),
+            BuildUndoVerb(options)
         );
 
-    private static Verb Edit(GlobalOptions options)
+    private static Verb BuildEditVerb(GlobalOptions options)
     {
         var edit = new EditOptions();
         var verb = CreateJobSelectionVerb(
@@ -48,7 +48,7 @@ internal static class ChangeCommands
         return verb;
     }
 
-    private static Verb Pause(GlobalOptions options)
+    private static Verb BuildPauseVerb(GlobalOptions options)
     {
         var pause = new PauseOptions();
         var verb = CreateJobSelectionVerb(
@@ -56,13 +56,13 @@ internal static class ChangeCommands
             "Pauses each of the selected jobs individually.",
             "--search backup --until 2h",
             options,
-            (parsed, terminal) => PauseBody(pause.Read(parsed, terminal))
+            (parsed, terminal) => CreatePauseRequestBody(pause.Read(parsed, terminal))
         );
         pause.AddTo(verb);
         return verb;
     }
 
-    private static Verb Spread(GlobalOptions options)
+    private static Verb BuildSpreadVerb(GlobalOptions options)
     {
         var hour = new Option<string?>("--hour")
         {
@@ -76,13 +76,16 @@ internal static class ChangeCommands
             "--all --hour 2027-01-31T02:00:00Z",
             options,
             (parsed, terminal) =>
-                new JsonObject { ["hour"] = TimeText.Read(hour.Name, parsed.GetValue(hour), terminal, ahead: true) }
+                new JsonObject
+                {
+                    ["hour"] = TimeText.ToRfc3339(hour.Name, parsed.GetValue(hour), terminal, ahead: true),
+                }
         );
         verb.Add(hour);
         return verb;
     }
 
-    private static Verb Calendar(GlobalOptions options)
+    private static Verb BuildCalendarVerb(GlobalOptions options)
     {
         var file = new Argument<string>("FILE")
         {
@@ -97,11 +100,15 @@ internal static class ChangeCommands
             {
                 var path = parsed.GetRequiredValue(file);
                 return
-                    JobFile.Parse(InputFile.ReadText(path, terminal), InputFile.DisplayName(path), "calendar document")
+                    JobFile.Parse(
+                        InputFile.ReadText(path, terminal),
+                        InputFile.GetDisplayName(path),
+                        "calendar document"
+                    )
                         is [var one]
                     ? new JsonObject { ["calendar"] = JsonNode.Parse(one.Json.GetRawText()) }
-                    : throw Failure.UsageError(
-                        $"{InputFile.DisplayName(path)} contains more than one calendar. Provide only one, or use 'dcron calendar apply'."
+                    : throw Failure.CreateUsageError(
+                        $"{InputFile.GetDisplayName(path)} contains more than one calendar. Provide only one, or use 'dcron calendar apply'."
                     );
             }
         );
@@ -109,19 +116,19 @@ internal static class ChangeCommands
         return verb;
     }
 
-    private static Verb Drain(GlobalOptions options)
+    private static Verb BuildDrainVerb(GlobalOptions options)
     {
         var node = new Argument<string>("NODE") { Description = "The node's name." };
         var reason = new ReasonOptions();
         var verb = CreateVerb("drain", "Drains a node.", "worker-3 --dry-run", options, (parsed, terminal) =>
-            DrainBody(parsed.GetRequiredValue(node), reason.Read(parsed, terminal))
+            CreateDrainRequestBody(parsed.GetRequiredValue(node), reason.Read(parsed, terminal))
         );
         verb.Add(node);
         reason.AddTo(verb);
         return verb;
     }
 
-    private static Verb List(GlobalOptions options) =>
+    private static Verb BuildListVerb(GlobalOptions options) =>
         new(
             "list",
             "Lists the cluster's recent changes, newest first.",
@@ -145,7 +152,7 @@ internal static class ChangeCommands
             }
         );
 
-    private static Verb Undo(GlobalOptions options)
+    private static Verb BuildUndoVerb(GlobalOptions options)
     {
         var id = new Argument<string>("ID")
         {
@@ -153,7 +160,7 @@ internal static class ChangeCommands
             DefaultValueFactory = _ => "latest",
         };
         var flow = new ChangeFlow();
-        return flow.AddTo(
+        return flow.AddOptionsTo(
             new Verb(
                 "undo",
                 "Reverts a change, except for fields that have been modified since. Repeat it to go further back.",
@@ -167,7 +174,7 @@ internal static class ChangeCommands
         );
     }
 
-    private static JsonObject PauseBody(PauseRequest pause) =>
+    private static JsonObject CreatePauseRequestBody(PauseRequest pause) =>
         new()
         {
             ["until"] = pause.Until,
@@ -175,7 +182,7 @@ internal static class ChangeCommands
             ["by"] = pause.By,
         };
 
-    private static JsonObject DrainBody(string node, OperationReason why) =>
+    private static JsonObject CreateDrainRequestBody(string node, OperationReason why) =>
         new()
         {
             ["node"] = node,
@@ -191,7 +198,7 @@ internal static class ChangeCommands
         ReadBody read
     )
     {
-        var names = JobName.ListArgument(options, ArgumentArity.ZeroOrMore);
+        var names = JobName.CreateListArgument(options, ArgumentArity.ZeroOrMore);
         var search = new Option<string?>("--search")
         {
             Description = "Select jobs by words in the name, description, labels or command.",
@@ -215,7 +222,7 @@ internal static class ChangeCommands
                     parsed.GetValue(all),
                 }.Count(said => said) != 1
             )
-                throw Failure.UsageError(
+                throw Failure.CreateUsageError(
                     "Select jobs in exactly one way: by name, with --search and/or --label, or with --all."
                 );
             body["q"] = parsed.GetValue(search);
@@ -240,7 +247,7 @@ internal static class ChangeCommands
     )
     {
         var flow = new ChangeFlow();
-        return flow.AddTo(
+        return flow.AddOptionsTo(
             new Verb(action, description, $"dcron bulk {action} {example}", options, async (parsed, session, cancel) =>
             {
                 var body = read(parsed, session.Terminal);

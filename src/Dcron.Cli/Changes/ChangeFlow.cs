@@ -11,15 +11,15 @@ namespace Dcron.Cli.Changes;
 internal sealed class ChangeFlow
 {
     private const int MaxListedNames = 5;
-    private const string Bars = " ▁▂▃▄▅▆▇█";
+    private const string SparklineCharacters = " ▁▂▃▄▅▆▇█";
 
     private readonly Option<bool> dryRun = new("--dry-run") { Description = "Preview the change without applying it." };
-    private readonly Confirmation consent = new();
+    private readonly Confirmation confirmation = new();
 
-    public Verb AddTo(Verb verb)
+    public Verb AddOptionsTo(Verb verb)
     {
         verb.Add(dryRun);
-        verb.Add(consent.Option);
+        verb.Add(confirmation.Option);
         return verb;
     }
 
@@ -35,7 +35,7 @@ internal sealed class ChangeFlow
     public async Task UndoAsync(string id, ParseResult parsed, Session session, CancellationToken cancel)
     {
         if (id.Length == 0 || !id.All(char.IsAsciiLetterOrDigit))
-            throw Failure.UsageError($"'{id}' is not a valid change ID. See 'dcron bulk list'.");
+            throw Failure.CreateUsageError($"'{id}' is not a valid change ID. See 'dcron bulk list'.");
         var forecast = await session.Api.ForecastUndoAsync(id, cancel);
         if (!PreviewAndConfirm(forecast, parsed, session))
             return;
@@ -50,7 +50,7 @@ internal sealed class ChangeFlow
         if (proceeds)
         {
             PrintForecast(forecast, session.Terminal.Error);
-            consent.Confirm(parsed, session.Terminal, forecast.Title + "?", named: false);
+            confirmation.Confirm(parsed, session.Terminal, forecast.Title + "?", named: false);
         }
         else
         {
@@ -65,7 +65,7 @@ internal sealed class ChangeFlow
     private static IEnumerable<string> GetAffectedNames(ForecastResponse forecast)
     {
         if (forecast is { Steps: > 0, Names: null })
-            throw Failure.Refused(
+            throw Failure.CreateRefused(
                 "This server does not list the names in a preview. Upgrade it, or omit --output name.",
                 []
             );
@@ -90,7 +90,7 @@ internal sealed class ChangeFlow
         var top = Math.Max(1, before.Max());
         foreach (var (name, curve) in new[] { ("before", before), ("after ", Curve(forecast.CurveAfter)) })
             to.WriteLine(
-                $"{name} |{string.Concat(curve.Select(jobs => Bars[(8 * Math.Min(jobs, top) + top - 1) / top]))}| peak: {curve.Max()} running"
+                $"{name} |{string.Concat(curve.Select(jobs => SparklineCharacters[(8 * Math.Min(jobs, top) + top - 1) / top]))}| peak: {curve.Max()} running"
             );
 
         static int[] Curve(IReadOnlyList<int>? minutes) => [.. (minutes ?? []).Take(Spread.MinutesPerHour)];
@@ -102,7 +102,7 @@ internal sealed class ChangeFlow
         var id = change.Id;
         var state = change.State;
         session.PrintMessage(answer, id, $"{state}: {change.Title}");
-        Unreached.Warn(session.Terminal, change.Unreached);
+        UnreachedNodeWarning.PrintIfAny(session.Terminal, change.Unreached);
         if (change.CanUndo && !state.EndsWith("undone", StringComparison.Ordinal))
             session.Terminal.PrintNote($"To undo: dcron bulk undo {id}");
         else if (change.CanUndo)
@@ -110,7 +110,7 @@ internal sealed class ChangeFlow
                 "'dcron bulk undo' retries this change. To go further back, pass an ID from 'dcron bulk list'."
             );
         if (state is not ("done" or "undone"))
-            throw Failure.Refused(
+            throw Failure.CreateRefused(
                 $"only {change.Done} of {change.Steps} changes were applied",
                 [.. GroupByReason(change.Refused)]
             );

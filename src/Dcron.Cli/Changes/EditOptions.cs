@@ -29,7 +29,7 @@ internal sealed class EditOptions
         Description = "Remove a label. Can be repeated.",
         HelpName = "NAME",
     };
-    private readonly Option<string?> zone = new("--set-timezone")
+    private readonly Option<string?> timeZone = new("--set-timezone")
     {
         Description = "Time zone, such as Europe/Berlin.",
         HelpName = "ZONE",
@@ -60,20 +60,21 @@ internal sealed class EditOptions
         HelpName = "OWNER",
     };
 
-    private Option[] All => [tags, removeTags, labels, removeLabels, zone, minute, timeout, jitter, retries, owner];
+    private Option[] AllOptions =>
+        [tags, removeTags, labels, removeLabels, timeZone, minute, timeout, jitter, retries, owner];
 
     public void AddTo(Verb verb)
     {
-        foreach (var option in All)
+        foreach (var option in AllOptions)
             verb.Add(option);
     }
 
     /// <exception cref="Failure">Nothing is set, or a tag or a label has no value.</exception>
     public JsonObject Read(ParseResult parsed)
     {
-        if (All.All(option => parsed.GetResult(option) is null))
-            throw Failure.UsageError(
-                $"Nothing to change. Specify at least one of {string.Join(", ", All.Select(option => option.Name))}."
+        if (AllOptions.All(option => parsed.GetResult(option) is null))
+            throw Failure.CreateUsageError(
+                $"Nothing to change. Specify at least one of {string.Join(", ", AllOptions.Select(option => option.Name))}."
             );
         return new JsonObject
         {
@@ -81,7 +82,7 @@ internal sealed class EditOptions
             ["removeTags"] = ReadNames(parsed, removeTags),
             ["labels"] = ReadPairs(parsed, labels),
             ["removeLabels"] = ReadNames(parsed, removeLabels),
-            ["timezone"] = parsed.GetValue(zone),
+            ["timezone"] = parsed.GetValue(timeZone),
             ["minute"] = parsed.GetValue(minute),
             ["timeout"] = parsed.GetValue(timeout),
             ["jitter"] = parsed.GetValue(jitter),
@@ -99,7 +100,7 @@ internal sealed class EditOptions
         foreach (var text in parsed.GetValue(option) ?? [])
         {
             if (!JobLabel.TryParse(text, out var pair))
-                throw Failure.UsageError($"{option.Name} takes NAME=VALUE, not '{text}'.");
+                throw Failure.CreateUsageError($"{option.Name} takes NAME=VALUE, not '{text}'.");
             pairs[pair.Name] = pair.Value;
         }
 

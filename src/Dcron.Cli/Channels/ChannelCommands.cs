@@ -10,17 +10,17 @@ namespace Dcron.Cli.Channels;
 internal static class ChannelCommands
 {
     public static Command Build(GlobalOptions options) =>
-        Noun.Create(
+        CommandGroup.Create(
             "channel",
             "Manages notification channels.",
-            List(options),
-            Show(options),
-            ChannelSet.Build(options),
-            Delete(options),
-            Test(options)
+            BuildListVerb(options),
+            BuildShowVerb(options),
+            ChannelSetVerb.Build(options),
+            BuildDeleteVerb(options),
+            BuildTestVerb(options)
         );
 
-    public static Argument<string> NameArgument() => new("channel") { Description = "Channel name." };
+    public static Argument<string> CreateNameArgument() => new("channel") { Description = "Channel name." };
 
     public static void WarnOfUnreachedNodes(Terminal terminal, IReadOnlyList<string> nodes)
     {
@@ -30,7 +30,7 @@ internal static class ChannelCommands
             );
     }
 
-    private static Verb List(GlobalOptions options) =>
+    private static Verb BuildListVerb(GlobalOptions options) =>
         new(
             "list",
             "Lists the managed channels and those in configuration files.",
@@ -44,7 +44,7 @@ internal static class ChannelCommands
                     var grid = new Grid("Channel", "Type", "Source", "Status", "Receives");
                     foreach (var one in channels)
                         grid.Add(one.Name, one.Type, one.Source, one.Status, one.Receives);
-                    if (grid.Count == 0)
+                    if (grid.RowCount == 0)
                         session.Terminal.PrintNote(
                             "No channels found. Add one with 'dcron alert channel set NAME type=slack --ask url'."
                         );
@@ -56,9 +56,9 @@ internal static class ChannelCommands
             }
         );
 
-    private static Verb Show(GlobalOptions options)
+    private static Verb BuildShowVerb(GlobalOptions options)
     {
-        var name = NameArgument();
+        var name = CreateNameArgument();
         return new Verb(
             "show",
             "Shows a channel's settings and its latest delivery. Credentials are listed by name only.",
@@ -68,7 +68,7 @@ internal static class ChannelCommands
                 session.Print(
                     await session.Api.GetChannelAsync(parsed.GetRequiredValue(name), cancel),
                     one => [one.Name],
-                    one => Print(session.Terminal, one)
+                    one => PrintChannel(session.Terminal, one)
                 )
         )
         {
@@ -76,9 +76,9 @@ internal static class ChannelCommands
         };
     }
 
-    private static Verb Delete(GlobalOptions options)
+    private static Verb BuildDeleteVerb(GlobalOptions options)
     {
-        var name = NameArgument();
+        var name = CreateNameArgument();
         var confirmation = new Confirmation();
         return new Verb(
             "delete",
@@ -100,9 +100,9 @@ internal static class ChannelCommands
         };
     }
 
-    private static Verb Test(GlobalOptions options)
+    private static Verb BuildTestVerb(GlobalOptions options)
     {
-        var name = NameArgument();
+        var name = CreateNameArgument();
         return new Verb(
             "test",
             "Sends a test alert to a channel and shows the receiver's response. Exits with 1 if the delivery fails.",
@@ -115,7 +115,7 @@ internal static class ChannelCommands
                     all.ForEach(one => session.Terminal.Out.WriteLine($"{one.State}: {one.Detail}"))
                 );
                 if (answer.Any(item => item.Value.State != "delivered"))
-                    throw Failure.Refused("The test was not delivered.", []);
+                    throw Failure.CreateRefused("The test was not delivered.", []);
             }
         )
         {
@@ -123,9 +123,9 @@ internal static class ChannelCommands
         };
     }
 
-    private static void Print(Terminal terminal, ChannelResponse channel)
+    private static void PrintChannel(Terminal terminal, ChannelResponse channel)
     {
-        var facts = new Facts();
+        var facts = new KeyValueList();
         facts.Add("Channel", channel.Name);
         facts.Add("Type", channel.Type);
         facts.Add("Source", channel.Source);
@@ -134,21 +134,24 @@ internal static class ChannelCommands
         facts.Add("Receives", channel.Receives);
         var settings = channel.Settings is { } document
             ? ChannelDocument.Read(document, out _).Remove("type")
-            : ChannelField.NoValues;
+            : ChannelField.EmptyValues;
         facts.Add(
             "Settings",
             string.Join(
                 '\n',
                 from setting in settings
                 from item in ChannelField.SplitItems(setting.Value)
-                select $"{ChannelField.Find(setting.Key)!.Key}={item}"
+                select $"{ChannelField.Find(setting.Key)!.ConfigurationKey}={item}"
             )
         );
         facts.Add("Credentials", string.Join(", ", channel.Credentials));
         if (channel.UpdatedAt is { } at)
-            facts.Add("Updated", Instants.Text(at) + (channel.UpdatedBy.Length > 0 ? $" by {channel.UpdatedBy}" : ""));
+            facts.Add(
+                "Updated",
+                Instants.Format(at) + (channel.UpdatedBy.Length > 0 ? $" by {channel.UpdatedBy}" : "")
+            );
         if (channel.LatestDelivery is { } latest)
-            facts.Add("Latest delivery", $"{Instants.Text(latest.ChangedAt)} {latest.State}: {latest.Detail}");
+            facts.Add("Latest delivery", $"{Instants.Format(latest.ChangedAt)} {latest.State}: {latest.Detail}");
         facts.Print(terminal);
     }
 }

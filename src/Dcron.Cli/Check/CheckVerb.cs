@@ -21,7 +21,7 @@ internal static class CheckVerb
             Description =
                 "Kind of file; container is for dcrond --crontab. Default: jobs for YAML and JSON extensions, otherwise user or system by its lines.",
         };
-        kind.AcceptOnlyFromAmong(FileCheck.Kinds);
+        kind.AcceptOnlyFromAmong(FileCheck.FileKinds);
         var lenient = new Option<bool>("--allow-warnings") { Description = "Fail only on errors." };
         return new Verb(
             "check",
@@ -32,9 +32,9 @@ internal static class CheckVerb
             {
                 var check = new FileCheck(parsed.GetValue(kind), session.Terminal);
                 foreach (var path in parsed.GetRequiredValue(files))
-                    check.Read(path);
+                    check.CheckPath(path);
                 session.Print(
-                    json => Write(json, check.Problems),
+                    json => WriteProblems(json, check.Problems),
                     check.Problems.Select(one => one.File).Distinct(),
                     () =>
                     {
@@ -49,7 +49,10 @@ internal static class CheckVerb
                 var errors = check.Problems.Count(one => one.IsError);
                 var warnings = check.Problems.Count(one => !one.IsError);
                 return errors > 0 || (warnings > 0 && !parsed.GetValue(lenient))
-                    ? throw Failure.Refused($"{Pluralize(errors, "error")} and {Pluralize(warnings, "warning")}", [])
+                    ? throw Failure.CreateRefused(
+                        $"{Pluralize(errors, "error")} and {Pluralize(warnings, "warning")}",
+                        []
+                    )
                     : Task.CompletedTask;
             }
         )
@@ -60,7 +63,7 @@ internal static class CheckVerb
         };
     }
 
-    private static void Write(Utf8JsonWriter json, IEnumerable<FileProblem> problems)
+    private static void WriteProblems(Utf8JsonWriter json, IEnumerable<FileProblem> problems)
     {
         json.WriteStartArray();
         foreach (var problem in problems)

@@ -18,15 +18,15 @@ internal sealed record FileProblem(string File, int Line, bool IsError, string M
 }
 
 /// <summary>Parses files with the same code as a node, and collects their problems.</summary>
-/// <param name="kind">One of <see cref="Kinds"/>, or null to detect it from each file's name and content.</param>
-internal sealed class FileCheck(string? kind, Terminal terminal)
+/// <param name="fileKind">One of <see cref="FileKinds"/>, or null to detect it from each file's name and content.</param>
+internal sealed class FileCheck(string? fileKind, Terminal terminal)
 {
-    private const string Jobs = "jobs",
-        User = "user",
-        System = "system",
-        Container = "container";
+    private const string JobsKind = "jobs",
+        UserCrontabKind = "user",
+        SystemCrontabKind = "system",
+        ContainerCrontabKind = "container";
 
-    public static readonly string[] Kinds = [Jobs, User, System, Container];
+    public static readonly string[] FileKinds = [JobsKind, UserCrontabKind, SystemCrontabKind, ContainerCrontabKind];
 
     private readonly Dictionary<JobId, string> jobLocations = [];
 
@@ -35,11 +35,11 @@ internal sealed class FileCheck(string? kind, Terminal terminal)
     public int FileCount { get; private set; }
 
     /// <exception cref="Failure">A file does not exist or cannot be read.</exception>
-    public void Read(string path)
+    public void CheckPath(string path)
     {
         if (!Directory.Exists(path))
         {
-            ReadFile(path);
+            CheckFile(path);
             return;
         }
 
@@ -49,7 +49,7 @@ internal sealed class FileCheck(string? kind, Terminal terminal)
             .Order(StringComparer.Ordinal)
             .ToList();
         if (entries.Count == 0)
-            throw Failure.UsageError($"{path} contains no files.");
+            throw Failure.CreateUsageError($"{path} contains no files.");
         foreach (var file in entries)
         {
             if (Directory.Exists(file))
@@ -59,21 +59,21 @@ internal sealed class FileCheck(string? kind, Terminal terminal)
             else if (
                 IsJobFile(file) || CrontabReader.IsCronFileName(Path.GetFileName(file), SystemCron.Detect().Flavor)
             )
-                ReadFile(file);
+                CheckFile(file);
             else
                 Problems.Add(new FileProblem(file, 1, IsError: false, CrontabReader.IgnoredFileNameReason));
         }
     }
 
     private bool IsJobFile(string path) =>
-        kind is null
+        fileKind is null
             ? Path.GetExtension(path).ToLowerInvariant() is ".yaml" or ".yml" or ".json" or ".jsonl" or ".ndjson"
-            : kind == Jobs;
+            : fileKind == JobsKind;
 
-    private void ReadFile(string path)
+    private void CheckFile(string path)
     {
         FileCount++;
-        var name = InputFile.DisplayName(path);
+        var name = InputFile.GetDisplayName(path);
         var content = InputFile.ReadBytes(path, terminal);
         if (IsJobFile(path))
             CheckJobs(name, content);
@@ -81,24 +81,34 @@ internal sealed class FileCheck(string? kind, Terminal terminal)
             CheckCrontab(
                 name,
                 content,
-                isInCronD: path != InputFile.StandardInput && new FileInfo(path).Directory?.Name == "cron.d"
+                isInCronD: path != InputFile.StandardInputPath && new FileInfo(path).Directory?.Name == "cron.d"
             );
     }
 
     private void CheckCrontab(string name, byte[] content, bool isInCronD)
     {
-        if (content.Length > WatchedFile.MaxBytes)
+        if (content.Length > WatchedFile.MaxFileBytes)
         {
             Problems.Add(
-                new FileProblem(name, 1, IsError: true, $"a crontab can have at most {WatchedFile.MaxBytes / 1024} KiB")
+                new FileProblem(
+                    name,
+                    1,
+                    IsError: true,
+                    $"a crontab can have at most {WatchedFile.MaxFileBytes / 1024} KiB"
+                )
             );
             return;
         }
 
-        var isSystem = kind is null
-            ? isInCronD || CrontabReader.LooksLikeSystem(Encoding.UTF8.GetString(content))
-            : kind == System;
-        var notes = CrontabReader.Check(content, isRoots: true, isSystem, isStandalone: kind == Container);
+        var isSystem = fileKind is null
+            ? isInCronD || CrontabReader.LooksLikeSystemCrontab(Encoding.UTF8.GetString(content))
+            : fileKind == SystemCrontabKind;
+        var notes = CrontabReader.Validate(
+            content,
+            isRoots: true,
+            isSystem,
+            isStandalone: fileKind == ContainerCrontabKind
+        );
         Problems.AddRange(
             notes.Select(note => new FileProblem(name, note.Line, note.Severity == CrontabSeverity.Error, note.Message))
         );
@@ -113,11 +123,15 @@ internal sealed class FileCheck(string? kind, Terminal terminal)
             var lines = JobFile.IsJson(text, name) ? FieldLines.FromJson(text) : FieldLines.FromYaml(text);
             foreach (var (index, document) in documents.Index())
             {
-                var problems = ValidateDocument(document.Json, $"{name}:{lines.LineOf(index, "name")}", out var job);
+                var problems = ValidateDocument(
+                    document.Json,
+                    $"{name}:{lines.GetLineNumber(index, "name")}",
+                    out var job
+                );
                 Problems.AddRange(
                     problems.Select(problem => new FileProblem(
                         name,
-                        lines.LineOf(index, problem.Field),
+                        lines.GetLineNumber(index, problem.Field),
                         IsError: true,
                         problem.ToString()
                     ))
@@ -129,7 +143,7 @@ internal sealed class FileCheck(string? kind, Terminal terminal)
                 Problems.AddRange(
                     warnings.Select(warning => new FileProblem(
                         name,
-                        lines.LineOf(index, warning.Split(':')[0]),
+                        lines.GetLineNumber(index, warning.Split(':')[0]),
                         IsError: false,
                         warning
                     ))
@@ -141,7 +155,7 @@ internal sealed class FileCheck(string? kind, Terminal terminal)
             Problems.Add(
                 new FileProblem(
                     name,
-                    unreadable.Line ?? 1,
+                    unreadable.LineNumber ?? 1,
                     IsError: true,
                     unreadable.Message.Replace(name, "the file").TrimEnd('.')
                 )

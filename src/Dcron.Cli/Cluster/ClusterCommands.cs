@@ -8,22 +8,22 @@ namespace Dcron.Cli.Cluster;
 internal static class ClusterCommands
 {
     public static Command Build(GlobalOptions options) =>
-        Noun.Create(
+        CommandGroup.Create(
             "cluster",
             "Inspects, pauses and resumes the cluster, and manages its membership.",
-            Show(options),
-            ClusterStatus.Build(options),
-            ClusterStatus.Tail(options),
-            Pause(options),
-            Resume(options),
-            ResetClock(options),
-            MembershipCommands.Leave(options),
-            MembershipCommands.Down(options),
-            MembershipCommands.DownUnreachable(options),
-            MembershipCommands.Handover(options)
+            BuildShowVerb(options),
+            ClusterStatus.BuildStatusVerb(options),
+            ClusterStatus.BuildTailVerb(options),
+            BuildPauseVerb(options),
+            BuildResumeVerb(options),
+            BuildResetClockVerb(options),
+            MembershipCommands.BuildLeaveVerb(options),
+            MembershipCommands.BuildDownVerb(options),
+            MembershipCommands.BuildDownUnreachableVerb(options),
+            MembershipCommands.BuildHandoverVerb(options)
         );
 
-    private static Verb ResetClock(GlobalOptions options) =>
+    private static Verb BuildResetClockVerb(GlobalOptions options) =>
         new(
             "reset-clock",
             "Resumes the jobs that stopped because the clock was set back. Due times that ran under the wrong clock will run again.",
@@ -42,7 +42,7 @@ internal static class ClusterCommands
                 )
         );
 
-    private static Verb Show(GlobalOptions options) =>
+    private static Verb BuildShowVerb(GlobalOptions options) =>
         new(
             "show",
             "Shows the active scheduler, its term and start time, and the cluster members.",
@@ -52,16 +52,16 @@ internal static class ClusterCommands
                 session.Print(
                     await session.Api.GetClusterAsync(cancel),
                     cluster => [cluster.Scheduler.Node],
-                    cluster => Print(session.Terminal, cluster)
+                    cluster => PrintCluster(session.Terminal, cluster)
                 )
         );
 
-    private static void Print(Terminal terminal, ClusterResponse cluster)
+    private static void PrintCluster(Terminal terminal, ClusterResponse cluster)
     {
         var scheduler = cluster.Scheduler;
-        var facts = new Facts();
+        var facts = new KeyValueList();
         facts.Add("scheduler", $"{scheduler.Node} ({scheduler.Address})");
-        facts.Add("term", $"{scheduler.Term}, since {scheduler.Since.Text()}");
+        facts.Add("term", $"{scheduler.Term}, since {scheduler.Since.ToDisplayText()}");
         facts.Add("partitions", cluster.Partitions);
         foreach (var pause in cluster.Pauses)
             facts.Add(
@@ -73,7 +73,7 @@ internal static class ClusterCommands
         NodeCommands.CreateGrid(cluster.Members).Print(terminal);
     }
 
-    private static Verb Pause(GlobalOptions options)
+    private static Verb BuildPauseVerb(GlobalOptions options)
     {
         var pause = new PauseOptions();
         var verb = new Verb(
@@ -82,7 +82,7 @@ internal static class ClusterCommands
             "dcron cluster pause --reason 'rack maintenance' --until 4h",
             options,
             async (parsed, session, cancel) =>
-                PrintResult(
+                PrintPauseResult(
                     session,
                     await session.Api.PauseClusterAsync(pause.Read(parsed, session.Terminal), cancel),
                     "paused all jobs"
@@ -92,7 +92,7 @@ internal static class ClusterCommands
         return verb;
     }
 
-    private static Verb Resume(GlobalOptions options) =>
+    private static Verb BuildResumeVerb(GlobalOptions options) =>
         new(
             "resume",
             "Resumes the cluster. Jobs that were paused individually or by label stay paused.",
@@ -101,7 +101,7 @@ internal static class ClusterCommands
             async (_, session, cancel) =>
             {
                 var answer = await session.Api.ResumeClusterAsync(cancel);
-                PrintResult(
+                PrintPauseResult(
                     session,
                     answer,
                     answer.Value.Change == "none" ? "the cluster was not paused" : "resumed all jobs"
@@ -109,9 +109,9 @@ internal static class ClusterCommands
             }
         );
 
-    private static void PrintResult(Session session, Response<PauseResponse> answer, string message)
+    private static void PrintPauseResult(Session session, Response<PauseResponse> answer, string message)
     {
         session.PrintMessage(answer, "all", message);
-        Unreached.Warn(session.Terminal, answer.Value.Unreached);
+        UnreachedNodeWarning.PrintIfAny(session.Terminal, answer.Value.Unreached);
     }
 }

@@ -8,7 +8,7 @@ namespace Dcron.Cli.Cluster;
 /// <summary><c>dcron cluster status</c> and <c>dcron cluster tail</c>.</summary>
 internal static class ClusterStatus
 {
-    public static Verb Build(GlobalOptions options)
+    public static Verb BuildStatusVerb(GlobalOptions options)
     {
         var watching = new WatchOption();
         return new Verb(
@@ -16,21 +16,22 @@ internal static class ClusterStatus
             "Shows the active scheduler, whether all nodes are reachable and agree on membership, and the journal's write latency.",
             "dcron cluster status --watch",
             options,
-            (parsed, session, cancel) => watching.RunAsync(parsed, session, on => PrintAsync(on, cancel), cancel)
+            (parsed, session, cancel) =>
+                watching.RunAsync(parsed, session, on => FetchAndPrintAsync(on, cancel), cancel)
         )
         {
             watching.Option,
         };
     }
 
-    public static Verb Tail(GlobalOptions options) =>
+    public static Verb BuildTailVerb(GlobalOptions options) =>
         new(
             "tail",
             "Streams membership changes and scheduler failovers until interrupted.",
             "dcron cluster tail",
             options,
             (_, session, cancel) =>
-                EventsCommands.FollowAsync(
+                EventsCommands.StreamEventsAsync(
                     session,
                     "node-up,node-gone,term-began,scheduler-silent",
                     job: null,
@@ -39,7 +40,7 @@ internal static class ClusterStatus
                 )
         );
 
-    private static async Task<bool> PrintAsync(Session session, CancellationToken cancel)
+    private static async Task<bool> FetchAndPrintAsync(Session session, CancellationToken cancel)
     {
         session.Print(
             await session.Api.GetClusterAsync(cancel),
@@ -53,8 +54,8 @@ internal static class ClusterStatus
     {
         var scheduler = cluster.Scheduler;
         var members = cluster.Members;
-        var facts = new Facts();
-        facts.Add("scheduler", $"{scheduler.Node}, term {scheduler.Term} since {scheduler.Since.Text()}");
+        var facts = new KeyValueList();
+        facts.Add("scheduler", $"{scheduler.Node}, term {scheduler.Term} since {scheduler.Since.ToDisplayText()}");
         facts.Add(
             "previous",
             piped: "before",
@@ -79,7 +80,7 @@ internal static class ClusterStatus
             string.Join(", ", members.Where(node => node.Drained is not null).Select(node => node.Name))
         );
         facts.Add("journal", DescribeJournalLatency(cluster));
-        facts.Add("mismatch", piped: "disagree", string.Join('\n', DescribeDisagreements(cluster)));
+        facts.Add("mismatch", piped: "disagree", string.Join('\n', DescribeMembershipMismatches(cluster)));
         facts.Add(
             "paused",
             string.Join(
@@ -105,7 +106,7 @@ internal static class ClusterStatus
             .Where(change => change.Change == "taken-out")
             .Take(3)
         let nodes = string.Join(", ", change.Nodes)
-        select $"{nodes} by {change.By} at {change.At.Text()}: {change.Reason}";
+        select $"{nodes} by {change.By} at {change.At.ToDisplayText()}: {change.Reason}";
 
     private static string DescribeJournalLatency(ClusterResponse cluster)
     {
@@ -116,7 +117,7 @@ internal static class ClusterStatus
     }
 
     // Each scheduler node reports its own membership view, which reveals a network partition.
-    private static IEnumerable<string> DescribeDisagreements(ClusterResponse cluster)
+    private static IEnumerable<string> DescribeMembershipMismatches(ClusterResponse cluster)
     {
         foreach (var seen in cluster.Seen)
         {
@@ -128,5 +129,11 @@ internal static class ClusterStatus
     }
 
     private static string SummarizeStall(ClusterStall stall) =>
-        new Stall(stall.Node, stall.Cause, default, stall.Detail, [.. stall.Jobs.Select(job => JobId.Of(job))]).Summary;
+        new Stall(
+            stall.Node,
+            stall.Cause,
+            default,
+            stall.Detail,
+            [.. stall.Jobs.Select(job => JobId.Parse(job))]
+        ).Summary;
 }

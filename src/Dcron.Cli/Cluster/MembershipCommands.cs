@@ -21,7 +21,7 @@ internal static class MembershipCommands
     )
         where T : class;
 
-    public static Verb Leave(GlobalOptions options) =>
+    public static Verb BuildLeaveVerb(GlobalOptions options) =>
         CreateNodeVerb(
             options,
             "leave",
@@ -32,7 +32,7 @@ internal static class MembershipCommands
             (api, node, why, force, cancel) => api.LeaveAsync(node, why, force, cancel)
         );
 
-    public static Verb Down(GlobalOptions options) =>
+    public static Verb BuildDownVerb(GlobalOptions options) =>
         CreateNodeVerb(
             options,
             "down",
@@ -45,7 +45,7 @@ internal static class MembershipCommands
             (api, node, why, force, cancel) => api.DownAsync(node, why, force, cancel)
         );
 
-    public static Verb DownUnreachable(GlobalOptions options) =>
+    public static Verb BuildDownUnreachableVerb(GlobalOptions options) =>
         CreateVerb(
             options,
             "down-unreachable",
@@ -63,7 +63,7 @@ internal static class MembershipCommands
                 )
         );
 
-    public static Verb Handover(GlobalOptions options) =>
+    public static Verb BuildHandoverVerb(GlobalOptions options) =>
         CreateVerb(
             options,
             "handover",
@@ -97,7 +97,7 @@ internal static class MembershipCommands
             question,
             send,
             (_, node) => ([node], $"{node} {done}"),
-            NodeName.Argument(options)
+            NodeName.CreateArgument(options)
         );
 
     /// <param name="done">Maps the response and the node name to the affected nodes and a human-readable
@@ -144,7 +144,7 @@ internal static class MembershipCommands
             catch (Failure failure) when (failure.Message.Contains("?force=true", StringComparison.Ordinal))
             {
                 // The server's message names the API parameter. Show the CLI option instead.
-                throw Failure.Refused(
+                throw Failure.CreateRefused(
                     failure.Message.Replace("?force=true", "--force", StringComparison.Ordinal),
                     failure.Details
                 );

@@ -21,7 +21,7 @@ internal static class Aliases
     };
 
     // In other commands --from is a URL, a future time, or the start of a range to run.
-    private static readonly string[] CommandsWithSince = ["list", "why", "audit"];
+    private static readonly string[] CommandsWithSinceAlias = ["list", "why", "audit"];
 
     public static void AddTo(Command command)
     {
@@ -33,7 +33,7 @@ internal static class Aliases
         {
             if (option.Name == "--label")
                 option.Aliases.Add("-l");
-            if (option.Name == "--from" && CommandsWithSince.Contains(command.Name))
+            if (option.Name == "--from" && CommandsWithSinceAlias.Contains(command.Name))
                 option.Aliases.Add("--since");
         }
 

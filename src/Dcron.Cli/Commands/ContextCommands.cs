@@ -11,16 +11,16 @@ namespace Dcron.Cli.Commands;
 internal static class ContextCommands
 {
     public static Command Build(GlobalOptions options) =>
-        Noun.Create(
+        CommandGroup.Create(
             "context",
             "Manages contexts: named cluster endpoints and their tokens.",
-            List(options),
-            Add(options),
-            Use(options),
-            Remove(options)
+            BuildListVerb(options),
+            BuildAddVerb(options),
+            BuildUseVerb(options),
+            BuildRemoveVerb(options)
         );
 
-    private static Verb List(GlobalOptions options) =>
+    private static Verb BuildListVerb(GlobalOptions options) =>
         new(
             "list",
             "Lists contexts. An asterisk marks the current one.",
@@ -28,16 +28,16 @@ internal static class ContextCommands
             options,
             (_, session, _) =>
             {
-                var file = Open(session.Terminal);
+                var file = OpenContextFile(session.Terminal);
                 session.Print(
-                    json => Write(json, file),
-                    file.All.Select(each => each.Name),
+                    json => WriteJson(json, file),
+                    file.Contexts.Select(each => each.Name),
                     () =>
                     {
                         var grid = new Grid("Used", "Name", "Endpoint");
-                        foreach (var (name, _) in file.All)
-                            grid.Add(name == file.CurrentName ? "*" : "", name, FormatEndpoints(file, name));
-                        if (grid.Count > 0)
+                        foreach (var (name, _) in file.Contexts)
+                            grid.Add(name == file.CurrentContextName ? "*" : "", name, FormatEndpoints(file, name));
+                        if (grid.RowCount > 0)
                             grid.Print(session.Terminal);
                         else
                             session.Terminal.PrintNote("No contexts. Add one with 'dcron context add NAME URL'.");
@@ -47,9 +47,9 @@ internal static class ContextCommands
             }
         );
 
-    private static Verb Add(GlobalOptions options)
+    private static Verb BuildAddVerb(GlobalOptions options)
     {
-        var name = NameArgument(options);
+        var name = CreateNameArgument(options);
         var endpoint = new Argument<string[]>("URL")
         {
             Description = "URLs of the cluster's API nodes. The first one that accepts a connection is used.",
@@ -70,25 +70,25 @@ internal static class ContextCommands
                 var wanted = parsed.GetRequiredValue(name);
                 var urls = parsed.GetRequiredValue(endpoint);
                 if (wanted.Length > 64 || !wanted.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.'))
-                    throw Failure.UsageError(
+                    throw Failure.CreateUsageError(
                         $"'{wanted}' is not a valid context name. Use up to 64 letters, digits, '-', '_' or '.'."
                     );
                 foreach (var url in urls)
                     GlobalOptions.ParseNodeUrl(url, "the address");
-                var file = Open(session.Terminal);
-                file.Set(
+                var file = OpenContextFile(session.Terminal);
+                file.AddOrUpdateContext(
                     wanted,
                     urls,
                     parsed.GetValue(token) is { } from ? ReadTokenFile(from, session.Terminal) : null
                 );
-                if (file.CurrentName is null)
-                    file.Use(wanted);
+                if (file.CurrentContextName is null)
+                    file.SetCurrentContext(wanted);
                 file.Save();
-                Print(
+                PrintContextResult(
                     session,
                     file,
                     wanted,
-                    file.CurrentName == wanted
+                    file.CurrentContextName == wanted
                         ? $"added {wanted} (current context)"
                         : $"added {wanted}; switch to it with 'dcron context use {wanted}'"
                 );
@@ -102,9 +102,9 @@ internal static class ContextCommands
         };
     }
 
-    private static Verb Use(GlobalOptions options)
+    private static Verb BuildUseVerb(GlobalOptions options)
     {
-        var name = NameArgument(options);
+        var name = CreateNameArgument(options);
         return new Verb(
             "use",
             "Sets the current context. --context, --endpoint and DCRON_ENDPOINT override it.",
@@ -113,10 +113,10 @@ internal static class ContextCommands
             (parsed, session, _) =>
             {
                 var (file, wanted) = RequireContext(session.Terminal, parsed.GetRequiredValue(name));
-                file.Use(wanted);
+                file.SetCurrentContext(wanted);
                 file.Save();
-                Print(session, file, wanted, $"using {wanted} ({FormatEndpoints(file, wanted)})");
-                if (session.Terminal.Variable(GlobalOptions.EndpointVariable) is { Length: > 0 })
+                PrintContextResult(session, file, wanted, $"using {wanted} ({FormatEndpoints(file, wanted)})");
+                if (session.Terminal.GetEnvironmentVariable(GlobalOptions.EndpointVariable) is { Length: > 0 })
                     session.Terminal.PrintNote(
                         $"{GlobalOptions.EndpointVariable} is set and overrides the current context. Unset it to use this context."
                     );
@@ -128,9 +128,9 @@ internal static class ContextCommands
         };
     }
 
-    private static Verb Remove(GlobalOptions options)
+    private static Verb BuildRemoveVerb(GlobalOptions options)
     {
-        var name = NameArgument(options);
+        var name = CreateNameArgument(options);
         return new Verb(
             "remove",
             "Removes a context from the local configuration. The cluster is not affected.",
@@ -139,8 +139,8 @@ internal static class ContextCommands
             (parsed, session, _) =>
             {
                 var (file, wanted) = RequireContext(session.Terminal, parsed.GetRequiredValue(name));
-                Print(session, file, wanted, $"removed {wanted}");
-                file.Remove(wanted);
+                PrintContextResult(session, file, wanted, $"removed {wanted}");
+                file.RemoveContext(wanted);
                 file.Save();
                 return Task.CompletedTask;
             }
@@ -151,7 +151,8 @@ internal static class ContextCommands
     }
 
     /// <exception cref="Failure">There is no such context.</exception>
-    public static ContextFile OpenWithContext(Terminal terminal, string name) => RequireContext(terminal, name).File;
+    public static ContextFile OpenFileContainingContext(Terminal terminal, string name) =>
+        RequireContext(terminal, name).File;
 
     private static string FormatEndpoints(ContextFile file, string name) =>
         string.Join(' ', file.GetEndpoints(name).Select(RemoveUserInfo));
@@ -169,45 +170,47 @@ internal static class ContextCommands
             ServerTrust.ReadFingerprint(token);
         return token.Length > 0 && !token.Any(c => char.IsWhiteSpace(c) || char.IsControl(c))
             ? token
-            : throw Failure.UsageError("The token file must contain only a token.");
+            : throw Failure.CreateUsageError("The token file must contain only a token.");
     }
 
-    private static void Print(Session session, ContextFile file, string name, string message) =>
-        session.Print(json => Write(json, file, name), [name], () => session.Terminal.Out.WriteLine(message));
+    private static void PrintContextResult(Session session, ContextFile file, string name, string message) =>
+        session.Print(json => WriteJson(json, file, name), [name], () => session.Terminal.Out.WriteLine(message));
 
-    private static Argument<string> NameArgument(GlobalOptions options)
+    private static Argument<string> CreateNameArgument(GlobalOptions options)
     {
         var name = new Argument<string>("NAME") { Description = "Context name.", HelpName = "NAME" };
-        name.CompletionSources.Add(_ => ContextFile.Find(options.Terminal)?.All.Select(each => each.Name) ?? []);
+        name.CompletionSources.Add(_ =>
+            ContextFile.LoadForCurrentUser(options.Terminal)?.Contexts.Select(each => each.Name) ?? []
+        );
         return name;
     }
 
     private static (ContextFile File, string Name) RequireContext(Terminal terminal, string name)
     {
-        var file = Open(terminal);
+        var file = OpenContextFile(terminal);
         if (file.FindEndpoint(name) is not null)
             return (file, name);
-        var others = string.Join(", ", file.All.Select(each => each.Name));
-        throw Failure.UsageError(
+        var others = string.Join(", ", file.Contexts.Select(each => each.Name));
+        throw Failure.CreateUsageError(
             $"Context '{name}' not found.{(others.Length > 0 ? $" Available contexts: {others}." : "")} Add it with 'dcron context add {name} URL'."
         );
     }
 
-    public static ContextFile Open(Terminal terminal) =>
-        ContextFile.Find(terminal)
-        ?? throw Failure.UsageError(
+    public static ContextFile OpenContextFile(Terminal terminal) =>
+        ContextFile.LoadForCurrentUser(terminal)
+        ?? throw Failure.CreateUsageError(
             "Cannot locate the context file: neither XDG_CONFIG_HOME nor HOME is set (on Windows: APPDATA)."
         );
 
-    private static void Write(Utf8JsonWriter json, ContextFile file)
+    private static void WriteJson(Utf8JsonWriter json, ContextFile file)
     {
         json.WriteStartArray();
-        foreach (var (name, _) in file.All)
-            Write(json, file, name);
+        foreach (var (name, _) in file.Contexts)
+            WriteJson(json, file, name);
         json.WriteEndArray();
     }
 
-    private static void Write(Utf8JsonWriter json, ContextFile file, string name)
+    private static void WriteJson(Utf8JsonWriter json, ContextFile file, string name)
     {
         json.WriteStartObject();
         json.WriteString("name", name);
@@ -220,7 +223,7 @@ internal static class ContextCommands
             json.WriteEndArray();
         }
 
-        json.WriteBoolean("inUse", name == file.CurrentName);
+        json.WriteBoolean("inUse", name == file.CurrentContextName);
         json.WriteBoolean("hasToken", file.FindToken(name) is not null);
         json.WriteEndObject();
     }

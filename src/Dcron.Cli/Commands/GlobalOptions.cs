@@ -32,7 +32,7 @@ internal sealed class GlobalOptions(Terminal terminal)
             Recursive = true,
         };
 
-    public Option<string> Output { get; } = OutputOption();
+    public Option<string> Output { get; } = CreateOutputOption();
 
     public Option<string> Timeout { get; } =
         new("--timeout")
@@ -47,14 +47,18 @@ internal sealed class GlobalOptions(Terminal terminal)
     /// context.</param>
     /// <param name="endpointToken">The token for those URLs. If null, it comes from the environment.</param>
     /// <exception cref="Failure">An option has an invalid value.</exception>
-    public Session Open(ParseResult parsed, IReadOnlyList<string>? endpoints = null, string? endpointToken = null)
+    public Session OpenSession(
+        ParseResult parsed,
+        IReadOnlyList<string>? endpoints = null,
+        string? endpointToken = null
+    )
     {
         if (
             !DurationText.TryParse(parsed.GetValue(Timeout), out var timeout)
             || timeout <= TimeSpan.Zero
             || timeout > TimeSpan.FromDays(1)
         )
-            throw Failure.UsageError(
+            throw Failure.CreateUsageError(
                 $"--timeout '{parsed.GetValue(Timeout)}' is not valid. Use a positive duration of at most one day, such as 30s."
             );
         var form = Enum.Parse<OutputForm>(parsed.GetRequiredValue(Output), ignoreCase: true);
@@ -89,10 +93,10 @@ internal sealed class GlobalOptions(Terminal terminal)
             && uri.Query.Length == 0
         )
             return uri.AbsolutePath.EndsWith('/') ? uri : new Uri(uri.AbsoluteUri + "/");
-        throw Failure.UsageError($"{from} '{text}' is not a valid node URL. Example: {DefaultEndpoint}.");
+        throw Failure.CreateUsageError($"{from} '{text}' is not a valid node URL. Example: {DefaultEndpoint}.");
     }
 
-    private string? EnvironmentToken => Terminal.Variable(TokenVariable)?.Trim();
+    private string? EnvironmentToken => Terminal.GetEnvironmentVariable(TokenVariable)?.Trim();
 
     // A context uses its own token, and an explicit address uses DCRON_TOKEN. Exception: a Dcron-issued token in
     // DCRON_TOKEN overrides the current context's token, which may be the administrator token from 'dcrond init'.
@@ -102,13 +106,13 @@ internal sealed class GlobalOptions(Terminal terminal)
         var token = EnvironmentToken;
         if (parsed.GetValue(Endpoint) is { } given)
             return context is null
-                ? GetAddressEndpoints(ParseNodeUrl(given, "--endpoint"))
+                ? GetEndpointsForAddress(ParseNodeUrl(given, "--endpoint"))
                 : [CreateEndpoint(ParseNodeUrl(given, "--endpoint"), FindContextToken(context))];
         if (context is not null)
             return GetContextEndpoints(context, FindContextToken(context));
-        if (Terminal.Variable(EndpointVariable)?.Trim() is { Length: > 0 } variable)
-            return GetAddressEndpoints(ParseNodeUrl(variable, EndpointVariable));
-        if (ContextFile.Find(Terminal)?.CurrentName is { } used)
+        if (Terminal.GetEnvironmentVariable(EndpointVariable)?.Trim() is { Length: > 0 } variable)
+            return GetEndpointsForAddress(ParseNodeUrl(variable, EndpointVariable));
+        if (ContextFile.LoadForCurrentUser(Terminal)?.CurrentContextName is { } used)
             return GetContextEndpoints(used, ServerTrust.IsDcronToken(token) ? token : FindContextToken(used));
         return
         [
@@ -123,13 +127,17 @@ internal sealed class GlobalOptions(Terminal terminal)
     }
 
     // Without DCRON_TOKEN, the current context's token is sent, but only to a verified API node of that cluster.
-    private List<ApiEndpoint> GetAddressEndpoints(Uri address) =>
+    private List<ApiEndpoint> GetEndpointsForAddress(Uri address) =>
         EnvironmentToken is not { Length: > 0 }
         && address is { Scheme: "https", UserInfo: "" }
         && FindCurrentClusterToken() is { } token
             ?
             [
-                new ApiEndpoint(address, token, new ServerTrust(address, token, Terminal) { NodesOnly = true }),
+                new ApiEndpoint(
+                    address,
+                    token,
+                    new ServerTrust(address, token, Terminal) { TrustsOnlyClusterNodes = true }
+                ),
                 CreateEndpoint(address, token: null),
             ]
             : [CreateEndpoint(address, EnvironmentToken)];
@@ -138,7 +146,9 @@ internal sealed class GlobalOptions(Terminal terminal)
     {
         try
         {
-            var token = ContextFile.Find(Terminal) is { CurrentName: { } used } file ? file.FindToken(used) : null;
+            var token = ContextFile.LoadForCurrentUser(Terminal) is { CurrentContextName: { } used } file
+                ? file.FindToken(used)
+                : null;
             return ServerTrust.ReadFingerprint(token) is null ? null : token;
         }
         catch (Failure)
@@ -151,19 +161,19 @@ internal sealed class GlobalOptions(Terminal terminal)
     private List<ApiEndpoint> GetContextEndpoints(string name, string? token) =>
         [
             .. ContextCommands
-                .OpenWithContext(Terminal, name)
+                .OpenFileContainingContext(Terminal, name)
                 .GetEndpoints(name)
                 .Select(url => CreateEndpoint(ParseNodeUrl(url, $"context {name}"), token)),
         ];
 
     private string? FindContextToken(string context) =>
-        ContextCommands.OpenWithContext(Terminal, context).FindToken(context)
+        ContextCommands.OpenFileContainingContext(Terminal, context).FindToken(context)
         ?? (ServerTrust.IsDcronToken(EnvironmentToken) ? EnvironmentToken : null);
 
     private ApiEndpoint CreateEndpoint(Uri address, string? token) =>
         new(address, token is { Length: > 0 } ? token : null, new ServerTrust(address, token, Terminal));
 
-    private static Option<string> OutputOption()
+    private static Option<string> CreateOutputOption()
     {
         string[] forms = [.. Enum.GetNames<OutputForm>().Select(form => form.ToLowerInvariant())];
         var option = new Option<string>("--output", "-o")

@@ -7,9 +7,9 @@ namespace Dcron.Cli.Commands;
 /// <summary>
 /// Prints the library's help for a command, followed by examples. The top-level summary fits 80 columns by 40 lines.
 /// </summary>
-internal sealed class Help(HelpAction help) : SynchronousCommandLineAction
+internal sealed class Help(HelpAction defaultHelpAction) : SynchronousCommandLineAction
 {
-    private const string Summary = """
+    private const string TopLevelHelpText = """
         Usage: dcron COMMAND [options]     Manages a Dcron cluster, the distributed cron
 
         Everyday
@@ -56,13 +56,13 @@ internal sealed class Help(HelpAction help) : SynchronousCommandLineAction
         var output = parseResult.InvocationConfiguration.Output;
         if (command is RootCommand)
         {
-            output.WriteLine(Summary);
+            output.WriteLine(TopLevelHelpText);
             return 0;
         }
 
         // The library prints nothing for a hidden command.
         command.Hidden = false;
-        help.Invoke(parseResult);
+        defaultHelpAction.Invoke(parseResult);
         List<Verb> verbs = command is Verb verb
             ? [verb]
             : [.. command.Subcommands.OfType<Verb>().Where(child => !child.Hidden)];
@@ -74,7 +74,7 @@ internal sealed class Help(HelpAction help) : SynchronousCommandLineAction
     }
 
     /// <summary>Every command with the first sentence of its description, and the global options.</summary>
-    public static void PrintAll(RootCommand root, TextWriter output)
+    public static void PrintAllCommands(RootCommand root, TextWriter output)
     {
         output.WriteLine("Commands:");
         Print(root, "dcron");

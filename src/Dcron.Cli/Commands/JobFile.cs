@@ -8,18 +8,18 @@ namespace Dcron.Cli.Commands;
 /// <summary>Parses job or calendar documents from JSON or YAML: one document, a sequence, or arrays.</summary>
 internal static class JobFile
 {
-    private static readonly JsonReaderOptions SeveralValues = new() { AllowMultipleValues = true };
+    private static readonly JsonReaderOptions MultipleValuesReaderOptions = new() { AllowMultipleValues = true };
 
-    public sealed record Document(string Place, JsonElement Json);
+    public sealed record Document(string Location, JsonElement Json);
 
     /// <exception cref="Failure">The text is neither JSON nor YAML, or contains no document.</exception>
     public static IReadOnlyList<Document> Parse(string text, string name, string documentKind = "job document")
     {
         // The YAML parser accepts most JSON, but the JSON parser gives better error messages.
         var roots = IsJson(text, name) ? ParseJson(text, name) : ParseYaml(text, name);
-        var documents = roots.SelectMany(Flatten).Select((json, i) => (Json: json, Number: i + 1)).ToList();
+        var documents = roots.SelectMany(ExpandToDocuments).Select((json, i) => (Json: json, Number: i + 1)).ToList();
         if (documents.Count == 0)
-            throw Failure.UsageError($"{name} contains no {documentKind}.");
+            throw Failure.CreateUsageError($"{name} contains no {documentKind}.");
         return
         [
             .. documents.Select(d => new Document(
@@ -42,7 +42,7 @@ internal static class JobFile
         var values = new List<JsonElement>();
         try
         {
-            var reader = new Utf8JsonReader(Encoding.UTF8.GetBytes(text), SeveralValues);
+            var reader = new Utf8JsonReader(Encoding.UTF8.GetBytes(text), MultipleValuesReaderOptions);
             while (reader.Read())
                 values.Add(JsonElement.ParseValue(ref reader));
             return values;
@@ -57,7 +57,7 @@ internal static class JobFile
                 []
             )
             {
-                Line = line,
+                LineNumber = line,
             };
         }
     }
@@ -70,11 +70,14 @@ internal static class JobFile
         }
         catch (UnreadableYamlException e)
         {
-            throw new Failure(ExitCode.UsageError, $"{name} is not valid YAML: {e.Message}.", []) { Line = e.Line };
+            throw new Failure(ExitCode.UsageError, $"{name} is not valid YAML: {e.Message}.", [])
+            {
+                LineNumber = e.Line,
+            };
         }
     }
 
-    private static IEnumerable<JsonElement> Flatten(JsonElement root) =>
+    private static IEnumerable<JsonElement> ExpandToDocuments(JsonElement root) =>
         root.ValueKind switch
         {
             JsonValueKind.Array => root.EnumerateArray(),

@@ -10,25 +10,30 @@ internal static class JobName
     // A suggestion must not delay the error message for long.
     private static readonly TimeSpan SuggestionTimeout = TimeSpan.FromSeconds(3);
 
-    private const int MaxListed = 20;
+    private const int MaxListedMatches = 20;
 
     private interface IJobArgument;
 
-    public static Argument<string> Argument(GlobalOptions options, string name = "NAME") =>
-        new JobArgument<string>(name) { Description = "Job name." }.Suggest(options, Suggestions.JobsAsync);
-
-    public static Argument<string[]> ListArgument(GlobalOptions options, ArgumentArity arity) =>
-        new JobArgument<string[]>("NAME") { Description = "Job names.", Arity = arity }.Suggest(
+    public static Argument<string> CreateArgument(GlobalOptions options, string name = "NAME") =>
+        new JobArgument<string>(name) { Description = "Job name." }.WithSuggestions(
             options,
-            Suggestions.JobsAsync
+            Suggestions.ListJobNamesAsync
+        );
+
+    public static Argument<string[]> CreateListArgument(GlobalOptions options, ArgumentArity arity) =>
+        new JobArgument<string[]>("NAME") { Description = "Job names.", Arity = arity }.WithSuggestions(
+            options,
+            Suggestions.ListJobNamesAsync
         );
 
     /// <exception cref="Failure">The name is invalid. Sent unchecked, it could even address a different
     /// URL.</exception>
     public static string Validate(string name) =>
-        JobId.TryOf(name, out var job)
+        JobId.TryParse(name, out var job)
             ? job.Value
-            : throw Failure.UsageError($"'{name}' is not a valid job name. A name must be {JobId.WhyInvalid(name)}.");
+            : throw Failure.CreateUsageError(
+                $"'{name}' is not a valid job name. A name must be {JobId.WhyInvalid(name)}."
+            );
 
     /// <summary>Expands a watched job's short name (without the hash), unless a job has exactly that name.</summary>
     /// <exception cref="Failure">The name is invalid or matches several watched jobs.</exception>
@@ -39,10 +44,10 @@ internal static class JobName
             await session.Api.GetJobAsync(Validate(name), cancel);
             return name;
         }
-        catch (Failure failure) when (failure.Status is not null)
+        catch (Failure failure) when (failure.HttpStatus is not null)
         {
             // The command's own request reports any other error.
-            if (failure.Status != 404)
+            if (failure.HttpStatus != 404)
                 return name;
         }
 
@@ -53,11 +58,11 @@ internal static class JobName
             .ToListAsync(cancel);
         return found.Count <= 1
             ? found.FirstOrDefault()?.Name ?? name
-            : throw Failure.Refused(
+            : throw Failure.CreateRefused(
                 $"Several crontab lines are named '{name}'. Use the full name:",
                 [
                     .. found
-                        .Take(MaxListed)
+                        .Take(MaxListedMatches)
                         .Select(job =>
                             $"{job.Name} ({job.Crontab!.Location} on {NameList.Summarize([.. job.Crontab.Nodes])})"
                         ),
@@ -80,10 +85,10 @@ internal static class JobName
 
     /// <summary>Resolves an optional job filter. An invalid name is passed on for the server to check.</summary>
     public static async Task<string?> ResolveFilterAsync(string? name, Session session, CancellationToken cancel) =>
-        JobId.TryOf(name, out _) ? await ResolveAsync(name, session, cancel) : name;
+        JobId.TryParse(name, out _) ? await ResolveAsync(name, session, cancel) : name;
 
     /// <summary>For a "job not found" failure, points to the trash or a similar name. Otherwise null.</summary>
-    public static async Task<string?> FindHintAsync(
+    public static async Task<string?> FindNotFoundHintAsync(
         Failure failure,
         ParseResult parsed,
         Session session,
@@ -96,7 +101,7 @@ internal static class JobName
             .SelectMany(result => result.Tokens)
             .Select(token => token.Value)
             .FirstOrDefault(name =>
-                failure.Status == 404 && failure.Message.Contains($"'{name}'", StringComparison.Ordinal)
+                failure.HttpStatus == 404 && failure.Message.Contains($"'{name}'", StringComparison.Ordinal)
             );
         if (missing is null)
             return null;
@@ -115,7 +120,7 @@ internal static class JobName
         catch (Failure failure)
         {
             // Ignore other errors, because the command itself has already succeeded.
-            if (failure.Status != 404)
+            if (failure.HttpStatus != 404)
                 return;
             var similar = await FindSimilarAsync(name, session, cancel);
             session.Terminal.PrintNote(
@@ -142,7 +147,9 @@ internal static class JobName
                 .Api.ListJobsAsync(cancel: either.Token)
                 .Select(job => new JobOutline(job.Json).Name)
                 .ToListAsync(either.Token);
-            return names.Contains(missing) ? null : Typos.Closest(missing, names.FindAll(name => name != except));
+            return names.Contains(missing)
+                ? null
+                : Typos.FindClosestMatch(missing, names.FindAll(name => name != except));
         }
         catch (Exception e) when (e is Failure or OperationCanceledException)
         {

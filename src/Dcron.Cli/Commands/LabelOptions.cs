@@ -13,9 +13,9 @@ internal static class LabelOptions
         foreach (var text in texts)
         {
             if (!JobLabel.TryParse(text, out var label))
-                throw Failure.UsageError($"--label '{text}' must be NAME=VALUE, such as team=web.");
+                throw Failure.CreateUsageError($"--label '{text}' must be NAME=VALUE, such as team=web.");
             if (!labels.TryAdd(label.Name, label.Value))
-                throw Failure.UsageError(
+                throw Failure.CreateUsageError(
                     $"--label specifies '{label.Name}' twice, but a job has only one value per label. {remedy}"
                 );
         }

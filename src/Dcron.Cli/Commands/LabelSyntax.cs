@@ -12,9 +12,9 @@ internal static class LabelSyntax
 {
     public const string OptionName = "--label";
 
-    public const string Rule = "--label takes one exact NAME=VALUE and does not support lists, == or !=.";
+    public const string SyntaxRuleMessage = "--label takes one exact NAME=VALUE and does not support lists, == or !=.";
 
-    public static async Task WarnAsync(ParseResult parsed, Session session, CancellationToken cancel)
+    public static async Task WarnIfSelectorSyntaxAsync(ParseResult parsed, Session session, CancellationToken cancel)
     {
         if (
             parsed
@@ -34,7 +34,7 @@ internal static class LabelSyntax
                 continue;
             var remedy = isRepeatable ? " Repeat --label for several labels." : "";
             session.Terminal.PrintNote(
-                $"Warning: {Rule} '{text}' means the label '{label.Name}' with the value '{label.Value}'.{remedy}"
+                $"Warning: {SyntaxRuleMessage} '{text}' means the label '{label.Name}' with the value '{label.Value}'.{remedy}"
             );
         }
     }

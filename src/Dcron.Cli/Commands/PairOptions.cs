@@ -17,7 +17,7 @@ internal static class PairOptions
         {
             var equals = text.IndexOf('=', StringComparison.Ordinal);
             if (equals <= 0)
-                throw Failure.UsageError($"{option.Name} must have the form {option.HelpName}.");
+                throw Failure.CreateUsageError($"{option.Name} must have the form {option.HelpName}.");
             pairs.Add(new(text[..equals], text[(equals + 1)..]));
         }
 

@@ -8,7 +8,7 @@ internal sealed class PauseOptions
 {
     private readonly ReasonOptions reason = new();
 
-    private readonly Option<string?> until = new("--until")
+    private readonly Option<string?> untilOption = new("--until")
     {
         Description = "Resume automatically at this time, or after a duration such as 2h.",
         HelpName = "TIME",
@@ -17,19 +17,19 @@ internal sealed class PauseOptions
     public void AddTo(Verb verb)
     {
         reason.AddTo(verb);
-        verb.Add(until);
+        verb.Add(untilOption);
     }
 
     /// <exception cref="Failure">The expiry time is invalid.</exception>
     public PauseRequest Read(ParseResult parsed, Terminal terminal)
     {
         var (why, by) = reason.Read(parsed, terminal);
-        return new(why, by, TimeText.Read("--until", parsed.GetValue(until), terminal, ahead: true));
+        return new(why, by, TimeText.ToRfc3339("--until", parsed.GetValue(untilOption), terminal, ahead: true));
     }
 
     public static string Describe(PauseResponse pause) => Describe(pause.At, pause.Until, pause.By, pause.Reason);
 
     /// <summary>Describes a pause or a drain in one line.</summary>
     public static string Describe(DateTimeOffset at, DateTimeOffset? until, string by, string reason) =>
-        $"since {at.Text()}{(until is { } end ? $" until {end.Text()}" : "")}{(by.Length > 0 ? $" by {by}" : "")}{(reason.Length > 0 ? $": {reason}" : "")}";
+        $"since {at.ToDisplayText()}{(until is { } end ? $" until {end.ToDisplayText()}" : "")}{(by.Length > 0 ? $" by {by}" : "")}{(reason.Length > 0 ? $": {reason}" : "")}";
 }

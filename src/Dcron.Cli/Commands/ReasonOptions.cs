@@ -14,7 +14,7 @@ internal sealed class ReasonOptions
         HelpName = "TEXT",
     };
 
-    private readonly Option<string?> by = new("--by")
+    private readonly Option<string?> requestedByOption = new("--by")
     {
         Description = "Who is making the request. Defaults to your OS user name.",
         HelpName = "NAME",
@@ -23,9 +23,9 @@ internal sealed class ReasonOptions
     public void AddTo(Verb verb)
     {
         verb.Add(reason);
-        verb.Add(by);
+        verb.Add(requestedByOption);
     }
 
     public OperationReason Read(ParseResult parsed, Terminal terminal) =>
-        new(parsed.GetValue(reason), parsed.GetValue(by) ?? terminal.UserName);
+        new(parsed.GetValue(reason), parsed.GetValue(requestedByOption) ?? terminal.UserName);
 }

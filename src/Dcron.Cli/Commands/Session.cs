@@ -5,7 +5,8 @@ using Dcron.Core.Yaml;
 namespace Dcron.Cli.Commands;
 
 /// <summary>The API client and output format of one command invocation.</summary>
-internal sealed class Session(Terminal terminal, OutputForm form, Func<DcronApiClient> connect) : IDisposable
+internal sealed class Session(Terminal terminal, OutputForm outputFormat, Func<DcronApiClient> createApiClient)
+    : IDisposable
 {
     // Created lazily, so that offline commands do not need a valid endpoint.
     private DcronApiClient? api;
@@ -16,19 +17,19 @@ internal sealed class Session(Terminal terminal, OutputForm form, Func<DcronApiC
     public Terminal Terminal { get; } = terminal;
 
     /// <summary>Shared by parallel requests: its change key groups them into one change for undo.</summary>
-    public DcronApiClient Api => LazyInitializer.EnsureInitialized(ref api, ref connectLock, connect);
+    public DcronApiClient Api => LazyInitializer.EnsureInitialized(ref api, ref connectLock, createApiClient);
 
     /// <summary>True for table output, false for the machine-readable formats.</summary>
-    public bool IsHumanReadable { get; } = form == OutputForm.Table;
+    public bool IsHumanReadable { get; } = outputFormat == OutputForm.Table;
 
     /// <summary>A view of this session that prints to another terminal. Do not dispose it.</summary>
-    public Session WithTerminal(Terminal other) => new(other, form, () => Api);
+    public Session WithTerminal(Terminal other) => new(other, outputFormat, () => Api);
 
     /// <param name="names">The names to print for <c>--output name</c>.</param>
     /// <param name="table">Prints the human-readable form.</param>
     public void Print(JsonElement answer, IEnumerable<string> names, Action table)
     {
-        switch (form)
+        switch (outputFormat)
         {
             case OutputForm.Json:
                 JsonOutput.Print(Terminal, answer);
@@ -54,7 +55,7 @@ internal sealed class Session(Terminal terminal, OutputForm form, Func<DcronApiC
     /// <summary>JSON and YAML print the full response. The other formats use the deserialized record.</summary>
     public void Print<T>(Response<T> answer, Func<T, IEnumerable<string>> names, Action<T> table)
         where T : class =>
-        Print(answer.Json, form == OutputForm.Name ? names(answer.Value) : [], () => table(answer.Value));
+        Print(answer.Json, outputFormat == OutputForm.Name ? names(answer.Value) : [], () => table(answer.Value));
 
     /// <summary>Prints a response whose human-readable form is a single line.</summary>
     public void PrintMessage<T>(Response<T> answer, string name, string line)
@@ -91,7 +92,7 @@ internal sealed class Session(Terminal terminal, OutputForm form, Func<DcronApiC
         Func<Task> table
     )
     {
-        switch (form)
+        switch (outputFormat)
         {
             case OutputForm.Json:
                 await JsonOutput.PrintListAsync(Terminal, Elements());
@@ -116,7 +117,7 @@ internal sealed class Session(Terminal terminal, OutputForm form, Func<DcronApiC
     }
 
     /// <summary>Yields the items, and prints the note on standard error if there are none.</summary>
-    public async IAsyncEnumerable<T> NoteIfEmpty<T>(IAsyncEnumerable<T> items, string note)
+    public async IAsyncEnumerable<T> PrintNoteIfEmpty<T>(IAsyncEnumerable<T> items, string note)
     {
         var isEmpty = true;
         await foreach (var item in items)

@@ -13,7 +13,7 @@ internal static class Suggestions
     /// <param name="typed">The prefix typed so far.</param>
     public delegate Task<IEnumerable<string>> Source(DcronApiClient api, string typed, CancellationToken cancel);
 
-    public static T Suggest<T>(this T argument, GlobalOptions options, Source source)
+    public static T WithSuggestions<T>(this T argument, GlobalOptions options, Source source)
         where T : Argument
     {
         // Otherwise the help prints the suggestions in place of the name.
@@ -23,7 +23,7 @@ internal static class Suggestions
     }
 
     /// <summary>Filters on the server, because there may be many jobs.</summary>
-    public static async Task<IEnumerable<string>> JobsAsync(
+    public static async Task<IEnumerable<string>> ListJobNamesAsync(
         DcronApiClient api,
         string typed,
         CancellationToken cancel
@@ -32,7 +32,7 @@ internal static class Suggestions
             .Select(job => new JobOutline(job.Json).Name)
             .ToListAsync(cancel);
 
-    public static async Task<IEnumerable<string>> NodesAsync(
+    public static async Task<IEnumerable<string>> ListNodeNamesAsync(
         DcronApiClient api,
         string typed,
         CancellationToken cancel
@@ -43,7 +43,7 @@ internal static class Suggestions
     {
         try
         {
-            using var session = options.Open(context.ParseResult);
+            using var session = options.OpenSession(context.ParseResult);
             using var timeout = new CancellationTokenSource(CompletionTimeout);
             return [.. source(session.Api, context.WordToComplete, timeout.Token).GetAwaiter().GetResult()];
         }

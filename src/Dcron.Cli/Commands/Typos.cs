@@ -3,10 +3,10 @@ namespace Dcron.Cli.Commands;
 /// <summary>Chooses the word for a "Did you mean" hint.</summary>
 internal static class Typos
 {
-    private const int ShortestPrefix = 3;
+    private const int MinPrefixLength = 3;
 
     /// <returns>Null if no candidate is similar.</returns>
-    public static string? Closest(string typed, IReadOnlyList<string> candidates)
+    public static string? FindClosestMatch(string typed, IReadOnlyList<string> candidates)
     {
         // Swapped letters count as two edits, which NearestWord does not allow in a short word.
         for (var i = 1; i < typed.Length; i++)
@@ -21,7 +21,7 @@ internal static class Typos
         if (NearestWord.Find(typed, candidates) is { } nearest)
             return nearest;
         return
-            typed.Length >= ShortestPrefix
+            typed.Length >= MinPrefixLength
             && candidates.Where(word => word.StartsWith(typed, StringComparison.Ordinal)).ToList() is [var only]
             ? only
             : null;

@@ -9,21 +9,21 @@ namespace Dcron.Cli.Commands;
 internal static class UsageErrors
 {
     /// <exception cref="Failure">The command line has a parse error or an unknown option.</exception>
-    public static void Check(ParseResult parsed)
+    public static void ThrowIfInvalid(ParseResult parsed)
     {
         if (parsed.Action is ParseErrorAction || (parsed.Action is Help && FindUnknownCommand(parsed) is not null))
-            throw CreateFailure(parsed, Describe(parsed));
+            throw CreateFailure(parsed, DescribeParseError(parsed));
         if (FindUnknownOption(parsed) is { } unknown)
             throw CreateFailure(parsed, DescribeUnknownOption(parsed, unknown));
     }
 
     public static Failure CreateFailure(ParseResult parsed, string message) =>
-        Failure.UsageError(
+        Failure.CreateUsageError(
             $"{(message.EndsWith('?') ? message : message.TrimEnd('.') + ".")} Run '{GetCommandPath(parsed)} --help' for usage."
         );
 
     /// <summary>The values given before <c>--</c>. The argument must be the command's last.</summary>
-    public static IEnumerable<string> GetValuesBeforeDashes(ParseResult parsed, Argument<string[]> argument) =>
+    public static IEnumerable<string> GetValuesBeforeDoubleDash(ParseResult parsed, Argument<string[]> argument) =>
         (parsed.GetValue(argument) ?? []).SkipLast(
             parsed.Tokens.SkipWhile(token => token.Type != TokenType.DoubleDash).Skip(1).Count()
         );
@@ -32,7 +32,7 @@ internal static class UsageErrors
     /// something unintended.</summary>
     /// <exception cref="Failure">There is an unexpected argument before <c>--</c>, or an option has consumed the next
     /// option as its value.</exception>
-    public static void RequireDashes(ParseResult parsed, Argument<string[]> argument, string hint)
+    public static void RequireDoubleDashBeforeValues(ParseResult parsed, Argument<string[]> argument, string hint)
     {
         // With an empty shell variable, '--key $KEY --dry-run' would otherwise start a real run.
         foreach (var (option, value) in parsed.Tokens.Zip(parsed.Tokens.Skip(1)))
@@ -48,11 +48,11 @@ internal static class UsageErrors
                 );
         }
 
-        if (GetValuesBeforeDashes(parsed, argument).FirstOrDefault() is { } stray)
+        if (GetValuesBeforeDoubleDash(parsed, argument).FirstOrDefault() is { } stray)
             throw CreateFailure(parsed, $"Unexpected argument '{RedactValue(stray)}'. {hint}");
     }
 
-    private static string Describe(ParseResult parsed)
+    private static string DescribeParseError(ParseResult parsed)
     {
         var command = parsed.CommandResult.Command;
         var available =
@@ -90,7 +90,7 @@ internal static class UsageErrors
         )
         {
             if (given.Tokens.Count > 1 && given.Option.Arity.MaximumNumberOfValues == 1)
-                return $"Option '{typed}' can be given only once.{(given.Option.Name == LabelSyntax.OptionName ? " " + LabelSyntax.Rule : "")}";
+                return $"Option '{typed}' can be given only once.{(given.Option.Name == LabelSyntax.OptionName ? " " + LabelSyntax.SyntaxRuleMessage : "")}";
 
             // The parser lists the accepted values on indented lines.
             if (
@@ -135,7 +135,8 @@ internal static class UsageErrors
             return command == root ? $"dcron job {misplaced.Name}" : $"dcron {misplaced.Name}";
         }
 
-        return Typos.Closest(typed, [.. command.Subcommands.Select(child => child.Name)]) is not { } similar ? null
+        return Typos.FindClosestMatch(typed, [.. command.Subcommands.Select(child => child.Name)]) is not { } similar
+                ? null
             : command == root && similar is ("silence" or "channel") ? $"dcron alert {similar}"
             : $"{GetCommandPath(parsed)} {similar}";
     }
@@ -145,7 +146,7 @@ internal static class UsageErrors
         var known = parsed.CommandResult.Command.Options.Concat(
             parsed.RootCommandResult.Command.Options.Where(option => option.Recursive)
         );
-        var similar = Typos.Closest(
+        var similar = Typos.FindClosestMatch(
             typed.Split('=')[0].TrimStart('-'),
             [.. known.Select(option => option.Name.TrimStart('-'))]
         );
@@ -184,9 +185,9 @@ internal static class UsageErrors
     private static bool LooksLikeOption(string word) => word is ['-', '-', _, ..] or ['-', >= 'A'];
 
     private static string GetCommandPath(ParseResult parsed) =>
-        string.Join(' ', GetNamesUpToRoot(parsed.CommandResult).Reverse());
+        string.Join(' ', GetCommandNamesUpToRoot(parsed.CommandResult).Reverse());
 
-    private static IEnumerable<string> GetNamesUpToRoot(CommandResult result)
+    private static IEnumerable<string> GetCommandNamesUpToRoot(CommandResult result)
     {
         for (var at = result; at is not null; at = at.Parent as CommandResult)
             yield return at.Command is RootCommand ? "dcron" : at.Command.Name;

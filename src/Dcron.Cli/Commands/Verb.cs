@@ -19,23 +19,23 @@ internal sealed class Verb : Command
         SetAction(
             async (parsed, cancel) =>
             {
-                var session = options.Open(parsed);
+                var session = options.OpenSession(parsed);
                 // Skip disposal in the real process: it runs code that is not precompiled, and exiting closes the
                 // connections anyway.
-                using var owned = options.Terminal.IsRealProcess ? null : session;
+                using var owned = options.Terminal.ExitsAfterCommand ? null : session;
                 try
                 {
-                    await LabelSyntax.WarnAsync(parsed, session, cancel);
+                    await LabelSyntax.WarnIfSelectorSyntaxAsync(parsed, session, cancel);
                     await action(parsed, session, cancel);
                     return 0;
                 }
-                catch (Failure failure) when (failure.Status == 404)
+                catch (Failure failure) when (failure.HttpStatus == 404)
                 {
-                    if (await JobName.FindHintAsync(failure, parsed, session, cancel) is not { } hint)
+                    if (await JobName.FindNotFoundHintAsync(failure, parsed, session, cancel) is not { } hint)
                         throw;
                     throw new Failure(failure.ExitCode, failure.Message, [.. failure.Details, hint])
                     {
-                        Status = failure.Status,
+                        HttpStatus = failure.HttpStatus,
                     };
                 }
             }
@@ -46,7 +46,7 @@ internal sealed class Verb : Command
 }
 
 /// <summary>Builds command groups, such as <c>dcron job</c>.</summary>
-internal static class Noun
+internal static class CommandGroup
 {
     public static Command Create(string name, string description, params ReadOnlySpan<Command> verbs)
     {

@@ -8,14 +8,14 @@ namespace Dcron.Cli.Commands;
 /// </summary>
 internal sealed class WatchOption
 {
-    private const string Home = "\u001b[H";
+    private const string MoveCursorHome = "\u001b[H";
     private const string ClearToEndOfLine = "\u001b[K";
-    private const string ClearBelow = "\u001b[J";
+    private const string ClearToEndOfScreen = "\u001b[J";
 
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan RefreshInterval = TimeSpan.FromSeconds(2);
 
     public Option<bool> Option { get; } =
-        new("--watch", "-w") { Description = $"Refresh every {Interval.TotalSeconds:0} s until interrupted." };
+        new("--watch", "-w") { Description = $"Refresh every {RefreshInterval.TotalSeconds:0} s until interrupted." };
 
     /// <param name="refresh">Queries the server and prints the result. Returns true if the state is final.</param>
     public async Task RunAsync(
@@ -34,7 +34,7 @@ internal sealed class WatchOption
         var terminal = session.Terminal;
         var shown = "";
         if (terminal.OutIsTerminal)
-            terminal.Out.Write(Home + ClearBelow);
+            terminal.Out.Write(MoveCursorHome + ClearToEndOfScreen);
         for (var first = true; ; first = false)
         {
             using var frame = new StringWriter { NewLine = terminal.Out.NewLine };
@@ -49,14 +49,14 @@ internal sealed class WatchOption
                 : await RetryWhileUnavailable.RunAsync(terminal, RenderFrame, cancel);
             var text = frame.ToString();
             if (terminal.OutIsTerminal)
-                terminal.Out.Write(FitToScreen(text, terminal.Size().Height));
+                terminal.Out.Write(FitToScreen(text, terminal.GetWindowSize().Height));
             else if (text != shown)
                 terminal.Out.Write(session.IsHumanReadable && shown.Length > 0 ? "\n" + text : text);
             terminal.Out.Flush();
             if (ended)
                 return;
             shown = text;
-            await Task.Delay(Interval, terminal.Clock, cancel);
+            await Task.Delay(RefreshInterval, terminal.Clock, cancel);
         }
     }
 
@@ -67,6 +67,8 @@ internal sealed class WatchOption
         var room = Math.Max(height - 2, 1);
         if (lines.Length > room)
             lines = [.. lines[..room], $"... and {lines.Length - room} more lines"];
-        return Home + string.Concat(lines.Select(line => line.TrimEnd('\r') + ClearToEndOfLine + "\n")) + ClearBelow;
+        return MoveCursorHome
+            + string.Concat(lines.Select(line => line.TrimEnd('\r') + ClearToEndOfLine + "\n"))
+            + ClearToEndOfScreen;
     }
 }

@@ -10,7 +10,7 @@ namespace Dcron.Cli.Completion;
 internal static class CompletionVerb
 {
     // The library matches substrings, so the scripts filter its suggestions by prefix.
-    private const string Bash = """
+    private const string BashScript = """
         _dcron() {
           local IFS=$'\n'
           COMPREPLY=($(compgen -W "$(dcron "[suggest:$COMP_POINT]" "$COMP_LINE" 2>/dev/null)" -- "${COMP_WORDS[COMP_CWORD]}"))
@@ -18,7 +18,7 @@ internal static class CompletionVerb
         complete -o default -F _dcron dcron
         """;
 
-    private const string Zsh = """
+    private const string ZshScript = """
         #compdef dcron
         _dcron() {
           local line="${(j: :)words[1,CURRENT]}"
@@ -29,7 +29,7 @@ internal static class CompletionVerb
         [[ ${funcstack[1]} != _dcron ]] || _dcron
         """;
 
-    private const string Fish = """
+    private const string FishScript = """
         function __dcron_suggest
           set -l line (commandline -cp)
           dcron "[suggest:"(string length -- "$line")"]" "$line" 2>/dev/null
@@ -37,7 +37,7 @@ internal static class CompletionVerb
         complete -c dcron -f -a '(__dcron_suggest)'
         """;
 
-    private const string PowerShell = """
+    private const string PowerShellScript = """
         Register-ArgumentCompleter -Native -CommandName dcron -ScriptBlock {
           param($word, $call, $position)
           $line = $call.ToString().PadRight($position)
@@ -46,18 +46,18 @@ internal static class CompletionVerb
         }
         """;
 
-    private static readonly Dictionary<string, string> Scripts = new()
+    private static readonly Dictionary<string, string> ScriptsByShell = new()
     {
-        ["bash"] = Bash,
-        ["zsh"] = Zsh,
-        ["fish"] = Fish,
-        ["powershell"] = PowerShell,
+        ["bash"] = BashScript,
+        ["zsh"] = ZshScript,
+        ["fish"] = FishScript,
+        ["powershell"] = PowerShellScript,
     };
 
     public static Verb Build(GlobalOptions options)
     {
-        var shell = new Argument<string>("SHELL") { Description = $"One of {string.Join(", ", Scripts.Keys)}." };
-        shell.AcceptOnlyFromAmong([.. Scripts.Keys]);
+        var shell = new Argument<string>("SHELL") { Description = $"One of {string.Join(", ", ScriptsByShell.Keys)}." };
+        shell.AcceptOnlyFromAmong([.. ScriptsByShell.Keys]);
         return new Verb(
             "completion",
             "Prints a shell completion script for commands, options, job names and node names.",
@@ -65,7 +65,7 @@ internal static class CompletionVerb
             options,
             (parsed, session, _) =>
             {
-                session.Terminal.Out.WriteLine(Scripts[parsed.GetRequiredValue(shell)]);
+                session.Terminal.Out.WriteLine(ScriptsByShell[parsed.GetRequiredValue(shell)]);
                 return Task.CompletedTask;
             }
         )

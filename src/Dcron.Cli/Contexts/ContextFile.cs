@@ -8,28 +8,28 @@ namespace Dcron.Cli.Contexts;
 /// <summary>The user's named clusters, in an owner-only file in their configuration directory.</summary>
 internal sealed class ContextFile
 {
-    private const string CurrentKey = "current";
+    private const string CurrentContextKey = "current";
     private const string ContextsKey = "contexts";
     private const string EndpointKey = "endpoint";
     private const string EndpointsKey = "endpoints";
     private const string TokenKey = "token";
 
-    private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true };
+    private static readonly JsonSerializerOptions IndentedJsonOptions = new() { WriteIndented = true };
 
     // The full document is kept, to preserve fields written by a newer dcron.
-    private readonly JsonObject root;
+    private readonly JsonObject jsonRoot;
 
     private ContextFile(string path, JsonObject root)
     {
         Path = path;
-        this.root = root;
+        this.jsonRoot = root;
         if (root[ContextsKey] is not JsonObject)
             root[ContextsKey] = new JsonObject();
     }
 
     public string Path { get; }
 
-    public IReadOnlyList<(string Name, string Endpoint)> All =>
+    public IReadOnlyList<(string Name, string Endpoint)> Contexts =>
         [
             .. ContextsByName
                 .OrderBy(each => each.Key, StringComparer.Ordinal)
@@ -37,13 +37,13 @@ internal sealed class ContextFile
         ];
 
     /// <summary>Null if no context is selected.</summary>
-    public string? CurrentName => root[CurrentKey]?.ToString();
+    public string? CurrentContextName => jsonRoot[CurrentContextKey]?.ToString();
 
-    private JsonObject ContextsByName => (JsonObject)root[ContextsKey]!;
+    private JsonObject ContextsByName => (JsonObject)jsonRoot[ContextsKey]!;
 
     /// <summary>The current user's context file. Null if the environment defines no configuration directory.</summary>
     /// <exception cref="Failure">The file cannot be read or is corrupt.</exception>
-    public static ContextFile? Find(Terminal terminal)
+    public static ContextFile? LoadForCurrentUser(Terminal terminal)
     {
         if (FindConfigDirectory(terminal) is not { } folder)
             return null;
@@ -59,7 +59,7 @@ internal sealed class ContextFile
         }
         catch (JsonException)
         {
-            throw Failure.UsageError($"{path} is corrupt. Fix or delete it, or use --endpoint.");
+            throw Failure.CreateUsageError($"{path} is corrupt. Fix or delete it, or use --endpoint.");
         }
     }
 
@@ -82,7 +82,7 @@ internal sealed class ContextFile
     public string? FindToken(string name) => ContextsByName[name]?[TokenKey]?.ToString();
 
     /// <param name="token">If null, the existing token is kept.</param>
-    public void Set(string name, IReadOnlyList<string> endpoints, string? token)
+    public void AddOrUpdateContext(string name, IReadOnlyList<string> endpoints, string? token)
     {
         if (ContextsByName[name] is not JsonObject context)
             ContextsByName[name] = context = [];
@@ -95,13 +95,13 @@ internal sealed class ContextFile
             context[TokenKey] = token;
     }
 
-    public void Use(string name) => root[CurrentKey] = name;
+    public void SetCurrentContext(string name) => jsonRoot[CurrentContextKey] = name;
 
-    public void Remove(string name)
+    public void RemoveContext(string name)
     {
         ContextsByName.Remove(name);
-        if (CurrentName == name)
-            root.Remove(CurrentKey);
+        if (CurrentContextName == name)
+            jsonRoot.Remove(CurrentContextKey);
     }
 
     /// <summary>Replaces the file atomically.</summary>
@@ -117,21 +117,23 @@ internal sealed class ContextFile
             if (!OperatingSystem.IsWindows())
                 how.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
             using (var file = new StreamWriter(tempPath, how))
-                file.WriteLine(root.ToJsonString(Indented));
+                file.WriteLine(jsonRoot.ToJsonString(IndentedJsonOptions));
             File.Move(tempPath, Path, overwrite: true);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw Failure.UsageError($"{Path} cannot be written: {e.Message.TrimEnd('.')}.");
+            throw Failure.CreateUsageError($"{Path} cannot be written: {e.Message.TrimEnd('.')}.");
         }
     }
 
     private static string? FindConfigDirectory(Terminal terminal)
     {
         if (OperatingSystem.IsWindows())
-            return terminal.Variable("APPDATA");
-        if (terminal.Variable("XDG_CONFIG_HOME") is { Length: > 0 } folder)
+            return terminal.GetEnvironmentVariable("APPDATA");
+        if (terminal.GetEnvironmentVariable("XDG_CONFIG_HOME") is { Length: > 0 } folder)
             return folder;
-        return terminal.Variable("HOME") is { Length: > 0 } home ? System.IO.Path.Combine(home, ".config") : null;
+        return terminal.GetEnvironmentVariable("HOME") is { Length: > 0 } home
+            ? System.IO.Path.Combine(home, ".config")
+            : null;
     }
 }

@@ -6,7 +6,7 @@ namespace Dcron.Cli.Crontabs;
 internal static class CrontabCommands
 {
     public static Command Build(GlobalOptions options) =>
-        Noun.Create(
+        CommandGroup.Create(
             "crontab",
             "Imports and exports crontab files.",
             CrontabImportVerb.Build(options),

@@ -23,7 +23,7 @@ internal static class CrontabExportVerb
                 var (jobs, paused) = await ReadJobsAsync(session, cancel);
                 var export = CrontabWriter.Write(jobs, parsed.GetValue(system), paused);
                 session.Print(
-                    json => Write(json, export),
+                    json => WriteExportJson(json, export),
                     jobs.Select(job => job.Name.Value),
                     () => session.Terminal.Out.Write(export.Text)
                 );
@@ -71,7 +71,7 @@ internal static class CrontabExportVerb
         return (jobs, paused);
     }
 
-    private static void Write(Utf8JsonWriter json, CrontabExport export)
+    private static void WriteExportJson(Utf8JsonWriter json, CrontabExport export)
     {
         json.WriteStartObject();
         json.WriteString("text", export.Text);

@@ -6,16 +6,21 @@ using Dcron.Cli.Primitives;
 namespace Dcron.Cli.Crontabs;
 
 /// <summary>A crontab line that becomes a job.</summary>
-/// <param name="Parsed">The parsed line, with the tags of <c>--tag</c> applied.</param>
-/// <param name="NewJob">The definition to store if the job does not exist yet.</param>
-internal sealed record ImportLine(CrontabFile File, CrontabJob Parsed, JobDefinition NewJob, JobPut Put);
+/// <param name="ParsedLine">The parsed line, with the tags of <c>--tag</c> applied.</param>
+/// <param name="NewJobDefinition">The definition to store if the job does not exist yet.</param>
+internal sealed record ImportLine(
+    CrontabFile File,
+    CrontabJob ParsedLine,
+    JobDefinition NewJobDefinition,
+    JobPut PutRequest
+);
 
 /// <summary>A parsed crontab: its jobs, warnings and errors.</summary>
-/// <param name="source">The source to record in its jobs, or null for none.</param>
-internal sealed class CrontabFile(string name, string? source)
+/// <param name="sourceLabel">The source to record in its jobs, or null for none.</param>
+internal sealed class CrontabFile(string name, string? sourceLabel)
 {
     // A log file passed by mistake would produce millions of errors.
-    private const int MaxErrors = 20;
+    private const int MaxReportedErrors = 20;
     private const int MaxExcerptLength = 200;
 
     private readonly List<ImportLine> lines = [];
@@ -23,7 +28,7 @@ internal sealed class CrontabFile(string name, string? source)
 
     public string Name => name;
 
-    public string? Source => source;
+    public string? SourceLabel => sourceLabel;
 
     public CrontabFormat Format { get; private set; }
 
@@ -42,7 +47,7 @@ internal sealed class CrontabFile(string name, string? source)
     /// it.</param>
     /// <param name="place">Formats a line's location for messages.</param>
     /// <exception cref="Failure">An option is invalid.</exception>
-    public void Read(
+    public void ParseAndValidate(
         string text,
         CrontabOptions options,
         ImmutableSortedDictionary<string, string> tags,
@@ -59,7 +64,7 @@ internal sealed class CrontabFile(string name, string? source)
             {
                 Definition = job.Definition with { Target = job.Definition.Target with { Tags = tags } },
             };
-            var created = CrontabMerge.Apply(parsed, existing: null, source);
+            var created = CrontabMerge.MergeImportedLine(parsed, existing: null, sourceLabel);
             var line = new ImportLine(
                 this,
                 parsed,
@@ -67,7 +72,7 @@ internal sealed class CrontabFile(string name, string? source)
                 new JobPut(created.Name, JobDocument.ToJson(created), place(job.Line))
             );
             // Validate as strictly as the server, so that bad lines are reported before anything is sent.
-            if (!JobDocument.TryRead(JsonElement.Parse(line.Put.Json), null, out _, out var problems))
+            if (!JobDocument.TryRead(JsonElement.Parse(line.PutRequest.Json), null, out _, out var problems))
                 notes.AddRange(
                     problems.Select(problem => new CrontabNote(job.Line, CrontabSeverity.Error, problem.ToString(), ""))
                 );
@@ -78,7 +83,7 @@ internal sealed class CrontabFile(string name, string? source)
                     new CrontabNote(
                         job.Line,
                         CrontabSeverity.Error,
-                        DuplicateNameMessage(linesByName[created.Name].Put),
+                        FormatDuplicateNameError(linesByName[created.Name].PutRequest),
                         ""
                     )
                 );
@@ -88,18 +93,18 @@ internal sealed class CrontabFile(string name, string? source)
     public IEnumerable<string> GetErrorMessages()
     {
         var errors = Errors.ToList();
-        foreach (var error in errors.Take(MaxErrors))
+        foreach (var error in errors.Take(MaxReportedErrors))
             yield return FormatNote(error);
-        if (errors.Count > MaxErrors)
-            yield return $"and {errors.Count - MaxErrors} more; is this a crontab?";
-        if (Format == CrontabFormat.Unclear)
+        if (errors.Count > MaxReportedErrors)
+            yield return $"and {errors.Count - MaxReportedErrors} more; is this a crontab?";
+        if (Format == CrontabFormat.Ambiguous)
             yield return "Use --system if each line has a user name before its command, or --system=false if none does.";
     }
 
     // Duplicates across files are errors: numbering them, as within one file, would make a job's name depend on which
     // files are imported together.
-    private static string DuplicateNameMessage(JobPut first) =>
-        $"the job name {first.Name} is already used by {first.Place}; remove one of the lines, or put '# dcron: name=NAME' with another name above it";
+    private static string FormatDuplicateNameError(JobPut first) =>
+        $"the job name {first.Name} is already used by {first.SourceLocation}; remove one of the lines, or put '# dcron: name=NAME' with another name above it";
 
     private static Crontab Parse(string text, CrontabOptions options)
     {
@@ -110,7 +115,7 @@ internal sealed class CrontabFile(string name, string? source)
         catch (ArgumentException e)
         {
             // Strip the parameter name that ArgumentException appends; it means nothing to the user.
-            throw Failure.UsageError(e.Message.Split(" (Parameter")[0].TrimEnd('.') + ".");
+            throw Failure.CreateUsageError(e.Message.Split(" (Parameter")[0].TrimEnd('.') + ".");
         }
     }
 

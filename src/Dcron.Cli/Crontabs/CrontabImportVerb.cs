@@ -16,24 +16,24 @@ internal sealed class CrontabImportVerb
         Arity = ArgumentArity.OneOrMore,
     };
 
-    private readonly Option<bool?> system = new("--system")
+    private readonly Option<bool?> systemFormatOption = new("--system")
     {
         Description =
             "Each line has a user field, as in /etc/crontab and /etc/cron.d. Use --system=false for a user crontab. Default: auto-detect.",
     };
 
-    private readonly Option<string> prefix = new("--prefix")
+    private readonly Option<string> namePrefixOption = new("--prefix")
     {
         Description = "Prefix for the job names.",
         HelpName = "TEXT",
         DefaultValueFactory = _ => "",
     };
-    private readonly Option<string?> zone = StringOption(
+    private readonly Option<string?> timeZoneOption = CreateStringOption(
         "--timezone",
         "ZONE",
         "IANA time zone for lines without CRON_TZ. Default for new jobs: the local zone."
     );
-    private readonly Option<string?> user = StringOption(
+    private readonly Option<string?> runAsUserOption = CreateStringOption(
         "--user",
         "NAME",
         "User to run as. Default: the node's user. Not valid with --system."
@@ -42,16 +42,16 @@ internal sealed class CrontabImportVerb
         "--tag",
         "Run only on nodes with this tag. Replaces the target tags of existing jobs."
     );
-    private readonly Option<string?> source = StringOption(
+    private readonly Option<string?> sourceNameOption = CreateStringOption(
         "--source",
         "NAME",
         "Name that identifies this crontab for --prune. Default: host name and absolute path."
     );
-    private readonly Option<bool> prune = new("--prune")
+    private readonly Option<bool> pruneOption = new("--prune")
     {
         Description = "Move jobs to the trash if this crontab created them and their lines are gone.",
     };
-    private readonly Option<bool> adopt = new("--adopt")
+    private readonly Option<bool> adoptJobsOption = new("--adopt")
     {
         Description = "Make this crontab the source of its lines' existing jobs, so it can prune them.",
     };
@@ -59,11 +59,11 @@ internal sealed class CrontabImportVerb
     {
         Description = "Show what would be imported. Contacts the server only with --prune.",
     };
-    private readonly Option<bool> keepGoing = new("--keep-going")
+    private readonly Option<bool> continueOnErrorOption = new("--keep-going")
     {
         Description = "Import the valid lines even if other lines or files have errors.",
     };
-    private readonly Confirmation consent = new();
+    private readonly Confirmation confirmation = new();
 
     public static Verb Build(GlobalOptions options)
     {
@@ -77,17 +77,17 @@ internal sealed class CrontabImportVerb
         )
         {
             verb.files,
-            verb.system,
-            verb.prefix,
-            verb.zone,
-            verb.user,
+            verb.systemFormatOption,
+            verb.namePrefixOption,
+            verb.timeZoneOption,
+            verb.runAsUserOption,
             verb.tags,
-            verb.source,
-            verb.prune,
-            verb.adopt,
+            verb.sourceNameOption,
+            verb.pruneOption,
+            verb.adoptJobsOption,
             verb.dryRun,
-            verb.keepGoing,
-            verb.consent.Option,
+            verb.continueOnErrorOption,
+            verb.confirmation.Option,
         };
     }
 
@@ -95,17 +95,21 @@ internal sealed class CrontabImportVerb
     {
         var terminal = session.Terminal;
         var isDry = parsed.GetValue(dryRun);
-        var prunes = parsed.GetValue(prune);
-        var crontabs = Read(parsed, terminal);
+        var prunes = parsed.GetValue(pruneOption);
+        var crontabs = ReadCrontabs(parsed, terminal);
         var importer = new Lazy<CrontabImporter>(() =>
-            new CrontabImporter(session.Api, crontabs, parsed.GetValue(adopt))
+            new CrontabImporter(session.Api, crontabs, parsed.GetValue(adoptJobsOption))
         );
-        if ((!isDry || prunes) && crontabs.Lines.Any(line => line.Parsed.FormerName is not null))
-            await importer.Value.KeepFormerNamesAsync(cancel);
+        if ((!isDry || prunes) && crontabs.Lines.Any(line => line.ParsedLine.FormerName is not null))
+            await importer.Value.PreserveLegacyJobNamesAsync(cancel);
         if (isDry)
-            ImportReport.PrintPlan(session, crontabs, prunes ? await importer.Value.FindOrphansAsync(cancel) : null);
+            ImportReport.PrintPlan(
+                session,
+                crontabs,
+                prunes ? await importer.Value.FindOrphanedJobsAsync(cancel) : null
+            );
         crontabs.PrintWarnings();
-        if (!parsed.GetValue(keepGoing))
+        if (!parsed.GetValue(continueOnErrorOption))
             crontabs.ThrowIfErrors();
         crontabs.PrintErrors();
         if (!prunes || crontabs.HasErrors)
@@ -118,30 +122,36 @@ internal sealed class CrontabImportVerb
             PrintRunAsNotice(parsed, terminal, crontabs);
     }
 
-    private CrontabSet Read(ParseResult parsed, Terminal terminal)
+    private CrontabSet ReadCrontabs(ParseResult parsed, Terminal terminal)
     {
         var paths = parsed.GetRequiredValue(files);
-        var name = parsed.GetValue(source);
-        if (parsed.GetValue(system) == true && parsed.GetValue(user) is not null)
-            throw Failure.UsageError("--user cannot be used with --system, because each line specifies its own user.");
+        var name = parsed.GetValue(sourceNameOption);
+        if (parsed.GetValue(systemFormatOption) == true && parsed.GetValue(runAsUserOption) is not null)
+            throw Failure.CreateUsageError(
+                "--user cannot be used with --system, because each line specifies its own user."
+            );
         if (name is not null && paths.Length > 1)
-            throw Failure.UsageError("--source names one file or directory. Import the others separately.");
+            throw Failure.CreateUsageError("--source names one file or directory. Import the others separately.");
         if (name is not null && (string.IsNullOrWhiteSpace(name) || name.StartsWith('-')))
-            throw Failure.UsageError($"--source requires a name, such as billing-app, but got '{name}'.");
+            throw Failure.CreateUsageError($"--source requires a name, such as billing-app, but got '{name}'.");
 
         var target = ImmutableSortedDictionary.CreateBuilder<string, string>();
         foreach (var (tag, value) in PairOptions.Read(parsed, tags))
             if (!target.TryAdd(tag, value))
-                throw Failure.UsageError($"{tags.Name} sets '{tag}' more than once.");
+                throw Failure.CreateUsageError($"{tags.Name} sets '{tag}' more than once.");
         var how = new CrontabOptions(
-            parsed.GetValue(system),
-            parsed.GetValue(prefix)!,
-            parsed.GetValue(zone),
-            parsed.GetValue(user),
-            MachineZone: parsed.GetValue(zone) is null ? LocalZone.Find(terminal) : null
+            parsed.GetValue(systemFormatOption),
+            parsed.GetValue(namePrefixOption)!,
+            parsed.GetValue(timeZoneOption),
+            parsed.GetValue(runAsUserOption),
+            MachineZone: parsed.GetValue(timeZoneOption) is null ? LocalZone.FindIanaId(terminal) : null
         );
         var crontabs = new CrontabSet(how, target.ToImmutable(), terminal);
-        crontabs.Read(paths, name, sourceNeededBy: Array.Find([prune, adopt], option => parsed.GetValue(option))?.Name);
+        crontabs.Read(
+            paths,
+            name,
+            sourceNeededBy: Array.Find([pruneOption, adoptJobsOption], option => parsed.GetValue(option))?.Name
+        );
         return crontabs;
     }
 
@@ -155,26 +165,26 @@ internal sealed class CrontabImportVerb
     )
     {
         var terminal = session.Terminal;
-        var prunes = parsed.GetValue(prune);
-        var orphans = await importer.FindOrphansAsync(cancel);
+        var prunes = parsed.GetValue(pruneOption);
+        var orphans = await importer.FindOrphanedJobsAsync(cancel);
         // Scripts always need --yes, or they would start failing only when a line is removed.
         if (prunes && (orphans.Count > 0 || !terminal.CanPrompt))
-            consent.Confirm(
+            confirmation.Confirm(
                 parsed,
                 terminal,
                 $"Delete the jobs whose lines are gone ({(orphans.Count > 0 ? ImportReport.FormatNames(orphans) : "none")})?",
                 named: false
             );
 
-        var results = await PutAllAsync(terminal, crontabs, importer, cancel);
-        var isComplete = results.All(result => result.Refusal is null);
+        var results = await PutJobsWithProgressAsync(terminal, crontabs, importer, cancel);
+        var isComplete = results.All(result => result.Rejection is null);
         var deleted = new List<JobId>();
-        var unreached = results.SelectMany(result => result.Unreached).ToList();
+        var unreached = results.SelectMany(result => result.UnreachedNodes).ToList();
         try
         {
             foreach (var orphan in orphans.Where(_ => prunes && isComplete))
             {
-                if (await importer.PruneAsync(orphan, cancel) is not { } answer)
+                if (await importer.DeleteIfOrphanedAsync(orphan, cancel) is not { } answer)
                     continue;
                 deleted.Add(orphan);
                 unreached.AddRange(answer.Unreached);
@@ -187,7 +197,7 @@ internal sealed class CrontabImportVerb
             ImportReport.PrintResults(session, crontabs, results, orphans, prunes ? deleted : null);
         }
 
-        var created = results.Any(result => result.Change == "created");
+        var created = results.Any(result => result.ChangeKind == "created");
         if (created)
             terminal.PrintNote(
                 "If this crontab is still installed, remove the imported lines from it, or cron will run them too."
@@ -202,8 +212,8 @@ internal sealed class CrontabImportVerb
             );
         }
 
-        ImportReport.WarnOfUnownedJobs(terminal, importer.NotOwned);
-        Unreached.Warn(terminal, unreached);
+        ImportReport.WarnOfUnownedJobs(terminal, importer.SourcesOfUnownedJobs);
+        UnreachedNodeWarning.PrintIfAny(terminal, unreached);
         JobPuts.ThrowIfRefused(results);
         return created;
     }
@@ -220,37 +230,37 @@ internal sealed class CrontabImportVerb
             var subject = crontabs.IsMultiFile
                 ? $"{ImportReport.FormatNames([.. group.Select(file => file.Name)])}: "
                 : "";
-            if (group.Key && parsed.GetValue(system) is null)
+            if (group.Key && parsed.GetValue(systemFormatOption) is null)
                 terminal.PrintNote(
                     $"{subject}Read as a system crontab: each command runs as the user specified on its line."
                 );
-            else if (!group.Key && parsed.GetValue(user) is null)
+            else if (!group.Key && parsed.GetValue(runAsUserOption) is null)
                 terminal.PrintNote(
                     $"{subject}The commands run as the executor node's user, in that user's home directory. Use --user NAME to run them as another user."
                 );
         }
     }
 
-    private static Task<IReadOnlyList<JobPuts.Result>> PutAllAsync(
+    private static Task<IReadOnlyList<JobPuts.Result>> PutJobsWithProgressAsync(
         Terminal terminal,
         CrontabSet crontabs,
         CrontabImporter importer,
         CancellationToken cancel
     )
     {
-        if (!terminal.ErrorIsTerminal || crontabs.ByName.Count == 0)
-            return importer.PutAllAsync(onEach: null, cancel);
+        if (!terminal.ErrorIsTerminal || crontabs.LinesByJobName.Count == 0)
+            return importer.PutAllJobsAsync(onEach: null, cancel);
         var console = AnsiConsole.Create(new AnsiConsoleSettings { Out = new AnsiConsoleOutput(terminal.Error) });
         return console
             .Progress()
             .AutoClear(true)
             .StartAsync(progress =>
             {
-                var task = progress.AddTask("Importing", maxValue: crontabs.ByName.Count);
-                return importer.PutAllAsync(() => task.Increment(1), cancel);
+                var task = progress.AddTask("Importing", maxValue: crontabs.LinesByJobName.Count);
+                return importer.PutAllJobsAsync(() => task.Increment(1), cancel);
             });
     }
 
-    private static Option<string?> StringOption(string name, string help, string text) =>
+    private static Option<string?> CreateStringOption(string name, string help, string text) =>
         new(name) { Description = text, HelpName = help };
 }

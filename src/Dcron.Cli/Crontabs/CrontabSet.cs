@@ -7,7 +7,7 @@ namespace Dcron.Cli.Crontabs;
 /// <summary>All crontabs of one import, including the files in its directories.</summary>
 internal sealed class CrontabSet(
     CrontabOptions baseOptions,
-    ImmutableSortedDictionary<string, string> tags,
+    ImmutableSortedDictionary<string, string> targetTags,
     Terminal terminal
 )
 {
@@ -23,12 +23,12 @@ internal sealed class CrontabSet(
 
     private readonly List<CrontabFile> files = [];
     private readonly List<CrontabSource> sources = [];
-    private readonly List<(string Name, string? Source, string Text, CrontabOptions Options)> inputs = [];
-    private readonly List<(string File, string Reason)> skipped = [];
-    private readonly List<string> unreadable = [];
-    private readonly Dictionary<JobId, ImportLine> byName = [];
-    private readonly HashSet<string> seen = [];
-    private string title = "";
+    private readonly List<(string Name, string? Source, string Text, CrontabOptions Options)> rawInputs = [];
+    private readonly List<(string File, string Reason)> skippedFiles = [];
+    private readonly List<string> readErrors = [];
+    private readonly Dictionary<JobId, ImportLine> linesByJobName = [];
+    private readonly HashSet<string> visitedPaths = [];
+    private string inputDisplayName = "";
 
     /// <summary>True if the input is a directory or several files. Messages then include the file name.</summary>
     public bool IsMultiFile { get; private set; }
@@ -39,18 +39,19 @@ internal sealed class CrontabSet(
     public IReadOnlyList<CrontabSource> Sources => sources;
 
     /// <summary>Directory entries that cron ignores.</summary>
-    public IReadOnlyList<(string File, string Reason)> Skipped => skipped;
+    public IReadOnlyList<(string File, string Reason)> SkippedFiles => skippedFiles;
 
     /// <summary>An error message for each file that could not be read.</summary>
-    public IReadOnlyList<string> Unreadable => unreadable;
+    public IReadOnlyList<string> ReadErrors => readErrors;
 
     public IEnumerable<ImportLine> Lines => files.SelectMany(file => file.Lines);
 
-    public IReadOnlyDictionary<JobId, ImportLine> ByName => byName;
+    public IReadOnlyDictionary<JobId, ImportLine> LinesByJobName => linesByJobName;
 
-    public bool HasErrors => unreadable.Count > 0 || files.Exists(file => file.BadLineCount > 0);
+    public bool HasErrors => readErrors.Count > 0 || files.Exists(file => file.BadLineCount > 0);
 
-    public bool Covers(string? label) => label is not null && sources.Exists(source => source.Covers(label));
+    public bool IncludesSourceLabel(string? label) =>
+        label is not null && sources.Exists(source => source.MatchesSourceLabel(label));
 
     /// <param name="sourceName">The value of <c>--source</c>.</param>
     /// <param name="sourceNeededBy">The option that requires a source, or null if none does.</param>
@@ -58,18 +59,18 @@ internal sealed class CrontabSet(
     public void Read(IReadOnlyList<string> paths, string? sourceName, string? sourceNeededBy)
     {
         IsMultiFile = paths.Count > 1 || paths.Any(Directory.Exists);
-        title = paths.Count == 1 ? InputFile.DisplayName(paths[0]) : "The input";
+        inputDisplayName = paths.Count == 1 ? InputFile.GetDisplayName(paths[0]) : "The input";
         foreach (var path in paths)
         {
             if (path.Length == 0)
-                throw Failure.UsageError("The file name is empty.");
+                throw Failure.CreateUsageError("The file name is empty.");
             var isDirectory = Directory.Exists(path);
             var source = CrontabSource.FromPath(path, isDirectory, sourceName, baseOptions, terminal);
             if (source is not null)
                 sources.Add(source);
             else if (sourceNeededBy is not null)
-                throw Failure.UsageError(
-                    $"{sourceNeededBy} requires --source NAME for {InputFile.DisplayName(path)}, to identify the jobs of this crontab."
+                throw Failure.CreateUsageError(
+                    $"{sourceNeededBy} requires --source NAME for {InputFile.GetDisplayName(path)}, to identify the jobs of this crontab."
                 );
             if (isDirectory)
                 ReadDirectory(path, source);
@@ -79,11 +80,11 @@ internal sealed class CrontabSet(
     }
 
     /// <summary>Reparses all files, so that the lines of these existing jobs get their legacy names.</summary>
-    public void KeepNames(IReadOnlySet<JobId> existing)
+    public void ReparseWithLegacyNames(IReadOnlySet<JobId> existing)
     {
         files.Clear();
-        byName.Clear();
-        foreach (var (name, source, text, options) in inputs)
+        linesByJobName.Clear();
+        foreach (var (name, source, text, options) in rawInputs)
             Parse(name, source, text, options with { JobExists = existing.Contains });
     }
 
@@ -96,16 +97,16 @@ internal sealed class CrontabSet(
         var counts = new[]
         {
             FormatCount(bad, "line", "cannot be imported"),
-            FormatCount(unreadable.Count, "file", "cannot be read"),
+            FormatCount(readErrors.Count, "file", "cannot be read"),
         }.OfType<string>();
-        var hint = byName.Count > 0 ? " Use --keep-going to import the valid lines." : "";
+        var hint = linesByJobName.Count > 0 ? " Use --keep-going to import the valid lines." : "";
         var errors = files.SelectMany(file =>
             file.GetErrorMessages().Select(error => IsMultiFile ? $"{file.Name}: {error}" : error)
         );
-        var subject = IsMultiFile ? "" : $"{title}: ";
-        throw Failure.UsageError(
+        var subject = IsMultiFile ? "" : $"{inputDisplayName}: ";
+        throw Failure.CreateUsageError(
             $"{subject}{string.Join(" and ", counts)}. No jobs were imported.{hint}",
-            [.. unreadable, .. errors]
+            [.. readErrors, .. errors]
         );
 
         static string? FormatCount(int count, string noun, string text) =>
@@ -115,16 +116,16 @@ internal sealed class CrontabSet(
     /// <exception cref="Failure">The crontabs contain no jobs.</exception>
     public void ThrowIfEmpty()
     {
-        if (byName.Count > 0)
+        if (linesByJobName.Count > 0)
             return;
         var hint =
             sources.Count > 0 && !HasErrors ? " --prune would delete the jobs that were imported from it before." : "";
-        throw Failure.UsageError($"{title} contains no jobs to import.{hint}");
+        throw Failure.CreateUsageError($"{inputDisplayName} contains no jobs to import.{hint}");
     }
 
     public void PrintWarnings()
     {
-        foreach (var (file, reason) in skipped)
+        foreach (var (file, reason) in skippedFiles)
             terminal.PrintNote($"{file}: skipped: {reason}");
         foreach (var file in files)
         foreach (var warning in file.WarningMessages)
@@ -133,7 +134,7 @@ internal sealed class CrontabSet(
 
     public void PrintErrors()
     {
-        foreach (var message in unreadable)
+        foreach (var message in readErrors)
             terminal.PrintNote($"Not imported: {message}");
         foreach (var file in files)
         foreach (var error in file.GetErrorMessages())
@@ -149,7 +150,7 @@ internal sealed class CrontabSet(
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            unreadable.Add($"{path} cannot be read: {e.Message}");
+            readErrors.Add($"{path} cannot be read: {e.Message}");
             return;
         }
 
@@ -157,25 +158,30 @@ internal sealed class CrontabSet(
         // run it as the node's user.
         var isCronD = Path.GetFileName(Path.TrimEndingDirectorySeparator(Path.GetFullPath(path))) == "cron.d";
         var options =
-            isCronD && baseOptions is { System: null, User: null } ? baseOptions with { System = true } : baseOptions;
+            isCronD && baseOptions is { IsSystemFormat: null, RunAsUser: null }
+                ? baseOptions with
+                {
+                    IsSystemFormat = true,
+                }
+                : baseOptions;
         foreach (var entry in entries.Order(StringComparer.Ordinal))
         {
             var name = Path.GetFileName(entry);
             if (Directory.Exists(entry))
-                skipped.Add((entry, "cron does not read subdirectories"));
+                skippedFiles.Add((entry, "cron does not read subdirectories"));
             else if (!CrontabReader.IsCronFileName(name))
-                skipped.Add((entry, CrontabReader.IgnoredFileNameReason));
+                skippedFiles.Add((entry, CrontabReader.IgnoredFileNameReason));
             else
                 ReadFile(entry, source?.ForFile(name), options, () =>
-                    HasNoContent(entry) ? "" : InputFile.ReadText(entry, terminal)
+                    IsZeroLengthFile(entry) ? "" : InputFile.ReadText(entry, terminal)
                 );
         }
     }
 
     private void ReadFile(string path, CrontabSource? source, CrontabOptions options, Func<string> read)
     {
-        var full = path == InputFile.StandardInput ? path : Path.GetFullPath(path);
-        if (!seen.Add(full))
+        var full = path == InputFile.StandardInputPath ? path : Path.GetFullPath(path);
+        if (!visitedPaths.Add(full))
             return;
         if (
             IsMultiFile
@@ -183,7 +189,7 @@ internal sealed class CrontabSet(
                 Path.GetDirectoryName(full)?.EndsWith(spool, StringComparison.Ordinal) == true
             )
         )
-            throw Failure.UsageError(
+            throw Failure.CreateUsageError(
                 $"{path} is the crontab of one user. Import each file of that directory separately, with --user NAME."
             );
         string text;
@@ -193,23 +199,25 @@ internal sealed class CrontabSet(
         }
         catch (Failure failure) when (IsMultiFile)
         {
-            unreadable.Add(failure.Message);
+            readErrors.Add(failure.Message);
             return;
         }
 
-        inputs.Add((InputFile.DisplayName(path), source?.Label, text, options));
-        Parse(InputFile.DisplayName(path), source?.Label, text, options);
+        rawInputs.Add((InputFile.GetDisplayName(path), source?.Label, text, options));
+        Parse(InputFile.GetDisplayName(path), source?.Label, text, options);
     }
 
     private void Parse(string name, string? source, string text, CrontabOptions options)
     {
         var file = new CrontabFile(name, source);
-        file.Read(text, options, tags, byName, line => IsMultiFile ? $"{file.Name}, line {line}" : $"line {line}");
+        file.ParseAndValidate(text, options, targetTags, linesByJobName, line =>
+            IsMultiFile ? $"{file.Name}, line {line}" : $"line {line}"
+        );
         files.Add(file);
     }
 
     // Named pipes and devices have length 0, and opening one could block forever.
-    private static bool HasNoContent(string path)
+    private static bool IsZeroLengthFile(string path)
     {
         try
         {

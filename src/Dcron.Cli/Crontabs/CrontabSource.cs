@@ -8,11 +8,11 @@ namespace Dcron.Cli.Crontabs;
 /// and with different prefixes.
 /// </summary>
 /// <param name="Location">Host and absolute path, or the value of <c>--source</c>.</param>
-/// <param name="Qualifiers">The user and prefix, as a suffix of the label. Empty if neither is set.</param>
-internal sealed record CrontabSource(string Location, string Qualifiers, bool IsDirectory)
+/// <param name="UserAndPrefixSuffix">The user and prefix, as a suffix of the label. Empty if neither is set.</param>
+internal sealed record CrontabSource(string Location, string UserAndPrefixSuffix, bool IsDirectory)
 {
     /// <summary>The value of the label <see cref="ImportRecord.SourceLabel"/>.</summary>
-    public string Label => Location + Qualifiers;
+    public string Label => Location + UserAndPrefixSuffix;
 
     /// <param name="name">The value of <c>--source</c>.</param>
     /// <returns>Null for standard input and pipes, whose paths do not identify their content.</returns>
@@ -25,26 +25,26 @@ internal sealed record CrontabSource(string Location, string Qualifiers, bool Is
     )
     {
         var qualifiers =
-            (options.User is null ? "" : $" user={options.User}")
-            + (options.Prefix.Length == 0 ? "" : $" prefix={options.Prefix}");
+            (options.RunAsUser is null ? "" : $" user={options.RunAsUser}")
+            + (options.JobNamePrefix.Length == 0 ? "" : $" prefix={options.JobNamePrefix}");
         if (name is not null)
             return new CrontabSource(name, qualifiers, isDirectory);
-        if (path == InputFile.StandardInput)
+        if (path == InputFile.StandardInputPath)
             return null;
         var full = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path)).Replace(Path.DirectorySeparatorChar, '/');
         var isStream =
             full.StartsWith("/dev/", StringComparison.Ordinal) || full.StartsWith("/proc/", StringComparison.Ordinal);
-        return isStream ? null : new CrontabSource($"{terminal.HostName()}:{full}", qualifiers, isDirectory);
+        return isStream ? null : new CrontabSource($"{terminal.GetHostName()}:{full}", qualifiers, isDirectory);
     }
 
     /// <summary>The source of a file in this directory, the same as if the file were imported alone.</summary>
-    public CrontabSource ForFile(string name) => new($"{Location}/{name}", Qualifiers, IsDirectory: false);
+    public CrontabSource ForFile(string name) => new($"{Location}/{name}", UserAndPrefixSuffix, IsDirectory: false);
 
     /// <summary>For a directory, the labels of files that have since been removed also match.</summary>
-    public bool Covers(string label) =>
+    public bool MatchesSourceLabel(string label) =>
         IsDirectory
             ? label.Length > Label.Length
-                && label[(Location.Length + 1)..^Qualifiers.Length] is var name
+                && label[(Location.Length + 1)..^UserAndPrefixSuffix.Length] is var name
                 && CrontabReader.IsCronFileName(name)
                 && ForFile(name).Label == label
             : label == Label;

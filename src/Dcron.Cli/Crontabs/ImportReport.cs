@@ -9,7 +9,7 @@ namespace Dcron.Cli.Crontabs;
 /// <summary>Prints the plan or the results of a crontab import.</summary>
 internal static class ImportReport
 {
-    private const int MaxListed = 20;
+    private const int MaxListedNames = 20;
 
     /// <param name="orphans">The jobs that would be pruned; null without <c>--prune</c>.</param>
     public static void PrintPlan(Session session, CrontabSet crontabs, IReadOnlyList<JobId>? orphans)
@@ -17,7 +17,7 @@ internal static class ImportReport
         var now = session.Terminal.Clock.GetUtcNow();
         session.Print(
             json => WritePlan(json, crontabs, orphans, now),
-            crontabs.Lines.Select(line => line.Put.Name.Value),
+            crontabs.Lines.Select(line => line.PutRequest.Name.Value),
             () =>
             {
                 PrintPlan(session.Terminal, crontabs, now);
@@ -38,7 +38,7 @@ internal static class ImportReport
     {
         string[] changes = ["created", "updated", "unchanged"];
         var counts = changes
-            .Select(change => (Change: change, Count: results.Count(result => result.Change == change)))
+            .Select(change => (Change: change, Count: results.Count(result => result.ChangeKind == change)))
             .ToList();
         if (deleted is not null)
             counts.Add(("deleted", deleted.Count));
@@ -49,10 +49,10 @@ internal static class ImportReport
                 foreach (var (change, count) in counts)
                     json.WriteNumber(change, count);
                 WriteChanges(json, results, deleted ?? []);
-                WriteFindings(json, crontabs, orphans);
+                WriteDiagnosticsAndOrphans(json, crontabs, orphans);
                 json.WriteEndObject();
             },
-            results.Where(result => result.Refusal is null).Select(result => result.Put.Name.Value),
+            results.Where(result => result.Rejection is null).Select(result => result.PutRequest.Name.Value),
             () =>
             {
                 foreach (var name in deleted ?? [])
@@ -77,7 +77,7 @@ internal static class ImportReport
     }
 
     public static string FormatNames<T>(IReadOnlyList<T> names) =>
-        NameList.Summarize([.. names.Select(name => $"{name}")], MaxListed);
+        NameList.Summarize([.. names.Select(name => $"{name}")], MaxListedNames);
 
     /// <summary>Writes the JSON property <c>notes</c>.</summary>
     public static void WriteNotes(Utf8JsonWriter json, IEnumerable<CrontabNote> notes) =>
@@ -109,7 +109,7 @@ internal static class ImportReport
     }
 
     private static string? FormatNextDue(JobDefinition job, DateTimeOffset now) =>
-        job.NextDue(now) is { } next ? Instants.Text(next) : null;
+        job.NextDue(now) is { } next ? Instants.Format(next) : null;
 
     private static void WritePlan(
         Utf8JsonWriter json,
@@ -133,7 +133,7 @@ internal static class ImportReport
         }
 
         json.WriteEndArray();
-        WriteFindings(json, crontabs, orphans);
+        WriteDiagnosticsAndOrphans(json, crontabs, orphans);
         json.WriteEndObject();
     }
 
@@ -144,7 +144,7 @@ internal static class ImportReport
     )
     {
         var changes = results.Select(result =>
-            (result.Put.Name, Change: result.Refusal is null ? result.Change : "refused")
+            (result.PutRequest.Name, Change: result.Rejection is null ? result.ChangeKind : "refused")
         );
         json.WriteStartArray("jobs");
         foreach (var (name, change) in changes.Concat(deleted.Select(job => (Name: job, Change: "deleted"))))
@@ -158,11 +158,15 @@ internal static class ImportReport
         json.WriteEndArray();
     }
 
-    private static void WriteFindings(Utf8JsonWriter json, CrontabSet crontabs, IReadOnlyList<JobId>? orphans)
+    private static void WriteDiagnosticsAndOrphans(
+        Utf8JsonWriter json,
+        CrontabSet crontabs,
+        IReadOnlyList<JobId>? orphans
+    )
     {
         WriteNotes(json, crontabs.Files.SelectMany(file => file.Notes.Select(note => ((string?)file.Name, note))));
         json.WriteStartArray("skipped");
-        foreach (var (file, reason) in crontabs.Skipped)
+        foreach (var (file, reason) in crontabs.SkippedFiles)
         {
             json.WriteStartObject();
             json.WriteString("file", file);
@@ -171,12 +175,12 @@ internal static class ImportReport
         }
 
         json.WriteEndArray();
-        WriteTexts(json, "unreadable", crontabs.Unreadable);
+        WriteStringArray(json, "unreadable", crontabs.ReadErrors);
         if (orphans is not null)
-            WriteTexts(json, "orphans", orphans.Select(name => name.Value));
+            WriteStringArray(json, "orphans", orphans.Select(name => name.Value));
     }
 
-    private static void WriteTexts(Utf8JsonWriter json, string member, IEnumerable<string> texts)
+    private static void WriteStringArray(Utf8JsonWriter json, string member, IEnumerable<string> texts)
     {
         json.WriteStartArray(member);
         foreach (var text in texts)

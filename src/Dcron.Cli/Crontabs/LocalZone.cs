@@ -9,7 +9,7 @@ internal static class LocalZone
 {
     /// <returns>An IANA ID, or null for UTC.</returns>
     /// <exception cref="Failure">The machine's zone has no IANA id.</exception>
-    public static string? Find(Terminal terminal)
+    public static string? FindIanaId(Terminal terminal)
     {
         var zone = terminal.Clock.LocalTimeZone;
         if (zone.HasSameRules(TimeZoneInfo.Utc))
@@ -17,7 +17,7 @@ internal static class LocalZone
         if (zone.HasIanaId && TimeZones.Find(zone.Id) is not null)
             return zone.Id;
         return TimeZones.WindowsToIana(zone.Id)
-            ?? throw Failure.UsageError(
+            ?? throw Failure.CreateUsageError(
                 $"The local time zone '{zone.Id}' has no IANA name. Specify one, for example --timezone Europe/Berlin"
             );
     }

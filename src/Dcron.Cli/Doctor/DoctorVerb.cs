@@ -15,32 +15,36 @@ internal static class DoctorVerb
             options,
             async (_, session, cancel) =>
             {
-                var (rows, root) = await ServerFindings.ReadAsync(session, cancel);
-                var named = rows.Where(row => row.Status != CheckRow.Ok).Select(row => row.Check).Distinct();
-                session.Print(json => CheckRow.Write(json, rows), named, () => Print(session.Terminal, rows, root));
+                var (rows, root) = await ServerFindings.FetchWithEndpointCheckAsync(session, cancel);
+                var named = rows.Where(row => row.Status != CheckRow.OkStatus).Select(row => row.CheckName).Distinct();
+                session.Print(
+                    json => CheckRow.WriteJsonArray(json, rows),
+                    named,
+                    () => PrintFindings(session.Terminal, rows, root)
+                );
                 if (
-                    rows.Where(row => row.Status == CheckRow.Fail).DistinctBy(row => row.Check).Count()
+                    rows.Where(row => row.Status == CheckRow.FailStatus).DistinctBy(row => row.CheckName).Count()
                     is > 0
                         and var failed
                 )
-                    throw Failure.Refused($"{DisplayText.Pluralize(failed, "check")} failed", []);
+                    throw Failure.CreateRefused($"{DisplayText.Pluralize(failed, "check")} failed", []);
             }
         );
 
-    private static void Print(Terminal terminal, List<CheckRow> rows, CheckRow? root)
+    private static void PrintFindings(Terminal terminal, List<CheckRow> rows, CheckRow? root)
     {
         if (root is not null)
         {
-            var facts = new Facts();
-            facts.Add("Cause", root.Cause.Length > 0 ? root.Cause : $"The check '{root.Check}' failed");
-            facts.Add("Next step", root.Source.Remedy);
+            var facts = new KeyValueList();
+            facts.Add("Cause", root.Cause.Length > 0 ? root.Cause : $"The check '{root.CheckName}' failed");
+            facts.Add("Next step", root.ServerFinding.Remedy);
             facts.Print(terminal);
             terminal.Out.WriteLine();
         }
 
         var grid = new Grid("Check", "Status", "Finding");
         foreach (var row in rows)
-            grid.Add(row.Check, row.Status, row.Text);
+            grid.Add(row.CheckName, row.Status, row.CauseAndRemedy);
         grid.Print(terminal);
     }
 }

@@ -9,12 +9,12 @@ namespace Dcron.Cli.Doctor;
 /// <param name="RootCause">Null if no check has failed.</param>
 internal sealed record ServerFindings(List<CheckRow> Rows, CheckRow? RootCause)
 {
-    private const string InstallMatching = "Install the dcron version that matches the nodes.";
+    private const string VersionMismatchRemedy = "Install the dcron version that matches the nodes.";
 
-    private static string Version => typeof(ServerFindings).Assembly.GetName().Version!.ToString(fieldCount: 3);
+    private static string ClientVersion => typeof(ServerFindings).Assembly.GetName().Version!.ToString(fieldCount: 3);
 
     /// <exception cref="Failure">The server responds, but denies access.</exception>
-    public static async Task<ServerFindings> ReadAsync(Session session, CancellationToken cancel)
+    public static async Task<ServerFindings> FetchWithEndpointCheckAsync(Session session, CancellationToken cancel)
     {
         var api = session.Api;
         var clock = session.Terminal.Clock;
@@ -30,7 +30,7 @@ internal sealed record ServerFindings(List<CheckRow> Rows, CheckRow? RootCause)
             );
             return new([endpoint, .. rows], root);
         }
-        catch (Failure failure) when (failure.Status is not (401 or 403))
+        catch (Failure failure) when (failure.HttpStatus is not (401 or 403))
         {
             var unreachable = CheckRow.Create("endpoint", "no-response", "critical", failure.Message);
             return new([unreachable], unreachable);
@@ -41,11 +41,11 @@ internal sealed record ServerFindings(List<CheckRow> Rows, CheckRow? RootCause)
     public static async Task WarnOfChannelProblemsAsync(Session session, CancellationToken cancel)
     {
         foreach (
-            var row in (await ReadAsync(session, cancel)).Rows.Where(row =>
-                row is { Check: "channels", IsProblem: true }
+            var row in (await FetchWithEndpointCheckAsync(session, cancel)).Rows.Where(row =>
+                row is { CheckName: "channels", IsProblem: true }
             )
         )
-            session.Terminal.PrintNote(row.Text);
+            session.Terminal.PrintNote(row.CauseAndRemedy);
     }
 
     private static async Task<ServerFindings> FetchAsync(DcronApiClient api, CancellationToken cancel)
@@ -58,23 +58,23 @@ internal sealed record ServerFindings(List<CheckRow> Rows, CheckRow? RootCause)
                 report.RootCause is { } root ? new CheckRow(root) : null
             );
         }
-        catch (Failure failure) when (failure.Status is 404 or 503)
+        catch (Failure failure) when (failure.HttpStatus is 404 or 503)
         {
             // The server predates the findings API (404), or cannot verify the token without a scheduler (503).
             var rows = (await api.GetHealthAsync(cancel))
                 .Value.Checks.Select(check => ToRow(check.Key, check.Value))
                 .ToList();
-            if (failure.Status == 404)
-                rows.AddRange(await CheckEarlierReleaseAsync(api, rows, cancel));
+            if (failure.HttpStatus == 404)
+                rows.AddRange(await RunLegacyServerChecksAsync(api, rows, cancel));
             else
                 rows.Add(CheckRow.Create("nodes", "no-response", "critical", failure.Message));
-            return new(rows, rows.Find(row => row.Status == CheckRow.Fail));
+            return new(rows, rows.Find(row => row.Status == CheckRow.FailStatus));
         }
     }
 
     // Runs the only checks besides readiness that can fail on an older server, so that scripts keep getting the same
     // exit codes.
-    private static async Task<List<CheckRow>> CheckEarlierReleaseAsync(
+    private static async Task<List<CheckRow>> RunLegacyServerChecksAsync(
         DcronApiClient api,
         List<CheckRow> readiness,
         CancellationToken cancel
@@ -84,7 +84,7 @@ internal sealed record ServerFindings(List<CheckRow> Rows, CheckRow? RootCause)
         var nodes = await api.ListNodesAsync(cancel: cancel);
         if (!nodes.Any(node => node.Value.Roles.Contains(NodeRoles.Executor)))
             found.Add(ClusterFindings.NoExecutor);
-        if (readiness.Exists(row => row is { Check: "scheduler", Status: CheckRow.Ok }))
+        if (readiness.Exists(row => row is { CheckName: "scheduler", Status: CheckRow.OkStatus }))
         {
             var pauses = (await api.GetClusterAsync(cancel)).Value.Pauses.Where(pause =>
                 pause.By == ClusterFindings.RestorePauseAuthor
@@ -99,26 +99,26 @@ internal sealed record ServerFindings(List<CheckRow> Rows, CheckRow? RootCause)
         return
         [
             .. found.Select(finding =>
-                CheckRow.Create(finding.Check, finding.Code, "critical", finding.Cause, finding.Remedy)
+                CheckRow.Create(finding.CheckName, finding.Code, "critical", finding.Cause, finding.Remedy)
             ),
             CheckRow.Create(
                 "versions",
                 "client-differs",
                 "warning",
                 "this node runs an earlier release, so some warnings are missing",
-                InstallMatching
+                VersionMismatchRemedy
             ),
         ];
     }
 
     private static CheckRow ToRow(FindingResponse finding, string version) =>
-        finding is { Check: "versions", Severity: "ok" } && version != Version
+        finding is { Check: "versions", Severity: "ok" } && version != ClientVersion
             ? CheckRow.Create(
                 "versions",
                 "client-differs",
                 "warning",
-                $"the nodes run {version}, but this dcron is {Version}",
-                InstallMatching
+                $"the nodes run {version}, but this dcron is {ClientVersion}",
+                VersionMismatchRemedy
             )
             : new CheckRow(finding);
 

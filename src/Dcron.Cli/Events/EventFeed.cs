@@ -9,8 +9,8 @@ namespace Dcron.Cli.Events;
 /// Reads a node's event stream, reconnecting and resuming if the connection breaks. Only the first connection must
 /// succeed.
 /// </summary>
-/// <param name="open">Opens the stream after the given event ID, or at the beginning if it is null.</param>
-internal sealed class EventFeed(Func<string?, Task<HttpResponseMessage>> open, Terminal terminal)
+/// <param name="openStream">Opens the stream after the given event ID, or at the beginning if it is null.</param>
+internal sealed class EventFeed(Func<string?, Task<HttpResponseMessage>> openStream, Terminal terminal)
 {
     // The server sends a keep-alive line every 15 s.
     private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(45);
@@ -41,7 +41,7 @@ internal sealed class EventFeed(Func<string?, Task<HttpResponseMessage>> open, T
     {
         try
         {
-            return await open(lastEventId);
+            return await openStream(lastEventId);
         }
         catch (Failure failure) when (!first && failure.ExitCode == ExitCode.Unreachable)
         {

@@ -9,9 +9,9 @@ namespace Dcron.Cli.Events;
 internal static class EventsCommands
 {
     public static Command Build(GlobalOptions options) =>
-        Noun.Create("events", "Streams cluster events.", Tail(options));
+        CommandGroup.Create("events", "Streams cluster events.", BuildTailVerb(options));
 
-    private static Verb Tail(GlobalOptions options)
+    private static Verb BuildTailVerb(GlobalOptions options)
     {
         var type = new Option<string?>("--type", "-t")
         {
@@ -29,8 +29,8 @@ internal static class EventsCommands
             {
                 var most = parsed.GetValue(count) ?? int.MaxValue;
                 if (most < 1)
-                    throw Failure.UsageError($"--count must be at least 1, not {most}.");
-                await FollowAsync(
+                    throw Failure.CreateUsageError($"--count must be at least 1, not {most}.");
+                await StreamEventsAsync(
                     session,
                     parsed.GetValue(type),
                     await JobName.ResolveFilterAsync(parsed.GetValue(job), session, cancel),
@@ -48,7 +48,7 @@ internal static class EventsCommands
 
     /// <summary>Prints events as they arrive.</summary>
     /// <param name="maxEvents">The number of events after which to stop.</param>
-    public static async Task FollowAsync(
+    public static async Task StreamEventsAsync(
         Session session,
         string? types,
         string? job,
@@ -87,7 +87,7 @@ internal static class EventsCommands
             "attempt-started" => $"{attempt} started",
             "attempt-finished" => $"{attempt}: {clusterEvent.Outcome}",
             "due-times-skipped" =>
-                $"job {clusterEvent.Job}: due times up to {clusterEvent.Through?.Text()} were skipped: {StoredReason.Display(clusterEvent.Reason)}",
+                $"job {clusterEvent.Job}: due times up to {clusterEvent.Through?.ToDisplayText()} were skipped: {StoredReason.ToDisplayText(clusterEvent.Reason)}",
             "node-up" => $"{node} is up",
             "node-gone" => $"{node} left the cluster",
             "term-began" => $"term {clusterEvent.Term} began on node {clusterEvent.Node}",
@@ -96,6 +96,6 @@ internal static class EventsCommands
             "missed" => "(some events were missed)",
             _ => json.GetRawText(),
         };
-        return clusterEvent.At is { } at ? $"{at.Text()}  {what}" : what;
+        return clusterEvent.At is { } at ? $"{at.ToDisplayText()}  {what}" : what;
     }
 }

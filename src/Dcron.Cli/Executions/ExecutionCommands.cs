@@ -9,20 +9,20 @@ namespace Dcron.Cli.Executions;
 internal static class ExecutionCommands
 {
     public static Command Build(GlobalOptions options) =>
-        Noun.Create(
+        CommandGroup.Create(
             "execution",
             "Lists, inspects, kills or marks executions, and deletes their output.",
             ExecutionList.Build(options),
-            Show(options),
-            Output(options).AsLegacyAlias(),
+            BuildShowVerb(options),
+            BuildOutputVerb(options).AsLegacyAlias(),
             ExecutionKill.Build(options),
             ExecutionMark.Build(options),
             OutputDeletion.Build(options)
         );
 
-    private static Verb Show(GlobalOptions options)
+    private static Verb BuildShowVerb(GlobalOptions options)
     {
-        var id = IdArgument();
+        var id = CreateIdArgument();
         var watching = new WatchOption();
         return new Verb(
             "show",
@@ -32,7 +32,12 @@ internal static class ExecutionCommands
             (parsed, session, cancel) =>
             {
                 var wanted = ValidateId(parsed.GetRequiredValue(id));
-                return watching.RunAsync(parsed, session, on => PrintAsync(on, wanted, cancel), cancel);
+                return watching.RunAsync(
+                    parsed,
+                    session,
+                    on => FetchAndPrintExecutionAsync(on, wanted, cancel),
+                    cancel
+                );
             }
         )
         {
@@ -41,16 +46,16 @@ internal static class ExecutionCommands
         };
     }
 
-    private static async Task<bool> PrintAsync(Session session, string id, CancellationToken cancel)
+    private static async Task<bool> FetchAndPrintExecutionAsync(Session session, string id, CancellationToken cancel)
     {
         var execution = await session.Api.GetExecutionAsync(id, cancel);
-        session.Print(execution, value => [value.Id], value => Print(session.Terminal, value, execution.Json));
+        session.Print(execution, value => [value.Id], value => PrintExecution(session.Terminal, value, execution.Json));
         return execution.Value.Outcome is { Length: > 0 };
     }
 
-    private static Verb Output(GlobalOptions options)
+    private static Verb BuildOutputVerb(GlobalOptions options)
     {
-        var id = IdArgument();
+        var id = CreateIdArgument();
         var follow = new Option<bool>("--follow", "-f")
         {
             Description = "Stream the output until the execution finishes.",
@@ -75,26 +80,26 @@ internal static class ExecutionCommands
         };
     }
 
-    public static Argument<string> IdArgument() =>
+    public static Argument<string> CreateIdArgument() =>
         new("ID") { Description = "Execution ID, as listed by 'dcron job history'." };
 
     public static string ValidateId(string id) =>
         ExecutionId.TryParse(id, out var execution)
             ? execution.ToString()
-            : throw Failure.UsageError(
+            : throw Failure.CreateUsageError(
                 $"'{id}' is not a valid execution ID. Example: nightly-backup.20261124T030000Z."
             );
 
-    private static void Print(Terminal terminal, ExecutionResponse execution, JsonElement json)
+    private static void PrintExecution(Terminal terminal, ExecutionResponse execution, JsonElement json)
     {
-        var facts = new Facts();
+        var facts = new KeyValueList();
         facts.Add("id", execution.Id);
         facts.Add("job", execution.Job);
         facts.Add("due", execution.Due);
         facts.Add("trigger", execution.Trigger);
         facts.Add("revision", execution.Revision);
         facts.Add("outcome", execution.Outcome is { Length: > 0 } outcome ? outcome : "open");
-        facts.Add("reason", StoredReason.Display(execution.Reason));
+        facts.Add("reason", StoredReason.ToDisplayText(execution.Reason));
         string[] requested =
         [
             nameof(execution.InPlaceOf),
@@ -109,24 +114,24 @@ internal static class ExecutionCommands
 
         var grid = new Grid("Node", "Attempt", "Outcome", "Started", "Took", "Exit", "CPU", "Memory", "Reason")
         {
-            EndsWithReason = true,
+            IsLastColumnReason = true,
         };
         foreach (var attempt in execution.Attempts)
         {
             grid.Add(
                 attempt.Node,
                 attempt.Number,
-                AttemptText.Outcome(attempt),
+                AttemptText.FormatOutcomeOrState(attempt),
                 attempt.StartedAt,
-                AttemptText.Duration(attempt),
+                AttemptText.FormatDuration(attempt),
                 attempt.ExitCode,
-                AttemptText.Cpu(attempt),
-                AttemptText.Memory(attempt),
+                AttemptText.FormatCpuTime(attempt),
+                AttemptText.FormatPeakMemory(attempt),
                 FormatReason(attempt)
             );
         }
 
-        if (grid.Count == 0)
+        if (grid.RowCount == 0)
             return;
         terminal.Out.WriteLine();
         grid.Print(terminal);
@@ -136,7 +141,7 @@ internal static class ExecutionCommands
         attempt switch
         {
             { Reason: { Length: > 0 } reason } => reason,
-            { StartedAt: null, StartAt: { } start } => $"starts at {start.Text()}",
+            { StartedAt: null, StartAt: { } start } => $"starts at {start.ToDisplayText()}",
             _ => "",
         };
 }

@@ -6,12 +6,12 @@ using Dcron.Cli.Primitives;
 namespace Dcron.Cli.Executions;
 
 /// <summary>Follows an execution until it finishes, and prints the output of its attempts in sequence.</summary>
-internal sealed class ExecutionFollow(Session session, string id)
+internal sealed class ExecutionFollow(Session session, string executionId)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
     // How long an existing execution may be missing from the history, as after a failover.
-    private static readonly TimeSpan HistoryLag = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan MaxHistoryLag = TimeSpan.FromSeconds(30);
 
     private readonly HashSet<string> printedAttempts = [];
     private readonly HashSet<string> printedStates = [];
@@ -20,7 +20,7 @@ internal sealed class ExecutionFollow(Session session, string id)
     public bool PrintsOutput { get; init; } = true;
 
     /// <summary>The number of existing output lines to print, or null for all.</summary>
-    public int? Tail { get; init; }
+    public int? TailLineCount { get; init; }
 
     /// <summary>The server has just accepted the execution, so even the first request is retried.</summary>
     public bool IsKnownToExist { get; init; }
@@ -30,7 +30,7 @@ internal sealed class ExecutionFollow(Session session, string id)
     {
         for (var first = !IsKnownToExist; ; first = false)
         {
-            var execution = first ? await GetAsync(cancel) : await GetWithRetriesAsync(cancel);
+            var execution = first ? await GetExecutionAsync(cancel) : await GetExecutionWithRetriesAsync(cancel);
             var attempts = execution.Value.Attempts.ToList();
             foreach (var attempt in attempts)
                 if (DescribeState(attempt) is var state && printedStates.Add(state))
@@ -39,11 +39,11 @@ internal sealed class ExecutionFollow(Session session, string id)
             var next =
                 PrintsOutput && session.IsHumanReadable
                     ? attempts.Find(attempt =>
-                        HasBegun(attempt) && printedAttempts.Add(AttemptText.NodeAndNumber(attempt))
+                        HasStartedOnNode(attempt) && printedAttempts.Add(AttemptText.FormatNodeAndNumber(attempt))
                     )
                     : null;
             if (next is not null)
-                await PrintAsync(next, cancel);
+                await PrintOutputIfAvailableAsync(next, cancel);
             else if (execution.Value.Outcome is { Length: > 0 })
                 return execution;
             else
@@ -51,18 +51,18 @@ internal sealed class ExecutionFollow(Session session, string id)
         }
     }
 
-    private Task<Response<ExecutionResponse>> GetAsync(CancellationToken cancel) =>
-        session.Api.GetExecutionAsync(ExecutionCommands.ValidateId(id), cancel);
+    private Task<Response<ExecutionResponse>> GetExecutionAsync(CancellationToken cancel) =>
+        session.Api.GetExecutionAsync(ExecutionCommands.ValidateId(executionId), cancel);
 
-    private async Task<Response<ExecutionResponse>> GetWithRetriesAsync(CancellationToken cancel)
+    private async Task<Response<ExecutionResponse>> GetExecutionWithRetriesAsync(CancellationToken cancel)
     {
         for (var waited = TimeSpan.Zero; ; waited += PollInterval)
         {
             try
             {
-                return await RetryWhileUnavailable.RunAsync(session.Terminal, () => GetAsync(cancel), cancel);
+                return await RetryWhileUnavailable.RunAsync(session.Terminal, () => GetExecutionAsync(cancel), cancel);
             }
-            catch (Failure failure) when (failure.Status == 404 && waited < HistoryLag)
+            catch (Failure failure) when (failure.HttpStatus == 404 && waited < MaxHistoryLag)
             {
                 await Task.Delay(PollInterval, session.Terminal.Clock, cancel);
             }
@@ -70,39 +70,42 @@ internal sealed class ExecutionFollow(Session session, string id)
     }
 
     // An attempt that was never placed on a node has no output.
-    private static bool HasBegun(AttemptResponse attempt) =>
+    private static bool HasStartedOnNode(AttemptResponse attempt) =>
         attempt.Node.Length > 0 && (attempt.Outcome is { Length: > 0 } || attempt.State == "running");
 
     private static string DescribeState(AttemptResponse attempt) =>
-        $"{AttemptText.NodeAndNumber(attempt)}: {AttemptText.Outcome(attempt)}{(attempt.Reason is { Length: > 0 } reason ? $" ({StoredReason.Display(reason)})" : "")}";
+        $"{AttemptText.FormatNodeAndNumber(attempt)}: {AttemptText.FormatOutcomeOrState(attempt)}{(attempt.Reason is { Length: > 0 } reason ? $" ({StoredReason.ToDisplayText(reason)})" : "")}";
 
     // Unavailable output is only a warning, so that it is not mistaken for a failed execution.
-    private async Task PrintAsync(AttemptResponse attempt, CancellationToken cancel)
+    private async Task PrintOutputIfAvailableAsync(AttemptResponse attempt, CancellationToken cancel)
     {
         try
         {
-            await StreamAsync(attempt, cancel);
+            await StreamOutputAsync(attempt, cancel);
         }
-        catch (Failure failure) when (failure.Status == 404)
+        catch (Failure failure) when (failure.HttpStatus == 404)
         {
             session.Terminal.PrintNote(
-                $"{AttemptText.NodeAndNumber(attempt)}: cannot read the output: {failure.Message}"
+                $"{AttemptText.FormatNodeAndNumber(attempt)}: cannot read the output: {failure.Message}"
             );
         }
     }
 
-    private async Task StreamAsync(AttemptResponse attempt, CancellationToken cancel)
+    private async Task StreamOutputAsync(AttemptResponse attempt, CancellationToken cancel)
     {
         Task<HttpResponseMessage> Open(string? last) =>
             RetryWhileUnavailable.RunAsync(
                 session.Terminal,
-                () => session.Api.OpenOutputAsync(id, attempt.Node, attempt.Number, last, cancel),
+                () => session.Api.OpenOutputAsync(executionId, attempt.Node, attempt.Number, last, cancel),
                 cancel
             );
-        var written = Tail is null
+        var written = TailLineCount is null
             ? ""
-            : attempt.Output ?? await session.Api.GetOutputAsync(id, attempt.Node, attempt.Number, cancel);
-        using var printer = new OutputPrinter(session.Terminal, OutputPrinter.LinesBefore(written, Tail));
+            : attempt.Output ?? await session.Api.GetOutputAsync(executionId, attempt.Node, attempt.Number, cancel);
+        using var printer = new OutputPrinter(
+            session.Terminal,
+            OutputPrinter.CountLinesBeforeTail(written, TailLineCount)
+        );
         var feed = new EventFeed(Open, session.Terminal);
         await foreach (var json in feed.ReadAsync(cancel))
         {

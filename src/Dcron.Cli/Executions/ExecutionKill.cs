@@ -12,7 +12,7 @@ internal static class ExecutionKill
 {
     public static Verb Build(GlobalOptions options)
     {
-        var id = ExecutionCommands.IdArgument();
+        var id = ExecutionCommands.CreateIdArgument();
         id.Arity = ArgumentArity.ZeroOrOne;
         var job = new Option<string?>("--job")
         {
@@ -50,7 +50,7 @@ internal static class ExecutionKill
                         await KillAllAsync(session, name, open, why, "unfinished", cancel);
                         break;
                     default:
-                        throw Failure.UsageError("Specify either an execution ID or --job NAME.");
+                        throw Failure.CreateUsageError("Specify either an execution ID or --job NAME.");
                 }
             }
         )
@@ -67,9 +67,9 @@ internal static class ExecutionKill
     /// <c>dcron job kill</c>. Unlike <c>execution kill --job</c>, it spares executions that are armed for a future due
     /// time.
     /// </summary>
-    public static Verb BuildForJob(GlobalOptions options)
+    public static Verb BuildJobKillVerb(GlobalOptions options)
     {
-        var name = JobName.Argument(options, "JOB");
+        var name = JobName.CreateArgument(options, "JOB");
         var reason = new ReasonOptions();
         var consent = new Confirmation();
         var verb = new Verb(
@@ -143,7 +143,7 @@ internal static class ExecutionKill
                     killed.Enqueue(await session.Api.KillExecutionAsync(id, why, stop));
                 }
                 catch (Failure failure)
-                    when (failure.Status == 404
+                    when (failure.HttpStatus == 404
                         || failure.Message.Contains("has ended already", StringComparison.Ordinal)
                     )
                 {

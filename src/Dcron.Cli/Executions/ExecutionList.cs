@@ -10,9 +10,9 @@ internal static class ExecutionList
 {
     public static Verb Build(GlobalOptions options)
     {
-        var job = StringOption("--job", "NAME", "Filter by job.");
-        var node = StringOption("--node", "NAME", "Only executions with an attempt on this node.");
-        var state = StringOption(
+        var job = CreateStringOption("--job", "NAME", "Filter by job.");
+        var node = CreateStringOption("--node", "NAME", "Only executions with an attempt on this node.");
+        var state = CreateStringOption(
             "--state",
             "open|ended",
             "Filter by state: open (armed, running or waiting) or ended."
@@ -22,17 +22,17 @@ internal static class ExecutionList
             Description = "Filter by outcome, such as Failed. Repeatable.",
             HelpName = "OUTCOME",
         };
-        var trigger = StringOption(
+        var trigger = CreateStringOption(
             "--trigger",
             "TRIGGER",
             "Filter by trigger: schedule, catch-up, manual, after or backfill."
         );
-        var from = StringOption(
+        var from = CreateStringOption(
             "--from",
             "TIME",
             "Only executions due at or after this time, or in the last 2h, 1d and so on."
         );
-        var to = StringOption("--to", "TIME", "Only executions due up to this time.");
+        var to = CreateStringOption("--to", "TIME", "Only executions due up to this time.");
         var limit = new Option<int>("--limit", "-n")
         {
             Description = "Maximum number of executions.",
@@ -48,15 +48,15 @@ internal static class ExecutionList
             {
                 var most = parsed.GetValue(limit);
                 if (most < 1)
-                    throw Failure.UsageError($"--limit must be at least 1, not {most}.");
+                    throw Failure.CreateUsageError($"--limit must be at least 1, not {most}.");
                 var name = await JobName.ResolveFilterAsync(parsed.GetValue(job), session, cancel);
                 var filter = new ExecutionFilter(
                     name,
                     parsed.GetValue(node),
                     parsed.GetValue(state),
                     parsed.GetValue(trigger),
-                    TimeText.ReadOption(parsed, from, session.Terminal),
-                    TimeText.ReadOption(parsed, to, session.Terminal),
+                    TimeText.ReadOptionAsRfc3339(parsed, from, session.Terminal),
+                    TimeText.ReadOptionAsRfc3339(parsed, to, session.Terminal),
                     parsed.GetValue(outcome)
                 );
                 var isEmpty = true;
@@ -68,14 +68,14 @@ internal static class ExecutionList
                         return execution;
                     });
                 if (filter with { Outcomes = null } != new ExecutionFilter() || filter.Outcomes is { Count: > 0 })
-                    executions = session.NoteIfEmpty(executions, "No executions match the filters.");
+                    executions = session.PrintNoteIfEmpty(executions, "No executions match the filters.");
                 await session.PrintListAsync(
                     executions,
                     execution => execution.Id,
                     () => PrintAsync(session.Terminal, executions)
                 );
                 // Checked last, because a deleted job keeps its history.
-                if (isEmpty && JobId.TryOf(name, out var named))
+                if (isEmpty && JobId.TryParse(name, out var named))
                     await JobName.WarnIfMissingAsync(named.Value, session, cancel);
             }
         )
@@ -91,14 +91,14 @@ internal static class ExecutionList
         };
     }
 
-    private static Option<string?> StringOption(string name, string help, string description) =>
+    private static Option<string?> CreateStringOption(string name, string help, string description) =>
         new(name) { Description = description, HelpName = help };
 
     private static async Task PrintAsync(Terminal terminal, IAsyncEnumerable<Response<ExecutionResponse>> executions)
     {
         var grid = new Grid("Execution", "Outcome", "Nodes", "Attempts", "Started", "Took", "Reason")
         {
-            EndsWithReason = true,
+            IsLastColumnReason = true,
         };
         await foreach (var item in executions)
         {
@@ -111,11 +111,11 @@ internal static class ExecutionList
 
             grid.Add(
                 execution.Id,
-                execution.Outcome ?? AttemptText.Outcome(last),
+                execution.Outcome ?? AttemptText.FormatOutcomeOrState(last),
                 string.Join(',', attempts.Select(attempt => attempt.Node).Distinct()),
                 attempts.Count,
-                AttemptText.Started(last),
-                AttemptText.Duration(last),
+                AttemptText.FormatStartTime(last),
+                AttemptText.FormatDuration(last),
                 FormatReason(execution, last)
             );
         }

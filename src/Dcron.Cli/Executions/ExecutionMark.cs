@@ -9,7 +9,7 @@ internal static class ExecutionMark
 {
     public static Verb Build(GlobalOptions options)
     {
-        var id = ExecutionCommands.IdArgument();
+        var id = ExecutionCommands.CreateIdArgument();
         var reason = new ReasonOptions();
         var consent = new Confirmation();
         var verb = new Verb(
@@ -22,7 +22,7 @@ internal static class ExecutionMark
                 var wanted = ExecutionCommands.ValidateId(parsed.GetRequiredValue(id));
                 var why = reason.Read(parsed, session.Terminal);
                 if (string.IsNullOrWhiteSpace(why.Reason))
-                    throw Failure.UsageError("Option '--reason' is required. Say how the run was repaired.");
+                    throw Failure.CreateUsageError("Option '--reason' is required. Say how the run was repaired.");
 
                 consent.Confirm(parsed, session.Terminal, $"Mark {wanted} as succeeded, and start its dependent jobs?");
                 var answer = await session.Api.MarkSucceededAsync(wanted, why, cancel);

@@ -11,14 +11,14 @@ internal static class ExecutionOutput
     public static async Task PrintAsync(Session session, string id, bool follow, int? tail, CancellationToken cancel)
     {
         var execution = follow
-            ? await new ExecutionFollow(session, id) { Tail = tail }.RunAsync(cancel)
+            ? await new ExecutionFollow(session, id) { TailLineCount = tail }.RunAsync(cancel)
             : await session.Api.GetExecutionAsync(id, cancel);
         // The output was already streamed.
         if (follow && session.IsHumanReadable)
             return;
         var attempts = new List<AttemptResponse>();
         foreach (var attempt in session.IsHumanReadable ? execution.Value.Attempts : [])
-            attempts.Add(await WithLiveOutputAsync(session, id, attempt, cancel));
+            attempts.Add(await AddLiveOutputAsync(session, id, attempt, cancel));
         session.Print(
             json => WriteOutputs(json, execution.Json),
             [execution.Value.Id],
@@ -27,7 +27,7 @@ internal static class ExecutionOutput
     }
 
     // The execution includes an attempt's output only after the attempt has finished.
-    private static async Task<AttemptResponse> WithLiveOutputAsync(
+    private static async Task<AttemptResponse> AddLiveOutputAsync(
         Session session,
         string id,
         AttemptResponse attempt,
@@ -43,7 +43,7 @@ internal static class ExecutionOutput
         catch (Failure failure)
         {
             session.Terminal.PrintNote(
-                $"{AttemptText.NodeAndNumber(attempt)}: cannot read the live output: {failure.Message}"
+                $"{AttemptText.FormatNodeAndNumber(attempt)}: cannot read the live output: {failure.Message}"
             );
             return attempt;
         }
@@ -56,17 +56,19 @@ internal static class ExecutionOutput
             terminal.PrintNote("The execution has no attempts.");
         foreach (var attempt in attempts)
         {
-            var who = AttemptText.NodeAndNumber(attempt);
+            var who = AttemptText.FormatNodeAndNumber(attempt);
             if (attempts.Count > 1)
                 terminal.Out.WriteLine($"==> {who} <==");
             var output = attempt.Output ?? "";
-            using (var printer = new OutputPrinter(terminal, OutputPrinter.LinesBefore(output, tail)))
+            using (var printer = new OutputPrinter(terminal, OutputPrinter.CountLinesBeforeTail(output, tail)))
                 printer.Write(output);
             if (attempts.Count > 1 && output.Length > 0 && !output.EndsWith('\n'))
                 terminal.Out.WriteLine();
-            var reason = attempt.Reason is { Length: > 0 } stored ? $": {StoredReason.Display(stored)}" : null;
+            var reason = attempt.Reason is { Length: > 0 } stored ? $": {StoredReason.ToDisplayText(stored)}" : null;
             if (attempt.Output is null || (output.Length == 0 && reason is not null))
-                terminal.PrintNote($"{who}: no output recorded ({AttemptText.Outcome(attempt)}){reason ?? "."}");
+                terminal.PrintNote(
+                    $"{who}: no output recorded ({AttemptText.FormatOutcomeOrState(attempt)}){reason ?? "."}"
+                );
             if (attempt.OutputCut > 0)
                 terminal.PrintNote($"{who}: {attempt.OutputCut} bytes of the output are not stored.");
         }

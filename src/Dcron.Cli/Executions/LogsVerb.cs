@@ -10,13 +10,13 @@ namespace Dcron.Cli.Executions;
 internal static class LogsVerb
 {
     // History is sorted by due time, so the latest rerun or backfill may be far from the top.
-    private const int RecentExecutions = 100;
+    private const int MaxExecutionsToScan = 100;
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
     public static Verb Build(GlobalOptions options)
     {
-        var target = JobName.Argument(options, "JOB");
+        var target = JobName.CreateArgument(options, "JOB");
         target.Description = "Job name, or an execution ID.";
         var follow = new Option<bool>("--follow", "-f")
         {
@@ -42,14 +42,14 @@ internal static class LogsVerb
             {
                 var wanted = parsed.GetRequiredValue(target);
                 var follows = parsed.GetValue(follow);
-                var from = TimeText.ReadInstant(parsed, since, session.Terminal);
+                var from = TimeText.ReadOptionAsInstant(parsed, since, session.Terminal);
                 var lines = parsed.GetValue(tail);
                 if (lines < 0)
-                    throw Failure.UsageError("--tail requires a number of lines, 0 or more.");
+                    throw Failure.CreateUsageError("--tail requires a number of lines, 0 or more.");
                 if (wanted.Contains('.', StringComparison.Ordinal))
                 {
                     if (from is not null)
-                        throw Failure.UsageError("--since requires a job name, not an execution ID.");
+                        throw Failure.CreateUsageError("--since requires a job name, not an execution ID.");
                     await ExecutionOutput.PrintAsync(
                         session,
                         ExecutionCommands.ValidateId(wanted),
@@ -61,7 +61,7 @@ internal static class LogsVerb
                 }
 
                 var job = await JobName.ResolveAsync(wanted, session, cancel);
-                var (found, waiting) = await FindAsync(session, job, from, cancel);
+                var (found, waiting) = await FindExecutionsToPrintAsync(session, job, from, cancel);
                 if (found.Count == 0 && waiting is not null)
                     session.Terminal.PrintNote(
                         $"{waiting.Id} has not started yet. "
@@ -77,7 +77,7 @@ internal static class LogsVerb
                     await Task.Delay(PollInterval, session.Terminal.Clock, cancel);
                     (found, _) = await RetryWhileUnavailable.RunAsync(
                         session.Terminal,
-                        () => FindAsync(session, job, from, cancel),
+                        () => FindExecutionsToPrintAsync(session, job, from, cancel),
                         cancel
                     );
                 }
@@ -106,7 +106,7 @@ internal static class LogsVerb
 
     /// <returns>The executions that ran, oldest first (at most one without <paramref name="since"/>), and the oldest
     /// one that is waiting to start.</returns>
-    private static async Task<(List<ExecutionResponse> Runs, ExecutionResponse? Waiting)> FindAsync(
+    private static async Task<(List<ExecutionResponse> Runs, ExecutionResponse? Waiting)> FindExecutionsToPrintAsync(
         Session session,
         string job,
         DateTimeOffset? since,
@@ -122,12 +122,12 @@ internal static class LogsVerb
                 runs.Add(execution);
             else if (execution.Attempts.Any(attempt => attempt.State is "queued" or "unplaced" or "waiting"))
                 waiting = execution;
-            if (since is null && runs.Count == RecentExecutions)
+            if (since is null && runs.Count == MaxExecutionsToScan)
                 break;
         }
 
         var shown = since is null
-            ? runs.OrderByDescending(one => one.Outcome is null).ThenByDescending(LastStart).Take(1)
+            ? runs.OrderByDescending(one => one.Outcome is null).ThenByDescending(GetLatestStartTime).Take(1)
             : Enumerable.Reverse(runs);
         return ([.. shown], waiting);
     }
@@ -137,6 +137,6 @@ internal static class LogsVerb
             attempt.StartedAt is not null || attempt.State == "running" || attempt.Outcome is "Failed" or "Lost"
         );
 
-    private static DateTimeOffset LastStart(ExecutionResponse execution) =>
+    private static DateTimeOffset GetLatestStartTime(ExecutionResponse execution) =>
         execution.Attempts.Max(attempt => attempt.StartedAt ?? attempt.FinishedAt) ?? execution.Due;
 }

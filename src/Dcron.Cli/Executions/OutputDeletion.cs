@@ -9,7 +9,7 @@ internal static class OutputDeletion
 {
     public static Verb Build(GlobalOptions options)
     {
-        var id = ExecutionCommands.IdArgument();
+        var id = ExecutionCommands.CreateIdArgument();
         var consent = new Confirmation();
         id.Arity = ArgumentArity.ZeroOrOne;
         var job = new Option<string?>("--job")
@@ -27,7 +27,7 @@ internal static class OutputDeletion
                 var one = parsed.GetValue(id);
                 var name = parsed.GetValue(job);
                 if (one is null == name is null)
-                    throw Failure.UsageError("Specify either an execution ID or --job NAME.");
+                    throw Failure.CreateUsageError("Specify either an execution ID or --job NAME.");
                 var target = one is null
                     ? await JobName.ResolveAsync(name!, session, cancel)
                     : ExecutionCommands.ValidateId(one);
@@ -48,7 +48,7 @@ internal static class OutputDeletion
                     $"deleted the output of {DisplayText.Pluralize(answer.Value.Executions, "execution")}"
                 );
                 if (answer.Value.Running.Count > 0)
-                    throw Failure.Refused(
+                    throw Failure.CreateRefused(
                         "These executions are still running. Wait for them or kill them, then repeat the command:",
                         answer.Value.Running
                     );

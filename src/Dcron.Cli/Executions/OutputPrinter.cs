@@ -8,41 +8,41 @@ namespace Dcron.Cli.Executions;
 /// terminal.</summary>
 internal sealed partial class OutputPrinter(Terminal terminal, int linesToSkip) : IDisposable
 {
-    private int skipped;
-    private string partialSequence = "";
-    private bool hasStyled;
+    private int skippedLineCount;
+    private string partialEscapeSequence = "";
+    private bool hasWrittenAnsiStyle;
 
-    public static int LinesBefore(string output, int? tail) =>
+    public static int CountLinesBeforeTail(string output, int? tail) =>
         Math.Max(0, output.AsSpan().Count('\n') + (output is [.., not '\n'] ? 1 : 0) - (tail ?? int.MaxValue));
 
     public void Write(string text)
     {
         var start = 0;
-        while (skipped < linesToSkip)
+        while (skippedLineCount < linesToSkip)
         {
             start = text.IndexOf('\n', start) + 1;
             if (start == 0)
                 return;
-            skipped++;
+            skippedLineCount++;
         }
 
-        text = partialSequence + text[start..];
-        if (terminal.HasColours)
+        text = partialEscapeSequence + text[start..];
+        if (terminal.UsesColours)
         {
             // An escape sequence may be split across two chunks.
-            partialSequence = UnfinishedStyle().Match(text).Value;
-            hasStyled |= Style().IsMatch(text);
-            text = Style().Replace(text[..^partialSequence.Length], "\e");
+            partialEscapeSequence = PartialAnsiStyleRegex().Match(text).Value;
+            hasWrittenAnsiStyle |= AnsiStyleRegex().IsMatch(text);
+            text = AnsiStyleRegex().Replace(text[..^partialEscapeSequence.Length], "\e");
         }
 
         terminal.Out.Write(text);
     }
 
-    public void Dispose() => terminal.Out.Write(partialSequence + (hasStyled ? "\e[0m" : ""));
+    public void Dispose() => terminal.Out.Write(partialEscapeSequence + (hasWrittenAnsiStyle ? "\e[0m" : ""));
 
     [GeneratedRegex(@"\u241B(?=\[[0-9;]{0,64}m)", RegexOptions.None, Timeout.Infinite)]
-    private static partial Regex Style();
+    private static partial Regex AnsiStyleRegex();
 
     [GeneratedRegex(@"\u241B(\[[0-9;]{0,64})?\z", RegexOptions.ExplicitCapture, Timeout.Infinite)]
-    private static partial Regex UnfinishedStyle();
+    private static partial Regex PartialAnsiStyleRegex();
 }

@@ -7,27 +7,27 @@ namespace Dcron.Cli.Jobs;
 /// <summary>A temporary owner-only file that the user edits in an external editor.</summary>
 internal sealed class EditedFile
 {
-    private readonly string directory = Directory.CreateTempSubdirectory("dcron-").FullName;
+    private readonly string tempDirectory = Directory.CreateTempSubdirectory("dcron-").FullName;
     private readonly string originalText;
 
     public EditedFile(string name, string text)
     {
-        Path = System.IO.Path.Combine(directory, name);
+        Path = System.IO.Path.Combine(tempDirectory, name);
         File.WriteAllText(Path, originalText = text);
     }
 
     public string Path { get; }
 
     /// <exception cref="Failure">The editor cannot be started, or it failed.</exception>
-    public async Task OpenAsync(Terminal terminal, CancellationToken cancel)
+    public async Task OpenInEditorAsync(Terminal terminal, CancellationToken cancel)
     {
         var editor = new[] { "VISUAL", "EDITOR" }
-            .Select(terminal.Variable)
+            .Select(terminal.GetEnvironmentVariable)
             .FirstOrDefault(command => !string.IsNullOrWhiteSpace(command));
-        using var process = Start(editor ?? (OperatingSystem.IsWindows() ? "notepad" : "vi"));
+        using var process = StartEditor(editor ?? (OperatingSystem.IsWindows() ? "notepad" : "vi"));
         await process.WaitForExitAsync(cancel);
         if (process.ExitCode != 0)
-            throw Failure.UsageError(
+            throw Failure.CreateUsageError(
                 $"The editor exited with code {process.ExitCode}. Nothing was applied. Your edits are in {Path}."
             );
     }
@@ -36,16 +36,16 @@ internal sealed class EditedFile
     public bool IsChanged() =>
         File.ReadAllText(Path) is var now && now != originalText && !string.IsNullOrWhiteSpace(now);
 
-    public void Delete() => Directory.Delete(directory, recursive: true);
+    public void Delete() => Directory.Delete(tempDirectory, recursive: true);
 
     // The editor setting is a command line, such as 'code --wait', so a shell must parse it.
-    private Process Start(string editor)
+    private Process StartEditor(string editor)
     {
         // cmd.exe does not understand the quoting that ArgumentList applies.
         var start = OperatingSystem.IsWindows()
             ? new ProcessStartInfo("cmd.exe", $"/d /s /c \"{editor} \"{Path}\"\"") { UseShellExecute = false }
             : new ProcessStartInfo("/bin/sh", ["-c", editor + " \"$1\"", "sh", Path]) { UseShellExecute = false };
         return Process.Start(start)
-            ?? throw Failure.UsageError($"Cannot start the editor '{editor}'. Set EDITOR to another one.");
+            ?? throw Failure.CreateUsageError($"Cannot start the editor '{editor}'. Set EDITOR to another one.");
     }
 }

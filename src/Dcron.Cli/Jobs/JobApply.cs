@@ -30,7 +30,7 @@ internal static class JobApply
             {
                 var path = parsed.GetRequiredValue(file);
                 var puts = ValidateNames(
-                    JobFile.Parse(InputFile.ReadText(path, session.Terminal), InputFile.DisplayName(path))
+                    JobFile.Parse(InputFile.ReadText(path, session.Terminal), InputFile.GetDisplayName(path))
                 );
                 return parsed.GetValue(dryRun) ? DryRunAsync(puts, session, cancel) : ApplyAsync(puts, session, cancel);
             }
@@ -44,16 +44,16 @@ internal static class JobApply
     private static async Task ApplyAsync(List<JobPut> puts, Session session, CancellationToken cancel)
     {
         var results = await JobPuts.SendAsync(session, puts, cancel);
-        var applied = results.Where(r => r.Refusal is null).ToList();
-        session.PrintAll([.. applied.Select(r => r.Answer!)], applied.Select(r => r.Put.Name.Value), _ =>
+        var applied = results.Where(r => r.Rejection is null).ToList();
+        session.PrintAll([.. applied.Select(r => r.ServerResponse!)], applied.Select(r => r.PutRequest.Name.Value), _ =>
         {
             foreach (var result in applied)
                 session.Terminal.Out.WriteLine(
-                    $"{result.Change} {result.Put.Name}{ScheduleSummary.Suffix(session.Terminal, result.Answer!)}"
+                    $"{result.ChangeKind} {result.PutRequest.Name}{ScheduleSummary.FormatAsSuffix(session.Terminal, result.ServerResponse!)}"
                 );
         });
         PrintWarnings(session.Terminal, applied);
-        Unreached.Warn(session.Terminal, results.SelectMany(result => result.Unreached));
+        UnreachedNodeWarning.PrintIfAny(session.Terminal, results.SelectMany(result => result.UnreachedNodes));
         JobPuts.ThrowIfRefused(results);
     }
 
@@ -66,8 +66,8 @@ internal static class JobApply
             puts.Find(put => JsonElement.Parse(put.Json).FindMember(nameof(JobResponse.Paused)) is not null) is
             { } exported
         )
-            throw Failure.Refused(
-                $"{exported.Place}: 'paused' is not a field of a job document. Use 'dcron import' for a full export.",
+            throw Failure.CreateRefused(
+                $"{exported.SourceLocation}: 'paused' is not a field of a job document. Use 'dcron import' for a full export.",
                 []
             );
 
@@ -78,7 +78,10 @@ internal static class JobApply
         );
         var answer = await session.Api.ApplyJobsAsync(documents, dryRun: true, cancel: cancel);
         if (!answer.Value.DryRun)
-            throw Failure.Refused("The server did not confirm the dry run. Check the jobs with 'dcron job list'.", []);
+            throw Failure.CreateRefused(
+                "The server did not confirm the dry run. Check the jobs with 'dcron job list'.",
+                []
+            );
 
         var results = puts.Zip(answer.Value.Items, (put, item) => (Put: put, Item: item))
             .ToLookup(result => result.Item.Result != "refused");
@@ -91,16 +94,16 @@ internal static class JobApply
         });
         foreach (var (put, item) in results[true])
         foreach (var warning in item.Warnings)
-            session.Terminal.PrintNote($"Warning: {put.Place}: job '{put.Name}': {warning}");
+            session.Terminal.PrintNote($"Warning: {put.SourceLocation}: job '{put.Name}': {warning}");
         if (!results[false].Any())
             return;
-        throw Failure.Refused(
+        throw Failure.CreateRefused(
             $"{results[false].Count()} of {puts.Count} jobs would be rejected",
             [
                 .. results[false]
                     .SelectMany(result =>
                         result.Item.Problems.Select(problem =>
-                            $"{result.Put.Place}: job '{result.Put.Name}': {problem}"
+                            $"{result.Put.SourceLocation}: job '{result.Put.Name}': {problem}"
                         )
                     ),
             ]
@@ -110,10 +113,12 @@ internal static class JobApply
     // Omit warnings that name a job from this file: an upstream job may have been missing only until it was applied.
     private static void PrintWarnings(Terminal terminal, IReadOnlyList<JobPuts.Result> applied)
     {
-        var names = applied.Select(r => $"'{r.Put.Name}'").ToList();
+        var names = applied.Select(r => $"'{r.PutRequest.Name}'").ToList();
         foreach (var result in applied)
-        foreach (var warning in result.Answer!.Value.Warnings.Where(w => !names.Any(w.Contains)))
-            terminal.PrintNote($"Warning: {result.Put.Place}: job '{result.Put.Name}': {warning}");
+        foreach (var warning in result.ServerResponse!.Value.Warnings.Where(w => !names.Any(w.Contains)))
+            terminal.PrintNote(
+                $"Warning: {result.PutRequest.SourceLocation}: job '{result.PutRequest.Name}': {warning}"
+            );
     }
 
     /// <summary>Throws before anything is sent if a name is missing, invalid or duplicated.</summary>
@@ -130,9 +135,9 @@ internal static class JobApply
                 );
             else if (json.FindMember(nameof(JobOutline.Name)) is not { } member)
                 problems.Add($"{place}: 'name' is missing");
-            else if (!JobId.TryOf(member.AsText(), out var name))
+            else if (!JobId.TryParse(member.GetStringOrNull(), out var name))
                 problems.Add(
-                    $"{place}: {member.GetRawText()} is not a valid job name; a name must be {JobId.WhyInvalid(member.AsText() ?? "")}"
+                    $"{place}: {member.GetRawText()} is not a valid job name; a name must be {JobId.WhyInvalid(member.GetStringOrNull() ?? "")}"
                 );
             else if (!places.TryAdd(name, place))
                 problems.Add($"{place}: job '{name}' is already defined in {places[name]}");
@@ -140,6 +145,6 @@ internal static class JobApply
                 puts.Add(new JobPut(name, json.GetRawText(), place));
         }
 
-        return problems.Count == 0 ? puts : throw Failure.UsageError("nothing was applied", problems);
+        return problems.Count == 0 ? puts : throw Failure.CreateUsageError("nothing was applied", problems);
     }
 }

@@ -9,15 +9,15 @@ namespace Dcron.Cli.Jobs;
 /// <summary><c>dcron job backfill</c>: starts, monitors or cancels a backfill.</summary>
 internal static class JobBackfill
 {
-    private const int BarWidth = 20;
+    private const int ProgressBarWidth = 20;
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
     public static Verb Build(GlobalOptions options)
     {
-        var name = JobName.Argument(options);
-        var from = TimeOption("--from", "Start of the range of due times, such as 2026-11-01T00:00:00Z.");
-        var to = TimeOption("--to", "End of the range. Due times that already have an execution are skipped.");
+        var name = JobName.CreateArgument(options);
+        var from = CreateTimeOption("--from", "Start of the range of due times, such as 2026-11-01T00:00:00Z.");
+        var to = CreateTimeOption("--to", "End of the range. Due times that already have an execution are skipped.");
         var parallel = new Option<int>("--parallel")
         {
             Description = "Maximum number of concurrent executions.",
@@ -40,8 +40,8 @@ internal static class JobBackfill
             options,
             async (parsed, session, cancel) =>
             {
-                var begin = TimeText.ReadOption(parsed, from, session.Terminal);
-                var end = TimeText.ReadOption(parsed, to, session.Terminal);
+                var begin = TimeText.ReadOptionAsRfc3339(parsed, from, session.Terminal);
+                var end = TimeText.ReadOptionAsRfc3339(parsed, to, session.Terminal);
                 var dry = parsed.GetValue(dryRun);
                 ValidateOptions(begin, end, dry, parsed.GetValue(cancelling), parsed.GetValue(watch));
                 var job = await JobName.ResolveAsync(parsed.GetRequiredValue(name), session, cancel);
@@ -56,7 +56,7 @@ internal static class JobBackfill
                     );
                     session.Print(
                         plan,
-                        value => value.Due.Select(due => due.Text()),
+                        value => value.Due.Select(due => due.ToDisplayText()),
                         value => PrintPlan(session.Terminal, value)
                     );
                     return;
@@ -69,7 +69,11 @@ internal static class JobBackfill
                 if (parsed.GetValue(watch))
                     await WatchAsync(session, job, answer, cancel);
                 else
-                    session.Print(answer, backfill => [backfill.Id], backfill => Print(session.Terminal, backfill));
+                    session.Print(
+                        answer,
+                        backfill => [backfill.Id],
+                        backfill => PrintBackfill(session.Terminal, backfill)
+                    );
             }
         )
         {
@@ -83,19 +87,23 @@ internal static class JobBackfill
         };
     }
 
-    private static Option<string?> TimeOption(string name, string description) =>
+    private static Option<string?> CreateTimeOption(string name, string description) =>
         new(name) { Description = description, HelpName = "TIME" };
 
     private static void ValidateOptions(string? from, string? to, bool dryRun, bool cancel, bool watch)
     {
         if (from is null != to is null)
-            throw Failure.UsageError("--from and --to must be used together. Omit both to show the current backfill.");
+            throw Failure.CreateUsageError(
+                "--from and --to must be used together. Omit both to show the current backfill."
+            );
         if (cancel && from is not null)
-            throw Failure.UsageError("--cancel stops the current backfill and cannot be combined with --from or --to.");
+            throw Failure.CreateUsageError(
+                "--cancel stops the current backfill and cannot be combined with --from or --to."
+            );
         if (dryRun && from is null)
-            throw Failure.UsageError("--dry-run requires --from and --to.");
+            throw Failure.CreateUsageError("--dry-run requires --from and --to.");
         if (dryRun && watch)
-            throw Failure.UsageError("--dry-run cannot be combined with --watch.");
+            throw Failure.CreateUsageError("--dry-run cannot be combined with --watch.");
     }
 
     private static async Task WatchAsync(
@@ -123,7 +131,7 @@ internal static class JobBackfill
 
         session.Print(answer, backfill => [backfill.Id], _ => { });
         if (answer.Value is { Failed: > 0 } last)
-            throw Failure.Refused(
+            throw Failure.CreateRefused(
                 $"{last.Failed} of {last.Total} due times did not succeed. Run 'dcron job history {job}' for details.",
                 []
             );
@@ -144,30 +152,30 @@ internal static class JobBackfill
         if (backfill.Total == 0)
             return "";
         var done = Math.Clamp(
-            (backfill.Total - backfill.Left - backfill.Running) * BarWidth / backfill.Total,
+            (backfill.Total - backfill.Left - backfill.Running) * ProgressBarWidth / backfill.Total,
             0,
-            BarWidth
+            ProgressBarWidth
         );
-        return new string('━', done) + new string('─', BarWidth - done);
+        return new string('━', done) + new string('─', ProgressBarWidth - done);
     }
 
     private static void PrintPlan(Terminal terminal, BackfillPlanResponse plan)
     {
         foreach (var due in plan.Due)
-            terminal.Out.WriteLine(due.Text());
+            terminal.Out.WriteLine(due.ToDisplayText());
         terminal.PrintNote(
             $"{plan.Due.Count} due times would run; {DescribeSkipped(plan.Executed, plan.Pending, plan.Unknown)}."
         );
     }
 
-    private static void Print(Terminal terminal, BackfillResponse backfill)
+    private static void PrintBackfill(Terminal terminal, BackfillResponse backfill)
     {
-        var facts = new Facts();
+        var facts = new KeyValueList();
         facts.Add("id", backfill.Id);
         facts.Add(
             "range",
             piped: "of",
-            $"{backfill.From.Text()} to {backfill.To.Text()}, up to {backfill.MaxParallel} in parallel"
+            $"{backfill.From.ToDisplayText()} to {backfill.To.ToDisplayText()}, up to {backfill.MaxParallel} in parallel"
         );
         facts.Add("state", DescribeProgress(backfill));
         facts.Add("started", backfill.StartedAt);

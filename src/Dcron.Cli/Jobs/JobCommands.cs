@@ -7,7 +7,7 @@ namespace Dcron.Cli.Jobs;
 internal static class JobCommands
 {
     public static Command Build(GlobalOptions options) =>
-        Noun.Create(
+        CommandGroup.Create(
             "job",
             "Creates, inspects, runs, pauses and deletes jobs.",
             JobList.Build(options),
@@ -17,10 +17,10 @@ internal static class JobCommands
             JobEdit.Build(options),
             JobDelete.Build(options),
             JobRestore.Build(options),
-            JobRun.BuildLenient(options).AsLegacyAlias(),
-            ExecutionKill.BuildForJob(options),
-            JobPauses.Pause(options),
-            JobPauses.Resume(options),
+            JobRun.BuildLegacyJobRunVerb(options).AsLegacyAlias(),
+            ExecutionKill.BuildJobKillVerb(options),
+            JobPauses.BuildPauseVerb(options),
+            JobPauses.BuildResumeVerb(options),
             JobBackfill.Build(options),
             JobNext.Build(options),
             JobHistory.Build(options),

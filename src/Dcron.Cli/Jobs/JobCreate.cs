@@ -13,18 +13,18 @@ internal sealed class JobCreate
 {
     private const int MaxRetries = 99;
 
-    private readonly Option<string?> schedule = StringOption(
+    private readonly Option<string?> schedule = CreateStringOption(
         "--schedule",
         "SCHEDULE",
         "Cron expression, or a form such as @daily, '@every 5m' or @manually."
     );
-    private readonly Option<string?> timezone = StringOption(
+    private readonly Option<string?> timezone = CreateStringOption(
         "--timezone",
         "ZONE",
         "IANA time zone of the schedule. Defaults to UTC."
     );
 
-    private readonly Option<string[]> after = new("--after")
+    private readonly Option<string[]> upstreamJobsOption = new("--after")
     {
         Description =
             "Run after this upstream job succeeds, instead of on a schedule. Repeat to wait for several jobs.",
@@ -36,22 +36,26 @@ internal sealed class JobCreate
         Description = "Number of retries after a failed attempt. Defaults to 0.",
         HelpName = "N",
     };
-    private readonly Option<string?> retryDelay = StringOption(
+    private readonly Option<string?> retryDelay = CreateStringOption(
         "--retry-delay",
         "DURATION",
         "Delay before the first retry, such as 30s."
     );
-    private readonly Option<string?> timeout = StringOption(
+    private readonly Option<string?> timeout = CreateStringOption(
         "--timeout-after",
         "DURATION",
         "Job timeout: kill an attempt that runs longer than this, such as 10m."
     );
-    private readonly Option<string?> overlap = StringOption(
+    private readonly Option<string?> overlapPolicyOption = CreateStringOption(
         "--overlap",
         "allow|skip|queue|replace",
         "Concurrency policy when the previous run has not finished."
     );
-    private readonly Option<string?> description = StringOption("--description", "TEXT", "Description of the job.");
+    private readonly Option<string?> description = CreateStringOption(
+        "--description",
+        "TEXT",
+        "Description of the job."
+    );
     private readonly Option<string[]> labels = PairOptions.Create("--label", "Label to set on the job.");
     private readonly Option<string[]> tags = PairOptions.Create("--tag", "Run only on nodes with this tag.");
     private readonly Option<string[]> environment = PairOptions.Create(
@@ -70,7 +74,7 @@ internal sealed class JobCreate
     {
         var name = new Argument<string>("NAME") { Description = "Name of the new job." };
         var create = new JobCreate();
-        create.overlap.AcceptOnlyFromAmong("allow", "skip", "queue", "replace");
+        create.overlapPolicyOption.AcceptOnlyFromAmong("allow", "skip", "queue", "replace");
         return new Verb(
             "create",
             "Creates a job that runs a command. Fails if the job already exists. For all other settings, use 'dcron job apply'.",
@@ -79,11 +83,11 @@ internal sealed class JobCreate
             (parsed, session, cancel) =>
             {
                 create.Validate(parsed, options);
-                return SendAsync(
+                return CreateJobAsync(
                     session,
                     JobName.Validate(parsed.GetRequiredValue(name)),
                     create.BuildDocument(parsed),
-                    parsed.GetValue(create.after) ?? [],
+                    parsed.GetValue(create.upstreamJobsOption) ?? [],
                     cancel
                 );
             }
@@ -93,11 +97,11 @@ internal sealed class JobCreate
             create.command,
             create.schedule,
             create.timezone,
-            create.after,
+            create.upstreamJobsOption,
             create.retries,
             create.retryDelay,
             create.timeout,
-            create.overlap,
+            create.overlapPolicyOption,
             create.description,
             create.labels,
             create.tags,
@@ -105,7 +109,7 @@ internal sealed class JobCreate
         };
     }
 
-    private static async Task SendAsync(
+    private static async Task CreateJobAsync(
         Session session,
         string name,
         JsonObject document,
@@ -116,9 +120,13 @@ internal sealed class JobCreate
         try
         {
             var created = await session.Api.CreateJobAsync(name, document.ToJsonString(), cancel);
-            session.PrintMessage(created, name, $"created {name}{ScheduleSummary.Suffix(session.Terminal, created)}");
+            session.PrintMessage(
+                created,
+                name,
+                $"created {name}{ScheduleSummary.FormatAsSuffix(session.Terminal, created)}"
+            );
             if (session.IsHumanReadable && created.Value.Next is [var next, ..])
-                session.Terminal.PrintNote($"Next run: {next.Text()}");
+                session.Terminal.PrintNote($"Next run: {next.ToDisplayText()}");
             foreach (var warning in created.Value.Warnings)
             {
                 session.Terminal.PrintNote($"Warning: {warning}");
@@ -134,11 +142,11 @@ internal sealed class JobCreate
                 }
             }
 
-            Unreached.Warn(session.Terminal, created.Value.Unreached);
+            UnreachedNodeWarning.PrintIfAny(session.Terminal, created.Value.Unreached);
         }
-        catch (Failure failure) when (failure.Status == (int)HttpStatusCode.PreconditionFailed)
+        catch (Failure failure) when (failure.HttpStatus == (int)HttpStatusCode.PreconditionFailed)
         {
-            throw Failure.Refused(
+            throw Failure.CreateRefused(
                 $"Job '{name}' already exists and was not changed. Use 'dcron job edit {name}' or 'dcron job apply' to change it.",
                 []
             );
@@ -147,8 +155,12 @@ internal sealed class JobCreate
 
     private void Validate(ParseResult parsed, GlobalOptions options)
     {
-        UsageErrors.RequireDashes(parsed, command, "The command goes after '--'. A schedule with spaces needs quotes.");
-        var isDependent = parsed.GetValue(after) is { Length: > 0 };
+        UsageErrors.RequireDoubleDashBeforeValues(
+            parsed,
+            command,
+            "The command goes after '--'. A schedule with spaces needs quotes."
+        );
+        var isDependent = parsed.GetValue(upstreamJobsOption) is { Length: > 0 };
         if (isDependent == (parsed.GetValue(schedule) is not null))
             throw UsageErrors.CreateFailure(parsed, "Specify either --schedule or --after");
         if (isDependent && parsed.GetValue(timezone) is not null)
@@ -164,7 +176,7 @@ internal sealed class JobCreate
             parsed.GetValue(timeout) is null
             && own.Any(token => token.Type == TokenType.Option && token.Value == options.Timeout.Name)
         )
-            throw Failure.UsageError(
+            throw Failure.CreateUsageError(
                 "Use --timeout-after to set the job's timeout. --timeout is the request timeout; to set that, put it before 'job create'."
             );
     }
@@ -175,20 +187,22 @@ internal sealed class JobCreate
         var work = ToJsonObject(
             ("kind", "shell"),
             words is [var line] ? ("command", line) : ("arguments", ToJsonArray(words)),
-            ("environment", ReadMap(parsed, environment))
+            ("environment", ReadPairsAsJsonObject(parsed, environment))
         );
         return ToJsonObject(
             ("description", parsed.GetValue(description)),
-            ("labels", ReadMap(parsed, labels)),
+            ("labels", ReadPairsAsJsonObject(parsed, labels)),
             ("schedule", parsed.GetValue(schedule)),
             (
                 "after",
-                ToJsonObject(("jobs", ToJsonArray([.. (parsed.GetValue(after) ?? []).Select(JobName.Validate)])))
+                ToJsonObject(
+                    ("jobs", ToJsonArray([.. (parsed.GetValue(upstreamJobsOption) ?? []).Select(JobName.Validate)]))
+                )
             ),
             ("timezone", parsed.GetValue(timezone)),
             ("work", work),
-            ("target", ToJsonObject(("tags", ReadMap(parsed, tags)))),
-            ("overlap", parsed.GetValue(overlap)),
+            ("target", ToJsonObject(("tags", ReadPairsAsJsonObject(parsed, tags)))),
+            ("overlap", parsed.GetValue(overlapPolicyOption)),
             ("retry", ToJsonObject(("attempts", parsed.GetValue(retries) + 1), ("delay", parsed.GetValue(retryDelay)))),
             ("timeout", parsed.GetValue(timeout))
         );
@@ -204,15 +218,15 @@ internal sealed class JobCreate
 
     private static JsonArray ToJsonArray(string[] values) => new([.. values.Select(value => (JsonNode)value)]);
 
-    private static JsonObject ReadMap(ParseResult parsed, Option<string[]> option)
+    private static JsonObject ReadPairsAsJsonObject(ParseResult parsed, Option<string[]> option)
     {
         var map = new JsonObject();
         foreach (var (name, value) in PairOptions.Read(parsed, option))
             if (!map.TryAdd(name, value))
-                throw Failure.UsageError($"{option.Name} sets '{name}' more than once.");
+                throw Failure.CreateUsageError($"{option.Name} sets '{name}' more than once.");
         return map;
     }
 
-    private static Option<string?> StringOption(string name, string help, string text) =>
+    private static Option<string?> CreateStringOption(string name, string help, string text) =>
         new(name) { Description = text, HelpName = help };
 }

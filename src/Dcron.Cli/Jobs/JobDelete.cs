@@ -8,7 +8,7 @@ internal static class JobDelete
 {
     public static Verb Build(GlobalOptions options)
     {
-        var names = JobName.ListArgument(options, ArgumentArity.OneOrMore);
+        var names = JobName.CreateListArgument(options, ArgumentArity.OneOrMore);
         var consent = new Confirmation();
         return new Verb(
             "delete",
@@ -30,7 +30,7 @@ internal static class JobDelete
                     session.PrintMessage(answer, name, $"deleted {name}");
                     foreach (var warning in answer.Value.Warnings)
                         session.Terminal.PrintNote(warning);
-                    Unreached.Warn(session.Terminal, answer.Value.Unreached);
+                    UnreachedNodeWarning.PrintIfAny(session.Terminal, answer.Value.Unreached);
                 }
             }
         )

@@ -12,7 +12,7 @@ internal static class JobEdit
 {
     public static Verb Build(GlobalOptions options)
     {
-        var name = JobName.Argument(options);
+        var name = JobName.CreateArgument(options);
         return new Verb(
             "edit",
             "Opens a job in your editor (VISUAL or EDITOR) and applies the changes when the editor exits.",
@@ -28,8 +28,8 @@ internal static class JobEdit
     private static async Task EditAsync(Session session, string name, CancellationToken cancel)
     {
         var job = await session.Api.GetJobAsync(await JobName.ResolveAsync(name, session, cancel), cancel);
-        if (JobList.FormatSource(new JobOutline(job.Json)) is { Length: > 0 } source)
-            throw Failure.Refused($"Job '{name}' is defined by {source}. Edit that line instead.", []);
+        if (JobList.FormatCrontabSource(new JobOutline(job.Json)) is { Length: > 0 } source)
+            throw Failure.CreateRefused($"Job '{name}' is defined by {source}. Edit that line instead.", []);
 
         using var text = new StringWriter();
         text.WriteLine($"# Job {name}. Save and exit to apply your changes. Exit without changes to cancel.");
@@ -37,7 +37,7 @@ internal static class JobEdit
         var file = new EditedFile(name + ".yaml", text.ToString());
         while (true)
         {
-            await file.OpenAsync(session.Terminal, cancel);
+            await file.OpenInEditorAsync(session.Terminal, cancel);
             if (!file.IsChanged())
             {
                 file.Delete();
@@ -55,7 +55,7 @@ internal static class JobEdit
                 );
                 file.Delete();
                 session.PrintMessage(answer, name, $"{ValueText.FormatChange(answer.Value.Change)} {name}");
-                Unreached.Warn(session.Terminal, answer.Value.Unreached);
+                UnreachedNodeWarning.PrintIfAny(session.Terminal, answer.Value.Unreached);
                 return;
             }
             catch (Failure failure) when (AskToEditAgain(session.Terminal, failure))
@@ -79,12 +79,12 @@ internal static class JobEdit
         var document =
             documents.Count == 1
                 ? documents[0].Json
-                : throw Failure.UsageError($"{file.Path} must contain 1 job, not {documents.Count}.");
+                : throw Failure.CreateUsageError($"{file.Path} must contain 1 job, not {documents.Count}.");
         if (document.ValueKind != JsonValueKind.Object)
-            throw Failure.UsageError($"{file.Path} no longer contains a job document.");
+            throw Failure.CreateUsageError($"{file.Path} no longer contains a job document.");
         return new JobOutline(document).Name == name
             ? document.GetRawText()
-            : throw Failure.UsageError(
+            : throw Failure.CreateUsageError(
                 $"Job '{name}' cannot be renamed. Use 'dcron job apply' to create a job with another name."
             );
     }
@@ -95,7 +95,7 @@ internal static class JobEdit
         if (
             !terminal.CanPrompt
             || failure.ExitCode == ExitCode.Unreachable
-            || failure.Status == (int)HttpStatusCode.PreconditionFailed
+            || failure.HttpStatus == (int)HttpStatusCode.PreconditionFailed
         )
             return false;
         terminal.PrintNote(failure.Message);

@@ -10,7 +10,7 @@ internal static class JobHistory
 {
     public static Verb Build(GlobalOptions options)
     {
-        var name = JobName.Argument(options);
+        var name = JobName.CreateArgument(options);
         var limit = new Option<int>("--limit", "-n")
         {
             Description = "Maximum number of executions.",
@@ -31,11 +31,11 @@ internal static class JobHistory
             {
                 var wanted = parsed.GetValue(limit);
                 if (wanted < 1)
-                    throw Failure.UsageError($"--limit must be at least 1, not {wanted}.");
+                    throw Failure.CreateUsageError($"--limit must be at least 1, not {wanted}.");
                 var job = await JobName.ResolveAsync(parsed.GetRequiredValue(name), session, cancel);
-                var executions = session.Api.ListJobExecutionsAsync(job, wanted, HasBegun, cancel);
-                if (TimeText.ReadInstant(parsed, since, session.Terminal) is { } from)
-                    executions = session.NoteIfEmpty(
+                var executions = session.Api.ListJobExecutionsAsync(job, wanted, IsPastArmedState, cancel);
+                if (TimeText.ReadOptionAsInstant(parsed, since, session.Terminal) is { } from)
+                    executions = session.PrintNoteIfEmpty(
                         executions.TakeWhile(item => item.Value.Due >= from),
                         "No executions were due since that time."
                     );
@@ -54,14 +54,14 @@ internal static class JobHistory
     }
 
     // Executions that are only armed would push past ones off the list. 'job show' lists them.
-    private static bool HasBegun(ExecutionResponse execution) =>
+    private static bool IsPastArmedState(ExecutionResponse execution) =>
         execution.Attempts.Count == 0 || execution.Attempts.Any(attempt => attempt.State != "armed");
 
     private static async Task PrintAsync(Terminal terminal, IAsyncEnumerable<Response<ExecutionResponse>> executions)
     {
         var grid = new Grid("Execution", "Outcome", "Node", "Attempt", "Started", "Took", "Exit", "Reason")
         {
-            EndsWithReason = true,
+            IsLastColumnReason = true,
         };
         await foreach (var item in executions)
         {
@@ -71,15 +71,15 @@ internal static class JobHistory
                 grid.Add(execution.Id, execution.Outcome, "", "", "", "", "", execution.Reason);
             foreach (var attempt in attempts)
             {
-                var ended = AttemptText.Outcome(attempt);
+                var ended = AttemptText.FormatOutcomeOrState(attempt);
                 var reason = attempt.Reason is { Length: > 0 } own ? own : execution.Reason;
                 grid.Add(
                     execution.Id,
                     ended,
                     attempt.Node,
                     attempt.Number,
-                    AttemptText.Started(attempt),
-                    AttemptText.Duration(attempt),
+                    AttemptText.FormatStartTime(attempt),
+                    AttemptText.FormatDuration(attempt),
                     attempt.ExitCode,
                     reason
                 );

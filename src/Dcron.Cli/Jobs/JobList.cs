@@ -8,20 +8,24 @@ internal static class JobList
 {
     public static Verb Build(GlobalOptions options)
     {
-        var search = StringOption("--search", "TEXT", "Filter by text in the name, description, labels or command.");
-        var label = StringOption("--label", "NAME=VALUE", "Filter by label.");
-        var state = StringOption("--state", "STATE", "Filter by state, such as paused or running.");
-        var outcome = StringOption(
+        var search = CreateStringOption(
+            "--search",
+            "TEXT",
+            "Filter by text in the name, description, labels or command."
+        );
+        var label = CreateStringOption("--label", "NAME=VALUE", "Filter by label.");
+        var state = CreateStringOption("--state", "STATE", "Filter by state, such as paused or running.");
+        var outcome = CreateStringOption(
             "--outcome",
             "OUTCOME",
             "Filter by the outcome of the last execution, such as Failed."
         );
-        var node = StringOption("--node", "NAME", "Only jobs with an attempt armed or running on this node.");
+        var node = CreateStringOption("--node", "NAME", "Only jobs with an attempt armed or running on this node.");
         var blocked = new Option<bool>("--blocked")
         {
             Description = "Only enabled jobs that cannot run, or whose node does not report their runs.",
         };
-        var sort = StringOption(
+        var sort = CreateStringOption(
             "--sort",
             "ORDER",
             "Sort by name, next, last or state. Prefix with - to reverse: --sort=-next."
@@ -74,7 +78,7 @@ internal static class JobList
         };
     }
 
-    private static Option<string?> StringOption(string name, string help, string description) =>
+    private static Option<string?> CreateStringOption(string name, string help, string description) =>
         new(name) { Description = description, HelpName = help };
 
     private static async Task<bool> PrintAsync(
@@ -86,7 +90,7 @@ internal static class JobList
     {
         var jobs = session.Api.ListJobsAsync(filter, cancel: cancel);
         if (notesNoMatch)
-            jobs = session.NoteIfEmpty(jobs, "No jobs match the filters.");
+            jobs = session.PrintNoteIfEmpty(jobs, "No jobs match the filters.");
         await session.PrintListAsync(
             jobs,
             job => job.Json,
@@ -128,14 +132,14 @@ internal static class JobList
     // Warnings are truncated on a terminal, or every row would wrap. 'dcron job show' has the full text.
     private static string[] ToRow(JobResponse job, JobOutline outline, bool isShort)
     {
-        var nextDue = job.Next is [var next, ..] ? next.Text() : "";
+        var nextDue = job.Next is [var next, ..] ? next.ToDisplayText() : "";
         var lastOutcome = job.Last switch
         {
             [{ Marked: true }, ..] => "Marked",
             [var last, ..] => last.Outcome,
             _ => "",
         };
-        var warnings = Excerpt.Head(string.Join("; ", job.Warnings), isShort ? 32 : int.MaxValue);
+        var warnings = Excerpt.TakeAndAppendEllipsis(string.Join("; ", job.Warnings), isShort ? 32 : int.MaxValue);
         return
         [
             outline.Name,
@@ -145,12 +149,12 @@ internal static class JobList
             nextDue,
             lastOutcome,
             warnings,
-            FormatSource(outline),
+            FormatCrontabSource(outline),
         ];
     }
 
     /// <summary>The watched crontab that defines the job, or empty if there is none.</summary>
-    public static string FormatSource(JobOutline job) =>
+    public static string FormatCrontabSource(JobOutline job) =>
         job.Crontab is { } crontab ? $"{crontab.Location} on {NameList.Summarize(crontab.Nodes)}" : "";
 
     public static string FormatState(JobResponse job)

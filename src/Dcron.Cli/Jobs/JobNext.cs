@@ -7,14 +7,14 @@ namespace Dcron.Cli.Jobs;
 
 internal static class JobNext
 {
-    private const int MaxCount = 1000;
+    private const int MaxDueTimes = 1000;
 
     public static Verb Build(GlobalOptions options)
     {
-        var name = JobName.Argument(options);
+        var name = JobName.CreateArgument(options);
         var count = new Option<int>("--count", "-n")
         {
-            Description = $"Number of due times, up to {MaxCount}.",
+            Description = $"Number of due times, up to {MaxDueTimes}.",
             HelpName = "N",
             DefaultValueFactory = _ => 10,
         };
@@ -26,18 +26,18 @@ internal static class JobNext
             async (parsed, session, cancel) =>
             {
                 var wanted = parsed.GetValue(count);
-                if (wanted is < 1 or > MaxCount)
-                    throw Failure.UsageError($"--count must be from 1 to {MaxCount}, not {wanted}.");
+                if (wanted is < 1 or > MaxDueTimes)
+                    throw Failure.CreateUsageError($"--count must be from 1 to {MaxDueTimes}, not {wanted}.");
                 var named = await JobName.ResolveAsync(parsed.GetRequiredValue(name), session, cancel);
                 var job = await session.Api.GetJobAsync(named, cancel);
                 var outline = new JobOutline(job.Json);
                 if (outline.After is not null)
-                    throw Failure.Refused(
+                    throw Failure.CreateRefused(
                         $"'{outline.Name}' runs {JobList.FormatSchedule(outline)} and has no schedule of its own.",
                         []
                     );
                 var times = await session.Api.ListDueTimesAsync(named, wanted, cancel);
-                session.PrintAll(times, times.Select(time => time.Value.Due.Text()), all =>
+                session.PrintAll(times, times.Select(time => time.Value.Due.ToDisplayText()), all =>
                     all.ForEach(time => session.Terminal.Out.WriteLine(FormatDueTime(time)))
                 );
                 if (times.Count == 0)
@@ -58,9 +58,9 @@ internal static class JobNext
 
     private static string FormatDueTime(DueTimeResponse time)
     {
-        var due = time.Due.Text();
+        var due = time.Due.ToDisplayText();
         if (time.Excluded is { Length: > 0 } reason)
             return $"{due}  skipped: {reason}";
-        return time.StartAt == time.Due ? due : $"{due}  starts {time.StartAt.Text()}";
+        return time.StartAt == time.Due ? due : $"{due}  starts {time.StartAt.ToDisplayText()}";
     }
 }

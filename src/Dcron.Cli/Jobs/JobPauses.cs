@@ -9,10 +9,10 @@ namespace Dcron.Cli.Jobs;
 /// <summary>Pauses and resumes jobs, by name or by label.</summary>
 internal static class JobPauses
 {
-    public static Verb Pause(GlobalOptions options)
+    public static Verb BuildPauseVerb(GlobalOptions options)
     {
-        var names = JobName.ListArgument(options, ArgumentArity.ZeroOrMore);
-        var label = LabelOption();
+        var names = JobName.CreateListArgument(options, ArgumentArity.ZeroOrMore);
+        var label = CreateLabelOption();
         var pause = new PauseOptions();
         var verb = new Verb(
             "pause",
@@ -50,10 +50,10 @@ internal static class JobPauses
         return verb;
     }
 
-    public static Verb Resume(GlobalOptions options)
+    public static Verb BuildResumeVerb(GlobalOptions options)
     {
-        var names = JobName.ListArgument(options, ArgumentArity.ZeroOrMore);
-        var label = LabelOption();
+        var names = JobName.CreateListArgument(options, ArgumentArity.ZeroOrMore);
+        var label = CreateLabelOption();
         return new Verb(
             "resume",
             "Resumes paused jobs. Each job's misfire policy determines whether due times missed during the pause are run.",
@@ -89,7 +89,7 @@ internal static class JobPauses
         };
     }
 
-    private static Option<string?> LabelOption() =>
+    private static Option<string?> CreateLabelOption() =>
         new("--label")
         {
             Description = "Select all jobs with this label, including jobs that get the label later.",
@@ -102,12 +102,14 @@ internal static class JobPauses
     {
         var named = parsed.GetValue(names) is { Length: > 0 };
         if (parsed.GetValue(label) is not { } text)
-            return named ? null : throw Failure.UsageError("Specify one or more job names, or --label NAME=VALUE.");
+            return named
+                ? null
+                : throw Failure.CreateUsageError("Specify one or more job names, or --label NAME=VALUE.");
         if (named)
-            throw Failure.UsageError("Specify either job names or --label, not both.");
+            throw Failure.CreateUsageError("Specify either job names or --label, not both.");
         return JobLabel.TryParse(text, out var pair)
             ? pair
-            : throw Failure.UsageError($"--label '{text}' must have the form NAME=VALUE, such as pool=db.");
+            : throw Failure.CreateUsageError($"--label '{text}' must have the form NAME=VALUE, such as pool=db.");
     }
 
     // Reveals a mistyped label, which would otherwise look like a successful pause. The count goes to standard error
@@ -150,7 +152,7 @@ internal static class JobPauses
         }
         catch (Failure failure) when (failure.Message.Contains(id, StringComparison.Ordinal))
         {
-            throw Failure.Refused(
+            throw Failure.CreateRefused(
                 $"No label pause exists for {label}. Run 'dcron cluster show' to list the active pauses.",
                 [
                     $"To resume jobs that were paused individually or by 'dcron bulk pause', run 'dcron bulk resume --label {label}'.",
@@ -175,13 +177,13 @@ internal static class JobPauses
         {
             var answer = await send(name);
             session.PrintMessage(answer, name, done(answer.Value, name));
-            Unreached.Warn(session.Terminal, answer.Value.Unreached);
+            UnreachedNodeWarning.PrintIfAny(session.Terminal, answer.Value.Unreached);
         }
     }
 
     private static void PrintResult(Session session, Response<PauseResponse> answer, string label, string message)
     {
         session.PrintMessage(answer, label, message);
-        Unreached.Warn(session.Terminal, answer.Value.Unreached);
+        UnreachedNodeWarning.PrintIfAny(session.Terminal, answer.Value.Unreached);
     }
 }

@@ -5,19 +5,19 @@ using Dcron.Cli.Primitives;
 namespace Dcron.Cli.Jobs;
 
 /// <summary>A job document to send to the server.</summary>
-/// <param name="Place">Its location for error messages, such as <c>line 7</c>.</param>
-internal sealed record JobPut(JobId Name, string Json, string Place);
+/// <param name="SourceLocation">Its location for error messages, such as <c>line 7</c>.</param>
+internal sealed record JobPut(JobId Name, string Json, string SourceLocation);
 
 /// <summary>Sends job documents in parallel.</summary>
 internal static class JobPuts
 {
-    /// <param name="Answer">Null if the document was rejected.</param>
-    public sealed record Result(JobPut Put, Response<JobResponse>? Answer, Failure? Refusal)
+    /// <param name="ServerResponse">Null if the document was rejected.</param>
+    public sealed record Result(JobPut PutRequest, Response<JobResponse>? ServerResponse, Failure? Rejection)
     {
         /// <summary><c>created</c>, <c>updated</c> or <c>unchanged</c>. Empty if the document was rejected.</summary>
-        public string Change => ValueText.FormatChange(Answer?.Value.Change);
+        public string ChangeKind => ValueText.FormatChange(ServerResponse?.Value.Change);
 
-        public IReadOnlyList<string> Unreached => Answer?.Value.Unreached ?? [];
+        public IReadOnlyList<string> UnreachedNodes => ServerResponse?.Value.Unreached ?? [];
     }
 
     /// <summary>Sends all documents, even if some are rejected. Results are in document order.</summary>
@@ -54,11 +54,11 @@ internal static class JobPuts
     /// <exception cref="Failure">Some documents were rejected. The failure lists each with its reasons.</exception>
     public static void ThrowIfRefused(IReadOnlyList<Result> results)
     {
-        var refused = results.Where(result => result.Refusal is not null).ToList();
+        var refused = results.Where(result => result.Rejection is not null).ToList();
         if (refused.Count == 0)
             return;
         var lines = refused.SelectMany(FormatRejection).ToList();
-        throw Failure.Refused(
+        throw Failure.CreateRefused(
             $"{refused.Count} of {results.Count} jobs {(refused.Count == 1 ? "was" : "were")} rejected",
             lines
         );
@@ -78,9 +78,9 @@ internal static class JobPuts
 
     private static IEnumerable<string> FormatRejection(Result result)
     {
-        var job = $"{result.Put.Place}: job '{result.Put.Name}'";
-        return result.Refusal!.Details.Count == 0
-            ? [$"{job}: {result.Refusal.Message}"]
-            : result.Refusal.Details.Select(detail => $"{job}: {detail}");
+        var job = $"{result.PutRequest.SourceLocation}: job '{result.PutRequest.Name}'";
+        return result.Rejection!.Details.Count == 0
+            ? [$"{job}: {result.Rejection.Message}"]
+            : result.Rejection.Details.Select(detail => $"{job}: {detail}");
     }
 }

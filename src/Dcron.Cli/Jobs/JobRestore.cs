@@ -29,10 +29,10 @@ internal static class JobRestore
             {
                 var all = parsed.GetValue(names)!.Distinct(StringComparer.Ordinal).ToList();
                 if ((all.Count == 0) == (parsed.GetValue(since) is null))
-                    throw Failure.UsageError(
+                    throw Failure.CreateUsageError(
                         "Specify either job names or --since TIME. Run 'dcron job list --deleted' to list deleted jobs."
                     );
-                if (TimeText.ReadInstant(parsed, since, session.Terminal) is { } from)
+                if (TimeText.ReadOptionAsInstant(parsed, since, session.Terminal) is { } from)
                 {
                     await foreach (var job in session.Api.ListDeletedJobsAsync(cancel))
                         if (job.Value.DeletedAt >= from)
@@ -74,10 +74,11 @@ internal static class JobRestore
             return await session.Api.RestoreJobAsync(name, cancel);
         }
         catch (Failure failure)
-            when (failure.Status is 404 or 409 && failure.Message.Contains("jobs:deleted", StringComparison.Ordinal))
+            when (failure.HttpStatus is 404 or 409 && failure.Message.Contains("jobs:deleted", StringComparison.Ordinal)
+            )
         {
-            throw Failure.Refused(
-                failure.Status == 404
+            throw Failure.CreateRefused(
+                failure.HttpStatus == 404
                     ? $"Job '{name}' is not in the trash. Run 'dcron job list --deleted' to list the jobs that can be restored."
                     : $"Cannot restore '{name}': another job now has that name. 'dcron job list --deleted -o yaml' prints the deleted job's definition.",
                 []
@@ -98,7 +99,7 @@ internal static class JobRestore
                 var grid = new Grid(((string[])["Name", "Deleted", "Kept until", "Schedule", "Command"])[..columns]);
                 await foreach (var job in jobs.Select(item => item.Value))
                 {
-                    var command = job.Definition.FindMember("Work")?.FindMember("Command")?.AsText();
+                    var command = job.Definition.FindMember("Work")?.FindMember("Command")?.GetStringOrNull();
                     grid.Add(
                         (
                             (object?[])

@@ -10,7 +10,7 @@ internal static class JobRevisions
 {
     public static Verb Build(GlobalOptions options)
     {
-        var name = JobName.Argument(options);
+        var name = JobName.CreateArgument(options);
         var number = new Argument<long?>("revision")
         {
             Description = "Print this revision's job document, which 'dcron job apply' accepts.",
@@ -29,10 +29,10 @@ internal static class JobRevisions
                     cancel
                 );
                 if (parsed.GetValue(number) is { } wanted)
-                    Print(session, Find(job, [.. earlier.Select(one => one.Value)], wanted));
+                    PrintDefinition(session, GetRevisionDocument(job, [.. earlier.Select(one => one.Value)], wanted));
                 else
                     session.PrintAll(earlier, earlier.Select(one => $"{one.Value.Revision}"), all =>
-                        Print(session.Terminal, all)
+                        PrintRevisions(session.Terminal, all)
                     );
             }
         )
@@ -42,22 +42,22 @@ internal static class JobRevisions
         };
     }
 
-    private static JsonElement Find(string job, List<EarlierDefinitionResponse> earlier, long wanted)
+    private static JsonElement GetRevisionDocument(string job, List<EarlierDefinitionResponse> earlier, long wanted)
     {
         var kept =
             earlier.Count == 0
                 ? "The job has no earlier revisions."
                 : $"Available revisions: {string.Join(", ", earlier.Select(one => one.Revision))}.";
         return earlier.Find(one => one.Revision == wanted)?.Definition
-            ?? throw Failure.Refused($"Revision {wanted} of '{job}' not found. {kept}", []);
+            ?? throw Failure.CreateRefused($"Revision {wanted} of '{job}' not found. {kept}", []);
     }
 
-    private static void Print(Session session, JsonElement definition) =>
+    private static void PrintDefinition(Session session, JsonElement definition) =>
         session.Print(definition, [new JobOutline(definition).Name], () =>
             JsonOutput.Print(session.Terminal, definition)
         );
 
-    private static void Print(Terminal terminal, List<EarlierDefinitionResponse> earlier)
+    private static void PrintRevisions(Terminal terminal, List<EarlierDefinitionResponse> earlier)
     {
         var grid = new Grid("Revision", "Until", "Schedule", "Zone");
         foreach (var one in earlier)

@@ -13,7 +13,7 @@ internal static class JobRun
 
     public static Verb Build(GlobalOptions options)
     {
-        var name = JobName.Argument(options, "JOB");
+        var name = JobName.CreateArgument(options, "JOB");
         var shared = new RunOptions();
         var wait = new Option<bool>("--wait")
         {
@@ -31,17 +31,26 @@ internal static class JobRun
                 options,
                 async (parsed, session, cancel) =>
                 {
-                    UsageErrors.RequireDashes(parsed, shared.Arguments, "Arguments for the job go after '--'.");
+                    UsageErrors.RequireDoubleDashBeforeValues(
+                        parsed,
+                        shared.Arguments,
+                        "Arguments for the job go after '--'."
+                    );
                     var typed = JobName.Validate(parsed.GetRequiredValue(name));
                     var run = shared.Read(parsed, session.Terminal);
                     var job = await JobName.ResolveAsync(typed, session, cancel);
-                    var follow = parsed.GetValue(shared.Follow);
+                    var follow = parsed.GetValue(shared.FollowOutputOption);
                     if (parsed.GetValue(dryRun))
                         await RunPreview.PrintAsync(session, job, run, cancel);
                     else if (follow || parsed.GetValue(wait))
-                        await WaitAsync(session, await StartReliablyAsync(session, job, run, cancel), follow, cancel);
+                        await WaitForExecutionAsync(
+                            session,
+                            await StartWithRetriesAsync(session, job, run, cancel),
+                            follow,
+                            cancel
+                        );
                     else
-                        PrintId(session, await session.Api.RunJobAsync(job, run, cancel));
+                        PrintExecutionId(session, await session.Api.RunJobAsync(job, run, cancel));
                 }
             )
             {
@@ -53,9 +62,9 @@ internal static class JobRun
     }
 
     /// <summary><c>dcron job run</c> passes unknown options to the job; existing scripts may rely on that.</summary>
-    public static Verb BuildLenient(GlobalOptions options)
+    public static Verb BuildLegacyJobRunVerb(GlobalOptions options)
     {
-        var name = JobName.Argument(options);
+        var name = JobName.CreateArgument(options);
         var shared = new RunOptions();
         var verb = new Verb(
             "run",
@@ -66,7 +75,7 @@ internal static class JobRun
             {
                 if (
                     UsageErrors
-                        .GetValuesBeforeDashes(parsed, shared.Arguments)
+                        .GetValuesBeforeDoubleDash(parsed, shared.Arguments)
                         .FirstOrDefault(text => text is ['-', not (>= '0' and <= '9'), ..]) is
                     { } unknown
                 )
@@ -83,10 +92,10 @@ internal static class JobRun
                     run,
                     cancel
                 );
-                if (parsed.GetValue(shared.Follow))
-                    await WaitAsync(session, started.Value.ExecutionId, follow: true, cancel);
+                if (parsed.GetValue(shared.FollowOutputOption))
+                    await WaitForExecutionAsync(session, started.Value.ExecutionId, follow: true, cancel);
                 else
-                    PrintId(session, started);
+                    PrintExecutionId(session, started);
             }
         )
         {
@@ -96,12 +105,12 @@ internal static class JobRun
         return shared.AddTo(verb);
     }
 
-    private static void PrintId(Session session, Response<RunStartedResponse> started) =>
+    private static void PrintExecutionId(Session session, Response<RunStartedResponse> started) =>
         session.PrintMessage(started, started.Value.ExecutionId, started.Value.ExecutionId);
 
     // The idempotency key makes it safe to repeat the request during a failover. A server that has never answered is
     // not retried.
-    private static async Task<string> StartReliablyAsync(
+    private static async Task<string> StartWithRetriesAsync(
         Session session,
         string job,
         RunRequest run,
@@ -118,7 +127,7 @@ internal static class JobRun
                 return (await session.Api.RunJobAsync(job, run, cancel)).Value.ExecutionId;
             }
             catch (Failure failure)
-                when (failure.ExitCode == ExitCode.Unreachable && (!first || failure.Status is not null))
+                when (failure.ExitCode == ExitCode.Unreachable && (!first || failure.HttpStatus is not null))
             {
                 if (clock.GetElapsedTime(began) >= FailoverTimeout)
                 {
@@ -138,7 +147,7 @@ internal static class JobRun
     }
 
     // When following, standard output carries only the job's output.
-    private static async Task WaitAsync(Session session, string id, bool follow, CancellationToken cancel)
+    private static async Task WaitForExecutionAsync(Session session, string id, bool follow, CancellationToken cancel)
     {
         (follow || !session.IsHumanReadable ? session.Terminal.Error : session.Terminal.Out).WriteLine(id);
         session.Terminal.Out.Flush();
@@ -156,8 +165,8 @@ internal static class JobRun
             var hasRun = failed.Attempts.Any(attempt =>
                 attempt.StartedAt is not null && !StoredReason.IsNotStarted(attempt.Reason)
             );
-            throw Failure.Refused(
-                $"{id}: {failed.Outcome}{(isNewReason ? $" ({StoredReason.Display(failed.Reason)})" : "")}",
+            throw Failure.CreateRefused(
+                $"{id}: {failed.Outcome}{(isNewReason ? $" ({StoredReason.ToDisplayText(failed.Reason)})" : "")}",
                 follow || !hasRun ? [] : [$"Run 'dcron logs {id}' to see its output."]
             );
         }

@@ -21,7 +21,7 @@ internal static class JobShow
 
     public static Verb Build(GlobalOptions options)
     {
-        var name = JobName.Argument(options);
+        var name = JobName.CreateArgument(options);
         var document = new Option<bool>("--document")
         {
             Description = "Print only the job document, ready to edit and apply. Add -o yaml for YAML.",
@@ -80,7 +80,7 @@ internal static class JobShow
         catch (Failure failure)
         {
             // Older servers lack the job filter (400) or alerts altogether (404).
-            if (failure.Status is not (400 or 404))
+            if (failure.HttpStatus is not (400 or 404))
                 session.Terminal.PrintNote($"The job's alerts are not shown: {failure.Message}");
             return [];
         }
@@ -88,11 +88,11 @@ internal static class JobShow
 
     private static void Print(Terminal terminal, JobResponse job, JsonElement json, IReadOnlyList<AlertResponse> firing)
     {
-        var facts = new Facts();
+        var facts = new KeyValueList();
         // Filter inline instead of extracting the document: starting a JSON writer would slow down the command.
         foreach (var member in json.EnumerateObject())
             if (!ServerOwnedFields.Contains(member.Name))
-                AddFlattened(facts, member.Name, member.Value);
+                AddFlattenedJson(facts, member.Name, member.Value);
 
         facts.Add("state", JobList.FormatState(job));
         facts.Add("fault", job.Fault);
@@ -100,7 +100,9 @@ internal static class JobShow
             "firing",
             string.Join(
                 '\n',
-                firing.Select(alert => $"{alert.Kind} since {alert.At.Text()}: {StoredReason.Display(alert.Cause)}")
+                firing.Select(alert =>
+                    $"{alert.Kind} since {alert.At.ToDisplayText()}: {StoredReason.ToDisplayText(alert.Cause)}"
+                )
             )
         );
         if (job.Paused is { } pause)
@@ -115,11 +117,11 @@ internal static class JobShow
         // A loop, because LINQ over a value type is not precompiled and would slow startup.
         var next = new string[job.Next.Count];
         for (var index = 0; index < next.Length; index++)
-            next[index] = job.Next[index].Text() + within;
+            next[index] = job.Next[index].ToDisplayText() + within;
         facts.Add("next due", string.Join('\n', next));
         facts.Add(
             "excluded",
-            string.Join('\n', job.NextExcluded.Select(excluded => $"{excluded.Due.Text()} {excluded.Reason}"))
+            string.Join('\n', job.NextExcluded.Select(excluded => $"{excluded.Due.ToDisplayText()} {excluded.Reason}"))
         );
         facts.Add("unfinished", piped: "open", string.Join('\n', job.Open.Select(execution => execution.Id)));
         facts.Add(
@@ -127,16 +129,19 @@ internal static class JobShow
             string.Join(
                 '\n',
                 job.Last.Select(last =>
-                    $"{last.ExecutionId} {last.Outcome} {StoredReason.Display(last.Reason)}".TrimEnd()
+                    $"{last.ExecutionId} {last.Outcome} {StoredReason.ToDisplayText(last.Reason)}".TrimEnd()
                 )
             )
         );
         AddDependencyAndBackfillFacts(facts, job);
-        facts.Add("revision", $"{job.Revision}, updated {job.UpdatedAt.Text()}; created {job.CreatedAt.Text()}");
+        facts.Add(
+            "revision",
+            $"{job.Revision}, updated {job.UpdatedAt.ToDisplayText()}; created {job.CreatedAt.ToDisplayText()}"
+        );
         facts.Print(terminal);
     }
 
-    private static void AddDependencyAndBackfillFacts(Facts facts, JobResponse job)
+    private static void AddDependencyAndBackfillFacts(KeyValueList facts, JobResponse job)
     {
         facts.Add("warning", string.Join('\n', job.Warnings));
         facts.Add("waiting", piped: "waits", string.Join('\n', job.Waiting.Select(DescribeWaitingJoin)));
@@ -148,16 +153,16 @@ internal static class JobShow
     private static string DescribeWaitingJoin(JoinResponse join)
     {
         var missing = string.Join(", ", join.Missing);
-        return $"{join.Due.Text()} {join.Suffix}".TrimEnd()
+        return $"{join.Due.ToDisplayText()} {join.Suffix}".TrimEnd()
             + (missing.Length > 0 ? $" for {missing}" : " for a node or the end of the pause");
     }
 
     // Flattens nested objects to dotted names such as "work.kind", as validation errors do.
-    public static void AddFlattened(Facts facts, string name, JsonElement value)
+    public static void AddFlattenedJson(KeyValueList facts, string name, JsonElement value)
     {
         if (value.ValueKind == JsonValueKind.Object)
             foreach (var member in value.EnumerateObject())
-                AddFlattened(facts, $"{name}.{member.Name}", member.Value);
+                AddFlattenedJson(facts, $"{name}.{member.Name}", member.Value);
         else
             facts.Add(
                 name,

@@ -10,7 +10,7 @@ internal static class JobWhy
 {
     public static Verb Build(GlobalOptions options)
     {
-        var name = JobName.Argument(options);
+        var name = JobName.CreateArgument(options);
         var time = new Argument<string?>("TIME")
         {
             Description =
@@ -30,21 +30,21 @@ internal static class JobWhy
             options,
             async (parsed, session, cancel) =>
             {
-                var at = TimeText.Read("TIME", parsed.GetValue(time), session.Terminal);
-                var begin = TimeText.ReadOption(parsed, from, session.Terminal);
-                var end = TimeText.ReadOption(parsed, to, session.Terminal);
+                var at = TimeText.ToRfc3339("TIME", parsed.GetValue(time), session.Terminal);
+                var begin = TimeText.ReadOptionAsRfc3339(parsed, from, session.Terminal);
+                var end = TimeText.ReadOptionAsRfc3339(parsed, to, session.Terminal);
                 if (at is not null && (begin ?? end) is not null)
-                    throw Failure.UsageError("TIME cannot be combined with --from or --to.");
+                    throw Failure.CreateUsageError("TIME cannot be combined with --from or --to.");
                 var job = await JobName.ResolveAsync(parsed.GetRequiredValue(name), session, cancel);
                 session.Print(
                     await session.Api.ExplainJobAsync(job, at, begin, end, cancel),
-                    why => why.Items.Select(entry => entry.Due.Text()),
+                    why => why.Items.Select(entry => entry.Due.ToDisplayText()),
                     why =>
                     {
                         if (why.At is null)
-                            PrintList(session.Terminal, why, hasRange: (begin ?? end) is not null);
+                            PrintDueTimeTable(session.Terminal, why, hasRange: (begin ?? end) is not null);
                         else
-                            PrintDetail(session.Terminal, why);
+                            PrintDueTimeDetails(session.Terminal, why);
                     }
                 );
             }
@@ -57,20 +57,20 @@ internal static class JobWhy
         };
     }
 
-    private static void PrintList(Terminal terminal, WhyResponse answer, bool hasRange)
+    private static void PrintDueTimeTable(Terminal terminal, WhyResponse answer, bool hasRange)
     {
         PrintCurrentState(terminal, answer);
-        var grid = new Grid("Due", "Outcome", "Node", "Late", "Candidates", "Why") { EndsWithReason = true };
+        var grid = new Grid("Due", "Outcome", "Node", "Late", "Candidates", "Why") { IsLastColumnReason = true };
         foreach (var due in answer.Items)
             grid.Add(
-                FormatDue(due),
+                FormatDueTime(due),
                 due.Outcome,
                 due.Node,
                 FormatLateness(due),
-                FormatCandidates(due, maxNames: 3),
+                FormatCandidateNodes(due, maxNames: 3),
                 due.Reason
             );
-        if (grid.Count == 0)
+        if (grid.RowCount == 0)
         {
             terminal.PrintNote(
                 hasRange
@@ -86,7 +86,7 @@ internal static class JobWhy
 
     private static void PrintCurrentState(Terminal terminal, WhyResponse answer)
     {
-        var next = answer.Next is { } due ? $"next due {due.Text()}" : "no upcoming due time";
+        var next = answer.Next is { } due ? $"next due {due.ToDisplayText()}" : "no upcoming due time";
         terminal.Out.WriteLine($"{answer.Job}: {answer.Schedule} ({answer.Timezone}), {next}");
         var reasons = answer.NotNow;
         if (reasons.Count > 0)
@@ -101,11 +101,11 @@ internal static class JobWhy
             terminal.Out.WriteLine("  " + reason.ReplaceControlCharacters());
     }
 
-    private static void PrintDetail(Terminal terminal, WhyResponse answer)
+    private static void PrintDueTimeDetails(Terminal terminal, WhyResponse answer)
     {
         var reasons = answer.NothingDue;
         if (reasons.Count > 0)
-            terminal.Out.WriteLine($"{answer.Job} was not due at {answer.At?.Text()}:");
+            terminal.Out.WriteLine($"{answer.Job} was not due at {answer.At?.ToDisplayText()}:");
         foreach (var reason in reasons)
             terminal.Out.WriteLine("  " + reason.ReplaceControlCharacters());
         var entries = answer.Items;
@@ -128,15 +128,18 @@ internal static class JobWhy
 
     private static void PrintEntry(Terminal terminal, AccountingEntryResponse entry)
     {
-        var facts = new Facts();
-        facts.Add("due", FormatDue(entry));
+        var facts = new KeyValueList();
+        facts.Add("due", FormatDueTime(entry));
         facts.Add("outcome", piped: "became", entry.Outcome);
-        facts.Add("reason", piped: "why", StoredReason.Display(entry.Reason ?? ""));
+        facts.Add("reason", piped: "why", StoredReason.ToDisplayText(entry.Reason ?? ""));
         facts.Add("execution", entry.ExecutionId);
         facts.Add("node", entry.Node);
-        facts.Add("started", entry.StartedAt is { } started ? $"{started.Text()}, {FormatLateness(entry)} late" : "");
+        facts.Add(
+            "started",
+            entry.StartedAt is { } started ? $"{started.ToDisplayText()}, {FormatLateness(entry)} late" : ""
+        );
         facts.Add("decided", entry.DecidedAt);
-        facts.Add("candidates", FormatCandidates(entry, maxNames: 10));
+        facts.Add("candidates", FormatCandidateNodes(entry, maxNames: 10));
         if (entry.Candidates is { } candidates)
             facts.Add("ineligible nodes", piped: "no candidates", string.Join('\n', FormatIneligibleNodes(candidates)));
         facts.Print(terminal);
@@ -145,7 +148,8 @@ internal static class JobWhy
     }
 
     // The suffix distinguishes a run triggered by a manual upstream run from one that is due in the same second.
-    private static string FormatDue(AccountingEntryResponse entry) => $"{entry.Due.Text()} {entry.Suffix}".TrimEnd();
+    private static string FormatDueTime(AccountingEntryResponse entry) =>
+        $"{entry.Due.ToDisplayText()} {entry.Suffix}".TrimEnd();
 
     // Delays of 10 s or more are truncated to whole seconds.
     private static string FormatLateness(AccountingEntryResponse entry)
@@ -163,7 +167,7 @@ internal static class JobWhy
             : others;
     }
 
-    private static string FormatCandidates(AccountingEntryResponse entry, int maxNames)
+    private static string FormatCandidateNodes(AccountingEntryResponse entry, int maxNames)
     {
         if (entry.Candidates is not { } candidates)
             return "";

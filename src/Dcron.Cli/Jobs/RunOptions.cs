@@ -21,25 +21,25 @@ internal sealed class RunOptions
 
     private readonly Option<bool> force = new("--force") { Description = "Ignore the job's overlap policy." };
 
-    private readonly Option<string?> inPlaceOf = new("--in-place-of")
+    private readonly Option<string?> executionToRerunOption = new("--in-place-of")
     {
         Description = "Rerun this execution: use its due time, then continue with the dependent jobs.",
         HelpName = "ID",
     };
 
-    private readonly Option<string?> key = new("--key")
+    private readonly Option<string?> idempotencyKeyOption = new("--key")
     {
         Description = "Idempotency key. Repeating the command with the same key does not run the job twice.",
         HelpName = "KEY",
     };
 
-    private readonly Option<string?> by = new("--by")
+    private readonly Option<string?> requestedByOption = new("--by")
     {
         Description = "Who is making the request. Defaults to your OS user name.",
         HelpName = "NAME",
     };
 
-    public Option<bool> Follow { get; } =
+    public Option<bool> FollowOutputOption { get; } =
         new("--follow", "-f")
         {
             Description = "Stream the output until the execution finishes. Exits with 1 unless it succeeds.",
@@ -54,7 +54,19 @@ internal sealed class RunOptions
 
     public Verb AddTo(Verb verb)
     {
-        foreach (var option in new Option[] { inputs, inputFiles, environment, force, inPlaceOf, key, by, Follow })
+        foreach (
+            var option in new Option[]
+            {
+                inputs,
+                inputFiles,
+                environment,
+                force,
+                executionToRerunOption,
+                idempotencyKeyOption,
+                requestedByOption,
+                FollowOutputOption,
+            }
+        )
             verb.Add(option);
         verb.Add(Arguments);
         return verb;
@@ -75,9 +87,9 @@ internal sealed class RunOptions
             Inputs = given,
             Arguments = parsed.GetValue(Arguments),
             Force = parsed.GetValue(force),
-            InPlaceOf = parsed.GetValue(inPlaceOf),
-            By = parsed.GetValue(by) ?? terminal.UserName,
-            IdempotencyKey = parsed.GetValue(key),
+            InPlaceOf = parsed.GetValue(executionToRerunOption),
+            By = parsed.GetValue(requestedByOption) ?? terminal.UserName,
+            IdempotencyKey = parsed.GetValue(idempotencyKeyOption),
         };
     }
 }

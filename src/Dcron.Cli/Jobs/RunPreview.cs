@@ -15,16 +15,17 @@ internal static class RunPreview
         var job = await session.Api.GetJobAsync(name, cancel);
         var request = RunDocument.Read(JsonOutput.BuildElement(json => WriteRequest(json, run)), out var invalid);
         List<string> problems = [.. invalid.Select(problem => problem.ToString())];
-        if (!JobDocument.TryRead(JobShow.ExtractDocument(job.Json), JobId.Of(name), out var definition, out _))
+        if (!JobDocument.TryRead(JobShow.ExtractDocument(job.Json), JobId.Parse(name), out var definition, out _))
             session.Terminal.PrintNote(
                 "This version of dcron cannot parse the job's definition, so inputs and the overlap policy were not checked."
             );
         else if (problems.Count == 0)
             problems.AddRange(
-                Check(definition, job.Value, request, session.Terminal.Clock.GetUtcNow()).OfType<string>()
+                FindRejectionReasons(definition, job.Value, request, session.Terminal.Clock.GetUtcNow())
+                    .OfType<string>()
             );
         if (problems.Count > 0)
-            throw Failure.Refused($"Dry run: a run of '{name}' would be rejected.", problems);
+            throw Failure.CreateRefused($"Dry run: a run of '{name}' would be rejected.", problems);
 
         // Values are left out because they may be secrets.
         var preview = JsonOutput.BuildElement(json =>
@@ -38,9 +39,9 @@ internal static class RunPreview
                 work.WriteTo(json);
             }
 
-            WriteList(json, "arguments", run.Arguments);
-            WriteList(json, "environment", run.Environment?.Select(pair => pair.Key));
-            WriteList(json, "inputs", run.Inputs?.Select(pair => pair.Key));
+            WriteArrayIfNotEmpty(json, "arguments", run.Arguments);
+            WriteArrayIfNotEmpty(json, "environment", run.Environment?.Select(pair => pair.Key));
+            WriteArrayIfNotEmpty(json, "inputs", run.Inputs?.Select(pair => pair.Key));
             if (run.InPlaceOf is not null)
                 json.WriteString("inPlaceOf", run.InPlaceOf);
             if (run.Force)
@@ -55,7 +56,7 @@ internal static class RunPreview
         );
     }
 
-    private static IEnumerable<string?> Check(
+    private static IEnumerable<string?> FindRejectionReasons(
         JobDefinition definition,
         JobResponse job,
         RunDocument request,
@@ -63,17 +64,17 @@ internal static class RunPreview
     )
     {
         // A rerun inherits inputs from the execution that it replaces, which only the server can read.
-        if (request.InPlaceOf is not { } replaced)
+        if (request.ReplacedExecutionId is not { } replaced)
             yield return InputRules.WhyInvalid(definition.Inputs, request.Overrides.Environment);
         else if (replaced.Job != definition.Name)
             yield return $"{replaced} is not an execution of this job";
-        if (request.InPlaceOf is not null)
-            yield return WatchedJobs.WhyNoRerun(definition);
+        if (request.ReplacedExecutionId is not null)
+            yield return WatchedJobs.WhyRerunRefused(definition);
         if (!request.Overrides.IsEmpty)
-            yield return WatchedJobs.WhyNoOverrides(definition);
+            yield return WatchedJobs.WhyOverridesRefused(definition);
         yield return request.Overrides.WhyNotApplicable(definition.Work);
         if (
-            !request.Force
+            !request.IgnoresOverlapPolicy
             && definition.Overlap == OverlapPolicy.Skip
             && job.Open.FirstOrDefault(open => open.Due <= now) is { } unfinished
         )
@@ -82,9 +83,9 @@ internal static class RunPreview
 
     private static void Print(Terminal terminal, JsonElement preview)
     {
-        var facts = new Facts();
+        var facts = new KeyValueList();
         foreach (var member in preview.EnumerateObject().Where(member => member.Name != "dryRun"))
-            JobShow.AddFlattened(facts, member.Name, member.Value);
+            JobShow.AddFlattenedJson(facts, member.Name, member.Value);
         facts.Print(terminal);
     }
 
@@ -101,14 +102,14 @@ internal static class RunPreview
             json.WriteEndObject();
         }
 
-        WriteList(json, "arguments", run.Arguments);
+        WriteArrayIfNotEmpty(json, "arguments", run.Arguments);
         json.WriteBoolean("force", run.Force);
         if (run.InPlaceOf is not null)
             json.WriteString("inPlaceOf", run.InPlaceOf);
         json.WriteEndObject();
     }
 
-    private static void WriteList(Utf8JsonWriter json, string name, IEnumerable<string>? values)
+    private static void WriteArrayIfNotEmpty(Utf8JsonWriter json, string name, IEnumerable<string>? values)
     {
         if (values?.Any() != true)
             return;

@@ -8,7 +8,7 @@ namespace Dcron.Cli.Jobs;
 internal static class SchedulePreview
 {
     // The job name that the server uses to resolve H if none is given.
-    private const string DefaultName = "preview";
+    private const string DefaultJobName = "preview";
 
     public static Verb Build(GlobalOptions options)
     {
@@ -44,11 +44,11 @@ internal static class SchedulePreview
                     parsed.GetRequiredValue(schedule),
                     parsed.GetValue(zone),
                     parsed.GetValue(count),
-                    TimeText.ReadOption(parsed, from, session.Terminal),
+                    TimeText.ReadOptionAsRfc3339(parsed, from, session.Terminal),
                     parsed.GetValue(name),
                     cancel
                 );
-                var times = preview.Value.Items.Select(due => due.Text()).ToList();
+                var times = preview.Value.Items.Select(due => due.ToDisplayText()).ToList();
                 session.Print(preview.Json, times, () => times.ForEach(session.Terminal.Out.WriteLine));
                 if (times.Count == 0)
                     session.Terminal.PrintNote("The schedule has no due times after that time.");
@@ -56,7 +56,7 @@ internal static class SchedulePreview
                     session.Terminal,
                     preview.Value.Schedule,
                     preview.Value.Timezone,
-                    parsed.GetValue(name) ?? DefaultName
+                    parsed.GetValue(name) ?? DefaultJobName
                 );
                 if (session.IsHumanReadable && words is not null)
                     session.Terminal.PrintNote($"Schedule: {words}");

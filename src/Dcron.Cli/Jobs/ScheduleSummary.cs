@@ -15,16 +15,16 @@ internal static class ScheduleSummary
     /// </summary>
     public static string? Describe(Terminal terminal, string text, string zone, string name)
     {
-        if (!terminal.OutIsTerminal || !JobId.TryOf(name, out var job))
+        if (!terminal.OutIsTerminal || !JobId.TryParse(name, out var job))
             return null;
         if (!ScheduleParser.TryParse(text, zone.Length > 0 ? zone : null, job, out var schedule, out _))
             return null;
-        var words = ScheduleWords.Describe(schedule).TrimEnd(',');
-        return ScheduleWords.ZoneOf(schedule) is { } zoneName ? $"{words}, {zoneName}" : words;
+        var words = ScheduleDescriber.Describe(schedule).TrimEnd(',');
+        return ScheduleDescriber.GetDisplayedTimeZone(schedule) is { } zoneName ? $"{words}, {zoneName}" : words;
     }
 
     /// <summary>The description in parentheses, to append to a saved job's name. Empty if there is none.</summary>
-    public static string Suffix(Terminal terminal, Response<JobResponse> saved)
+    public static string FormatAsSuffix(Terminal terminal, Response<JobResponse> saved)
     {
         var job = new JobOutline(saved.Json);
         return Describe(terminal, job.Schedule, job.Timezone, job.Name) is { } words ? $" ({words})" : "";

@@ -12,7 +12,7 @@ namespace Dcron.Cli.Login;
 /// tricked into approving another person's terminal.</summary>
 internal static class LoginCommands
 {
-    public static Verb Login(GlobalOptions options)
+    public static Verb BuildLoginVerb(GlobalOptions options)
     {
         var url = new Argument<string?>("URL")
         {
@@ -32,7 +32,7 @@ internal static class LoginCommands
         };
     }
 
-    public static Verb Logout(GlobalOptions options) =>
+    public static Verb BuildLogoutVerb(GlobalOptions options) =>
         new(
             "logout",
             "Ends the session started by 'dcron login'.",
@@ -41,21 +41,23 @@ internal static class LoginCommands
             async (parsed, session, cancel) =>
             {
                 if (parsed.GetValue(options.Endpoint) is not null)
-                    throw Failure.UsageError("Logins are stored in contexts. Use --context instead of --endpoint.");
-                var file = ContextCommands.Open(session.Terminal);
+                    throw Failure.CreateUsageError(
+                        "Logins are stored in contexts. Use --context instead of --endpoint."
+                    );
+                var file = ContextCommands.OpenContextFile(session.Terminal);
                 if (
-                    (parsed.GetValue(options.Context) ?? file.CurrentName) is not { } name
+                    (parsed.GetValue(options.Context) ?? file.CurrentContextName) is not { } name
                     || ParseLoginToken(file.FindToken(name)) is not { } token
                 )
-                    throw Failure.UsageError(
+                    throw Failure.CreateUsageError(
                         "Not signed in with this context. See 'dcron context list'. To revoke an API token, use 'dcron token revoke'."
                     );
-                using var tokenSession = options.Open(parsed, file.GetEndpoints(name), token.Text);
+                using var tokenSession = options.OpenSession(parsed, file.GetEndpoints(name), token.Text);
                 try
                 {
                     await tokenSession.Api.RevokeTokenAsync(token.Id, cancel);
                 }
-                catch (Failure refused) when (refused.Status == 401)
+                catch (Failure refused) when (refused.HttpStatus == 401)
                 {
                     // The session has already ended.
                 }
@@ -73,39 +75,39 @@ internal static class LoginCommands
     )
     {
         var terminal = session.Terminal;
-        var file = ContextCommands.Open(session.Terminal);
+        var file = ContextCommands.OpenContextFile(session.Terminal);
         var address = GlobalOptions.ParseNodeUrl(url ?? session.Api.Connection.Endpoint, "the address");
         var endpoint = address.AbsoluteUri.TrimEnd('/');
         var name = parsed.GetValue(options.Context) ?? ChooseContextName(file, address);
         if (!CanReplaceToken(file, name))
-            throw Failure.UsageError(
+            throw Failure.CreateUsageError(
                 $"Signing in would replace the API token in context '{name}'. Omit --context, or specify another context."
             );
 
         terminal.PrintNote($"Open {endpoint}/me in a browser on any machine and choose 'Show a login token'.");
         var token = ReadLoginToken(terminal);
-        using var tokenSession = options.Open(parsed, [endpoint], token.Text);
+        using var tokenSession = options.OpenSession(parsed, [endpoint], token.Text);
         var answer = await tokenSession.Api.WhoAmIAsync(cancel);
         var me = answer.Value;
         // Reload the file, which may have changed while the user was in the browser.
-        file = ContextCommands.Open(terminal);
+        file = ContextCommands.OpenContextFile(terminal);
         var known = file.GetEndpoints(name);
-        file.Set(
+        file.AddOrUpdateContext(
             name,
             known.Any(one => IsSameUrl(one, address))
                 ? [endpoint, .. known.Where(one => !IsSameUrl(one, address))]
                 : [endpoint],
             token.Text
         );
-        file.Use(name);
+        file.SetCurrentContext(name);
         file.Save();
 
-        var role = me.Role + (me.Labels.Text() is { Length: > 0 } labels ? $" of jobs with {labels}" : "");
+        var role = me.Role + (me.Labels.ToDisplayText() is { Length: > 0 } labels ? $" of jobs with {labels}" : "");
         var message = $"signed in as {me.Name}, {role}, until {me.ExpiresAt:u}; context {name} is in use";
         session.PrintMessage(answer, name, message);
         foreach (
             var variable in new[] { GlobalOptions.EndpointVariable, GlobalOptions.TokenVariable }.Where(v =>
-                terminal.Variable(v) is { Length: > 0 }
+                terminal.GetEnvironmentVariable(v) is { Length: > 0 }
             )
         )
             terminal.PrintNote($"{variable} is set and overrides the context. Unset it, or use --context {name}.");
@@ -114,12 +116,12 @@ internal static class LoginCommands
     private static Token ReadLoginToken(Terminal terminal)
     {
         var text = terminal.CanPrompt
-            ? HiddenLine.Ask(terminal, "Paste the token (input is hidden):")
+            ? SecretPrompt.ReadWithoutEcho(terminal, "Paste the token (input is hidden):")
             : InputFile.ReadText("-", terminal);
         if (!Token.TryParse(text, out _, out var problem))
-            throw Failure.UsageError(problem);
+            throw Failure.CreateUsageError(problem);
         return ParseLoginToken(text)
-            ?? throw Failure.UsageError(
+            ?? throw Failure.CreateUsageError(
                 "Not a login token. To save an API token, run 'dcron context add NAME URL --token-file FILE'."
             );
     }
@@ -128,15 +130,15 @@ internal static class LoginCommands
     {
         var host = address.Host.Trim('[', ']').Replace(':', '-');
         var known = file
-            .All.Where(one =>
+            .Contexts.Where(one =>
                 file.GetEndpoints(one.Name).Any(url => IsSameUrl(url, address)) && CanReplaceToken(file, one.Name)
             )
             .Select(one => one.Name);
         var fresh = Enumerable
-            .Range(1, file.All.Count + 1)
+            .Range(1, file.Contexts.Count + 1)
             .Select(n => n == 1 ? host : $"{host}-{n}")
             .Where(name => file.FindEndpoint(name) is null);
-        return known.OrderBy(name => name != file.CurrentName).Concat(fresh).First();
+        return known.OrderBy(name => name != file.CurrentContextName).Concat(fresh).First();
     }
 
     private static bool IsSameUrl(string url, Uri address) => url.TrimEnd('/') + "/" == address.AbsoluteUri;

@@ -7,30 +7,30 @@ namespace Dcron.Cli.Migration;
 /// <summary>Copies jobs from Dkron to Dcron. The server validates all of them before the first is copied.</summary>
 internal sealed class DkronMigration(Session session, IReadOnlyList<DkronRecord> jobs)
 {
-    private readonly ConcurrentDictionary<string, PlainAnswer> answers = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, PlainAnswer> responsesByJobName = new(StringComparer.Ordinal);
 
     public IReadOnlyList<DkronRecord> Jobs => jobs;
 
     public int CopiedCount { get; private set; }
 
     /// <summary>The server's latest response for a job. Null if the job has not been sent.</summary>
-    public PlainAnswer? FindResponse(DkronRecord job) => answers.GetValueOrDefault(job.Name);
+    public PlainAnswer? FindResponse(DkronRecord job) => responsesByJobName.GetValueOrDefault(job.Name);
 
-    public Task CheckAsync(CancellationToken cancel) => SendAsync(jobs, "v1/jobs?dryrun", cancel);
+    public Task ValidateOnServerAsync(CancellationToken cancel) => SendAsync(jobs, "v1/jobs?dryrun", cancel);
 
     /// <summary>Copies the jobs that passed validation, parents before their children.</summary>
     public async Task CopyAsync(CancellationToken cancel)
     {
-        var left = jobs.Where(IsAcceptable).ToList();
+        var left = jobs.Where(IsAcceptedByServer).ToList();
         while (left.Count > 0)
         {
             var names = left.Select(job => job.Name).ToHashSet(StringComparer.Ordinal);
-            var ready = left.Where(job => !names.Contains(job.Parent)).ToList();
+            var ready = left.Where(job => !names.Contains(job.ParentJobName)).ToList();
             // In a dependency cycle no job is ready. Send them all, and let the server report the missing parents.
             if (ready.Count == 0)
                 ready = left;
             await SendAsync(ready, "v1/jobs", cancel);
-            CopiedCount += ready.Count(IsAcceptable);
+            CopiedCount += ready.Count(IsAcceptedByServer);
             left = left.Except(ready).ToList();
         }
     }
@@ -38,16 +38,16 @@ internal sealed class DkronMigration(Session session, IReadOnlyList<DkronRecord>
     /// <exception cref="Failure">Some jobs were rejected. The failure lists each with its reason.</exception>
     public void ThrowIfRefused(string consequence)
     {
-        var refused = jobs.Where(job => !IsAcceptable(job)).ToList();
+        var refused = jobs.Where(job => !IsAcceptedByServer(job)).ToList();
         if (refused.Count == 0)
             return;
-        throw Failure.Refused(
+        throw Failure.CreateRefused(
             $"{refused.Count} of {jobs.Count} jobs cannot be copied. {consequence}",
             [.. refused.Select(job => $"{job.Name}: {FormatRejection(FindResponse(job))}")]
         );
     }
 
-    public bool IsAcceptable(DkronRecord job) => FindResponse(job) is { IsSuccess: true };
+    public bool IsAcceptedByServer(DkronRecord job) => FindResponse(job) is { IsSuccess: true };
 
     private static string FormatRejection(PlainAnswer? answer) =>
         answer is { Text.Length: > 0 }
@@ -64,7 +64,7 @@ internal sealed class DkronMigration(Session session, IReadOnlyList<DkronRecord>
         await Parallel.ForEachAsync(batch, many, async (job, stop) =>
         {
             var answer = await session.Api.Connection.PostPlainAsync(path, job.Json, stop);
-            answers.AddOrUpdate(job.Name, answer, (_, before) =>
+            responsesByJobName.AddOrUpdate(job.Name, answer, (_, before) =>
                 answer with
                 {
                     Notes = [.. before.Notes.Union(answer.Notes)],

@@ -7,7 +7,7 @@ namespace Dcron.Cli.Migration;
 
 /// <summary>A job read from a running Dkron server.</summary>
 /// <param name="Json">The full job record, as it is forwarded to Dcron.</param>
-internal sealed record DkronRecord(string Name, string Parent, string Schedule, string Json)
+internal sealed record DkronRecord(string Name, string ParentJobName, string Schedule, string Json)
 {
     /// <exception cref="Failure">The address is invalid, or no Dkron server responds there.</exception>
     public static async Task<IReadOnlyList<DkronRecord>> ReadAllAsync(
@@ -19,7 +19,7 @@ internal sealed record DkronRecord(string Name, string Parent, string Schedule, 
     {
         // Omit the part before an @ from the error, because it may contain a password.
         var server = DkronServer.At(address)
-            ?? throw Failure.UsageError(
+            ?? throw Failure.CreateUsageError(
                 $"--from '{address.Split('@')[^1]}' is not a valid Dkron server URL. Example: http://old:8080."
             );
         try
@@ -29,8 +29,8 @@ internal sealed record DkronRecord(string Name, string Parent, string Schedule, 
         catch (HttpRequestException e)
         {
             throw (int?)e.StatusCode is >= 400 and not (502 or 503 or 504)
-                ? Failure.Refused(e.Message, [])
-                : Failure.Unreachable(e.Message);
+                ? Failure.CreateRefused(e.Message, [])
+                : Failure.CreateUnreachable(e.Message);
         }
     }
 

@@ -6,9 +6,9 @@ namespace Dcron.Cli.Migration;
 internal static class MigrateCommands
 {
     public static Command Build(GlobalOptions options) =>
-        Noun.Create("migrate", "Copies jobs from other schedulers.", BuildDkron(options));
+        CommandGroup.Create("migrate", "Copies jobs from other schedulers.", BuildDkronVerb(options));
 
-    private static Verb BuildDkron(GlobalOptions options)
+    private static Verb BuildDkronVerb(GlobalOptions options)
     {
         var from = new Option<string>("--from")
         {
@@ -43,7 +43,7 @@ internal static class MigrateCommands
                     cancel
                 );
                 var migration = new DkronMigration(session, jobs);
-                await migration.CheckAsync(cancel);
+                await migration.ValidateOnServerAsync(cancel);
                 MigrationReport.PrintPlan(session, migration, parsed.GetValue(dryRun));
                 if (!parsed.GetValue(keepGoing))
                     migration.ThrowIfRefused("Nothing was copied. Use --keep-going to copy the other jobs.");

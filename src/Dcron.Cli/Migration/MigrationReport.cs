@@ -15,7 +15,7 @@ internal static class MigrationReport
         if (dryRun)
             session.Print(
                 json => WriteJobs(json, migration),
-                GetAcceptableNames(migration),
+                GetAcceptedJobNames(migration),
                 () => PrintJobs(session.Terminal, migration)
             );
         if (!session.IsHumanReadable)
@@ -25,26 +25,28 @@ internal static class MigrationReport
                 .Jobs.SelectMany(job => (migration.FindResponse(job)?.Notes ?? []).Select(note => (note, job.Name)))
                 .GroupBy(each => each.note, each => each.Name)
         )
-            session.Terminal.PrintNote($"{DkronNote.Display(difference.Key)} ({NameList.Summarize([.. difference])})");
+            session.Terminal.PrintNote(
+                $"{DkronNote.ToDisplayText(difference.Key)} ({NameList.Summarize([.. difference])})"
+            );
     }
 
     public static void PrintResult(Session session, DkronMigration migration)
     {
         session.Print(
             json => WriteJobs(json, migration),
-            GetAcceptableNames(migration),
+            GetAcceptedJobNames(migration),
             () => session.Terminal.Out.WriteLine($"{migration.CopiedCount} of {migration.Jobs.Count} jobs copied")
         );
     }
 
-    private static IEnumerable<string> GetAcceptableNames(DkronMigration migration) =>
-        migration.Jobs.Where(migration.IsAcceptable).Select(job => job.Name);
+    private static IEnumerable<string> GetAcceptedJobNames(DkronMigration migration) =>
+        migration.Jobs.Where(migration.IsAcceptedByServer).Select(job => job.Name);
 
     private static void PrintJobs(Terminal terminal, DkronMigration migration)
     {
         var grid = new Grid("Name", "Schedule", "Parent", "Copied");
         foreach (var job in migration.Jobs)
-            grid.Add(job.Name, job.Schedule, job.Parent, migration.IsAcceptable(job) ? "yes" : "no");
+            grid.Add(job.Name, job.Schedule, job.ParentJobName, migration.IsAcceptedByServer(job) ? "yes" : "no");
         grid.Print(terminal);
     }
 
@@ -57,8 +59,8 @@ internal static class MigrationReport
         {
             json.WriteStartObject();
             json.WriteString("name", job.Name);
-            json.WriteBoolean("acceptable", migration.IsAcceptable(job));
-            if (!migration.IsAcceptable(job))
+            json.WriteBoolean("acceptable", migration.IsAcceptedByServer(job));
+            if (!migration.IsAcceptedByServer(job))
                 json.WriteString("reason", migration.FindResponse(job)?.Text);
             json.WriteStartArray("notes");
             foreach (var note in migration.FindResponse(job)?.Notes ?? [])

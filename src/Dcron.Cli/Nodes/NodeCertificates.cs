@@ -7,7 +7,7 @@ namespace Dcron.Cli.Nodes;
 /// <summary>The commands for node invitations, certificates, revocation and CA rotation.</summary>
 internal static class NodeCertificates
 {
-    public static Verb Invite(GlobalOptions options)
+    public static Verb BuildInviteVerb(GlobalOptions options)
     {
         var roles = new Option<string?>("--roles")
         {
@@ -48,7 +48,7 @@ internal static class NodeCertificates
         };
     }
 
-    public static Verb List(GlobalOptions options) =>
+    public static Verb BuildListVerb(GlobalOptions options) =>
         new(
             "certificates",
             "Lists node certificates, including those of offline and revoked nodes.",
@@ -56,16 +56,18 @@ internal static class NodeCertificates
             options,
             async (_, session, cancel) =>
                 session.Print(await session.Api.GetCertificatesAsync(cancel), GetNodeNames, list =>
-                    Print(session.Terminal, list)
+                    PrintCertificates(session.Terminal, list)
                 )
         );
 
-    public static Verb Revoke(GlobalOptions options)
+    public static Verb BuildRevokeVerb(GlobalOptions options)
     {
         var name = new Argument<string>("NAME")
         {
             Description = "Node name, as shown by 'dcron node certificates'.",
-        }.Suggest(options, async (api, _, cancel) => GetNodeNames((await api.GetCertificatesAsync(cancel)).Value));
+        }.WithSuggestions(options, async (api, _, cancel) =>
+            GetNodeNames((await api.GetCertificatesAsync(cancel)).Value)
+        );
         var consent = new Confirmation();
         return new Verb(
             "revoke",
@@ -92,7 +94,7 @@ internal static class NodeCertificates
         };
     }
 
-    public static Verb Rotate(GlobalOptions options)
+    public static Verb BuildRotateCaVerb(GlobalOptions options)
     {
         var consent = new Confirmation();
         return new Verb(
@@ -120,12 +122,12 @@ internal static class NodeCertificates
         };
     }
 
-    private static void Print(Terminal terminal, CertificatesResponse list)
+    private static void PrintCertificates(Terminal terminal, CertificatesResponse list)
     {
         var grid = new Grid("Name", "Address", "Roles", "State", "Expires", "Issuer");
         foreach (var node in list.Items)
             grid.Add(node.Name, node.Address, string.Join(',', node.Roles), node.State, node.ExpiresAt, node.Issuer);
-        if (grid.Count > 0)
+        if (grid.RowCount > 0)
             grid.Print(terminal);
         else
             terminal.PrintNote(

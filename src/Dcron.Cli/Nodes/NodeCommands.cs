@@ -7,17 +7,17 @@ namespace Dcron.Cli.Nodes;
 internal static class NodeCommands
 {
     public static Command Build(GlobalOptions options) =>
-        Noun.Create(
+        CommandGroup.Create(
             "node",
             "Lists, inspects, drains, invites and revokes nodes.",
             NodeListVerb.Build(options),
             NodeShow.Build(options),
-            NodeDrains.Drain(options),
-            NodeDrains.Undrain(options),
-            NodeCertificates.Invite(options),
-            NodeCertificates.List(options),
-            NodeCertificates.Revoke(options),
-            NodeCertificates.Rotate(options)
+            NodeDrains.BuildDrainVerb(options),
+            NodeDrains.BuildUndrainVerb(options),
+            NodeCertificates.BuildInviteVerb(options),
+            NodeCertificates.BuildListVerb(options),
+            NodeCertificates.BuildRevokeVerb(options),
+            NodeCertificates.BuildRotateCaVerb(options)
         );
 
     public static Grid CreateGrid(IEnumerable<NodeResponse> nodes)
@@ -30,7 +30,7 @@ internal static class NodeCommands
                 node.Address,
                 FormatStatus(node),
                 string.Join(',', node.Roles),
-                node.Tags.Text(),
+                node.Tags.ToDisplayText(),
                 node.Armed,
                 node.Running,
                 node.Queued,

@@ -8,9 +8,9 @@ namespace Dcron.Cli.Nodes;
 /// <summary><c>dcron node drain</c> and <c>dcron node undrain</c>.</summary>
 internal static class NodeDrains
 {
-    public static Verb Drain(GlobalOptions options)
+    public static Verb BuildDrainVerb(GlobalOptions options)
     {
-        var name = NodeName.Argument(options);
+        var name = NodeName.CreateArgument(options);
         var reason = new ReasonOptions();
         var wait = new Option<string?>("--wait")
         {
@@ -28,18 +28,18 @@ internal static class NodeDrains
                 var node = NodeName.Validate(parsed.GetRequiredValue(name));
                 var waitTimeout = parsed.GetValue(wait);
                 if (waitTimeout is not null && !DurationText.TryParse(waitTimeout, out _))
-                    throw Failure.UsageError($"--wait '{waitTimeout}' is not a valid duration. Example: 10m.");
+                    throw Failure.CreateUsageError($"--wait '{waitTimeout}' is not a valid duration. Example: 10m.");
                 var answer = await session.Api.DrainNodeAsync(
                     node,
                     reason.Read(parsed, session.Terminal),
                     waitTimeout,
                     cancel
                 );
-                session.PrintMessage(answer, node, $"drained {node}{DescribeRemaining(answer.Value)}");
+                session.PrintMessage(answer, node, $"drained {node}{DescribeRemainingAttempts(answer.Value)}");
                 if (PinnedJobs.GetDrainWarning(node, [.. answer.Value.TiedJobs ?? []]) is { } warning)
                     session.Terminal.PrintNote(warning);
                 if (waitTimeout is not null && !answer.Value.Empty)
-                    throw Failure.Refused($"{node} is drained, but still has attempts after {waitTimeout}", []);
+                    throw Failure.CreateRefused($"{node} is drained, but still has attempts after {waitTimeout}", []);
             }
         )
         {
@@ -50,9 +50,9 @@ internal static class NodeDrains
         return verb;
     }
 
-    public static Verb Undrain(GlobalOptions options)
+    public static Verb BuildUndrainVerb(GlobalOptions options)
     {
-        var name = NodeName.Argument(options);
+        var name = NodeName.CreateArgument(options);
         return new Verb(
             "undrain",
             "Returns a drained node to service.",
@@ -74,7 +74,7 @@ internal static class NodeDrains
         };
     }
 
-    private static string DescribeRemaining(NodeDrainedResponse answer) =>
+    private static string DescribeRemainingAttempts(NodeDrainedResponse answer) =>
         answer switch
         {
             { Empty: true } => "; no attempts remain",

@@ -7,21 +7,25 @@ namespace Dcron.Cli.Nodes;
 
 internal static class NodeListVerb
 {
-    private const int MaxWarnings = 10;
+    private const int MaxPrintedWarnings = 10;
 
-    private const int LongListThreshold = 100;
+    private const int MaxNodesWithoutFilterHint = 100;
 
     public static Verb Build(GlobalOptions options)
     {
-        var search = StringOption("--search", "TEXT", "Filter by words in the name, address, version or tags.");
+        var search = CreateStringOption("--search", "TEXT", "Filter by words in the name, address, version or tags.");
         var tags = new Option<string[]>("--tag")
         {
             Description = "Filter by tag. Can be repeated.",
             HelpName = "NAME=VALUE",
         };
-        var role = StringOption("--role", "ROLE", "Filter by role: scheduler, executor or api.");
-        var status = StringOption("--status", "STATUS", $"Filter by status: {string.Join(", ", NodeQuery.Statuses)}.");
-        var groupBy = StringOption("--group-by", "TAG", "Show totals for each value of this tag.");
+        var role = CreateStringOption("--role", "ROLE", "Filter by role: scheduler, executor or api.");
+        var status = CreateStringOption(
+            "--status",
+            "STATUS",
+            $"Filter by status: {string.Join(", ", NodeQuery.Statuses)}."
+        );
+        var groupBy = CreateStringOption("--group-by", "TAG", "Show totals for each value of this tag.");
         var watching = new WatchOption();
         return new Verb(
             "list",
@@ -54,7 +58,7 @@ internal static class NodeListVerb
         };
     }
 
-    private static Option<string?> StringOption(string name, string help, string description) =>
+    private static Option<string?> CreateStringOption(string name, string help, string description) =>
         new(name) { Description = description, HelpName = help };
 
     private static async Task<bool> PrintAsync(Session session, NodeFilter filter, string? by, CancellationToken cancel)
@@ -77,13 +81,13 @@ internal static class NodeListVerb
     {
         NodeCommands.CreateGrid(nodes).Print(terminal);
         var warned = nodes.FindAll(node => node.Warning is { Length: > 0 });
-        foreach (var node in warned.Take(MaxWarnings))
+        foreach (var node in warned.Take(MaxPrintedWarnings))
             terminal.PrintNote($"Warning: node {node.Name}: {node.Warning}.");
-        if (warned.Count > MaxWarnings)
+        if (warned.Count > MaxPrintedWarnings)
             terminal.PrintNote(
                 $"{warned.Count} nodes have warnings. Use --status warned --output json to see them all."
             );
-        if (nodes.Count <= LongListThreshold)
+        if (nodes.Count <= MaxNodesWithoutFilterHint)
             return;
         terminal.PrintNote(
             $"{nodes.Count} nodes, {nodes.Count(node => node.Status == "up")} up. Narrow the list with --search, --tag, --status or --group-by."

@@ -6,14 +6,14 @@ namespace Dcron.Cli.Nodes;
 
 internal static class NodeName
 {
-    public static Argument<string> Argument(GlobalOptions options) =>
-        new Argument<string>("NAME") { Description = "Node name, as shown by 'dcron node list'." }.Suggest(
+    public static Argument<string> CreateArgument(GlobalOptions options) =>
+        new Argument<string>("NAME") { Description = "Node name, as shown by 'dcron node list'." }.WithSuggestions(
             options,
-            Suggestions.NodesAsync
+            Suggestions.ListNodeNamesAsync
         );
 
     /// <exception cref="Failure">The name is invalid. Sent unchecked, it could even address a different
     /// URL.</exception>
     public static string Validate(string name) =>
-        name.Trim('.').Length > 0 ? name : throw Failure.UsageError($"'{name}' is not a valid node name.");
+        name.Trim('.').Length > 0 ? name : throw Failure.CreateUsageError($"'{name}' is not a valid node name.");
 }

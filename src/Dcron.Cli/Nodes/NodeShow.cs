@@ -8,7 +8,7 @@ internal static class NodeShow
 {
     public static Verb Build(GlobalOptions options)
     {
-        var name = NodeName.Argument(options);
+        var name = NodeName.CreateArgument(options);
         var watching = new WatchOption();
         return new Verb(
             "show",
@@ -39,13 +39,13 @@ internal static class NodeShow
 
     private static void Print(Terminal terminal, NodeWithAttemptsResponse node)
     {
-        var facts = new Facts();
+        var facts = new KeyValueList();
         facts.Add("name", node.Name);
         facts.Add("address", node.Address);
         facts.Add("status", node.Status);
         facts.Add("version", node.Version);
         facts.Add("roles", string.Join(", ", node.Roles));
-        facts.Add("tags", node.Tags.Text());
+        facts.Add("tags", node.Tags.ToDisplayText());
         if (node.Drained is { } drained)
             facts.Add("drained", PauseOptions.Describe(drained.At, until: null, drained.By, drained.Reason));
         var load = node.Running is { } running
@@ -63,18 +63,18 @@ internal static class NodeShow
         var grid = new Grid("Execution", "Attempt", "State", "Starts", "Started");
         foreach (var attempt in node.Attempts ?? [])
             grid.Add(attempt.ExecutionId, attempt.Attempt, attempt.State, attempt.StartAt, attempt.StartedAt);
-        if (grid.Count == 0)
+        if (grid.RowCount == 0)
             return;
         terminal.Out.WriteLine();
         grid.Print(terminal);
-        if (node.Running + node.Queued + node.Armed is { } total && total > grid.Count)
-            terminal.PrintNote($"Showing the first {grid.Count} of {total} attempts.");
+        if (node.Running + node.Queued + node.Armed is { } total && total > grid.RowCount)
+            terminal.PrintNote($"Showing the first {grid.RowCount} of {total} attempts.");
     }
 
     private static string DescribeSlots(NodeResponse node, int running) =>
         node switch
         {
-            { MaxRequests: { } most, RunningRequests: > 0 and int requests } => NodeView.SlotUsage(
+            { MaxRequests: { } most, RunningRequests: > 0 and int requests } => NodeView.FormatSlotUsage(
                 running,
                 node.MaxRunning,
                 requests,

@@ -9,10 +9,10 @@ internal static class AnsiStyle
     private const string Success = "32";
     private const string Error = "31";
     private const string Warning = "33";
-    private const string Active = "34";
+    private const string InProgress = "34";
 
-    public static string Paint(Terminal terminal, string style, string text) =>
-        style.Length > 0 && text.Length > 0 && terminal.HasColours ? $"\u001b[{style}m{text}\u001b[0m" : text;
+    public static string ApplyStyle(Terminal terminal, string style, string text) =>
+        style.Length > 0 && text.Length > 0 && terminal.UsesColours ? $"\u001b[{style}m{text}\u001b[0m" : text;
 
     public static string ForStatus(string word) =>
         word switch
@@ -21,7 +21,7 @@ internal static class AnsiStyle
             "Failed" or "TimedOut" or "Lost" or "down" or "unreachable" or "fail" or "quarantined" => Error,
             "Skipped" or "Cancelled" or "paused" or "leaving" or "joining" or "exiting" or "drained" or "warning" =>
                 Warning,
-            "running" or "armed" => Active,
+            "running" or "armed" => InProgress,
             _ => None,
         };
 }

@@ -22,10 +22,10 @@ internal sealed class Confirmation
         {
             if (named)
                 return;
-            throw Failure.UsageError($"{question} Cannot prompt without a terminal. Use --yes to confirm.");
+            throw Failure.CreateUsageError($"{question} Cannot prompt without a terminal. Use --yes to confirm.");
         }
 
         if (terminal.Prompt($"{question} [y/N]")?.Trim().ToLowerInvariant() is not ("y" or "yes"))
-            throw Failure.Refused("cancelled; no changes were made", []);
+            throw Failure.CreateRefused("cancelled; no changes were made", []);
     }
 }

@@ -6,13 +6,13 @@ namespace Dcron.Cli.Output;
 /// </summary>
 internal sealed class Grid(params string[] headings)
 {
-    private const string Gap = "  ";
+    private const string ColumnSeparator = "  ";
 
     // A narrower column would be harder to read than the terminal's own line wrapping.
     private const int MinWrapWidth = 20;
 
     // Clearer headings for terminals. Redirected output keeps the released ones for scripts.
-    private static readonly Dictionary<string, string> TerminalHeadings = new(StringComparer.Ordinal)
+    private static readonly Dictionary<string, string> TerminalHeadingOverrides = new(StringComparer.Ordinal)
     {
         ["Door"] = "Interface",
         ["Thing"] = "Resource",
@@ -28,12 +28,12 @@ internal sealed class Grid(params string[] headings)
 
     private readonly List<string[]> rows = [];
 
-    public int Count => rows.Count;
+    public int RowCount => rows.Count;
 
     /// <summary>
     /// The last column holds stored reasons. A terminal shows them reworded, and scripts get the stored text.
     /// </summary>
-    public bool EndsWithReason { get; init; }
+    public bool IsLastColumnReason { get; init; }
 
     public void Add(params object?[] cells) =>
         rows.Add([.. cells.Select(cell => ValueText.Format(cell).ReplaceControlCharacters())]);
@@ -41,42 +41,42 @@ internal sealed class Grid(params string[] headings)
     public void Print(Terminal terminal)
     {
         var shown = terminal.OutIsTerminal
-            ? Array.ConvertAll(headings, heading => TerminalHeadings.GetValueOrDefault(heading, heading))
+            ? Array.ConvertAll(headings, heading => TerminalHeadingOverrides.GetValueOrDefault(heading, heading))
             : headings;
         var cells =
-            terminal.OutIsTerminal && EndsWithReason
-                ? rows.ConvertAll<string[]>(row => [.. row[..^1], StoredReason.Display(row[^1])])
+            terminal.OutIsTerminal && IsLastColumnReason
+                ? rows.ConvertAll<string[]>(row => [.. row[..^1], StoredReason.ToDisplayText(row[^1])])
                 : rows;
         var widths = Array.ConvertAll(shown, heading => heading.Length);
         foreach (var row in cells)
             for (var column = 0; column < widths.Length; column++)
                 widths[column] = Math.Max(widths[column], TextWidth.Measure(row[column]));
         if (terminal.OutIsTerminal)
-            PrintTable(terminal, shown, cells, widths);
+            PrintForTerminal(terminal, shown, cells, widths);
         else
-            PrintColumns(terminal.Out, widths);
+            PrintForRedirectedOutput(terminal.Out, widths);
     }
 
-    private static void PrintTable(Terminal terminal, string[] shown, List<string[]> body, int[] widths)
+    private static void PrintForTerminal(Terminal terminal, string[] shown, List<string[]> body, int[] widths)
     {
-        var before = widths[..^1].Sum(width => width + Gap.Length);
-        var room = terminal.Size().Width - before;
+        var before = widths[..^1].Sum(width => width + ColumnSeparator.Length);
+        var room = terminal.GetWindowSize().Width - before;
         var fold = room >= MinWrapWidth && room < widths[^1] ? room : int.MaxValue;
         var painted = shown.Select(
             (heading, column) =>
-                AnsiStyle.Paint(terminal, AnsiStyle.Heading, heading) + GetPadding(heading, column, widths)
+                AnsiStyle.ApplyStyle(terminal, AnsiStyle.Heading, heading) + GetPadding(heading, column, widths)
         );
-        terminal.Out.WriteLine(string.Join(Gap, painted).TrimEnd());
+        terminal.Out.WriteLine(string.Join(ColumnSeparator, painted).TrimEnd());
         foreach (var row in body)
         {
             var last = Wrap(row[^1], fold);
             var cells = row[..^1].Append(last[0]);
             terminal.Out.WriteLine(
                 string.Join(
-                        Gap,
+                        ColumnSeparator,
                         cells.Select(
                             (cell, column) =>
-                                AnsiStyle.Paint(terminal, AnsiStyle.ForStatus(cell), cell)
+                                AnsiStyle.ApplyStyle(terminal, AnsiStyle.ForStatus(cell), cell)
                                 + GetPadding(cell, column, widths)
                         )
                     )
@@ -87,7 +87,7 @@ internal sealed class Grid(params string[] headings)
         }
     }
 
-    private void PrintColumns(TextWriter output, int[] widths)
+    private void PrintForRedirectedOutput(TextWriter output, int[] widths)
     {
         PrintLine(output, widths, [.. headings.Select(heading => heading.ToUpperInvariant())]);
         foreach (var row in rows)
@@ -96,7 +96,8 @@ internal sealed class Grid(params string[] headings)
 
     private static void PrintLine(TextWriter output, int[] widths, string[] cells) =>
         output.WriteLine(
-            string.Join(Gap, cells.Select((cell, column) => cell + GetPadding(cell, column, widths))).TrimEnd()
+            string.Join(ColumnSeparator, cells.Select((cell, column) => cell + GetPadding(cell, column, widths)))
+                .TrimEnd()
         );
 
     private static string GetPadding(string cell, int column, int[] widths) =>

@@ -6,12 +6,12 @@ namespace Dcron.Cli.Output;
 /// <summary>Reads a file argument, where <c>-</c> means standard input.</summary>
 internal static class InputFile
 {
-    public const string StandardInput = "-";
+    public const string StandardInputPath = "-";
 
     /// <summary>The maximum size of a file that is read into memory.</summary>
     public const int MaxBytes = 64 * 1024 * 1024;
 
-    public static string DisplayName(string file) => file == StandardInput ? "standard input" : file;
+    public static string GetDisplayName(string file) => file == StandardInputPath ? "standard input" : file;
 
     /// <param name="name">The name to use in errors. Defaults to the path.</param>
     /// <exception cref="Failure">The file cannot be opened.</exception>
@@ -19,17 +19,20 @@ internal static class InputFile
     {
         try
         {
-            return file == StandardInput ? terminal.OpenInput() : File.OpenRead(file);
+            return file == StandardInputPath ? terminal.OpenInput() : File.OpenRead(file);
         }
         catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
         {
-            throw Failure.UsageError($"{name ?? DisplayName(file)} does not exist.");
+            throw Failure.CreateUsageError($"{name ?? GetDisplayName(file)} does not exist.");
         }
         catch (Exception e)
             when (e is IOException or UnauthorizedAccessException or ArgumentException or NotSupportedException)
         {
             var reason = name is null ? e.Message : "check its path and its permissions";
-            throw ReadFailure(name ?? DisplayName(file), Directory.Exists(file) ? "it is a directory" : reason);
+            throw CreateReadFailure(
+                name ?? GetDisplayName(file),
+                Directory.Exists(file) ? "it is a directory" : reason
+            );
         }
     }
 
@@ -38,7 +41,7 @@ internal static class InputFile
     public static string ReadText(string file, Terminal terminal, string? name = null)
     {
         using var stream = Open(file, terminal, name);
-        return ReadText(stream, name ?? DisplayName(file));
+        return ReadText(stream, name ?? GetDisplayName(file));
     }
 
     /// <param name="name">The name to use in errors.</param>
@@ -53,13 +56,13 @@ internal static class InputFile
     public static string ReadCredential(string file, string name, Terminal terminal) =>
         ReadText(file, terminal, name).TrimEnd('\r', '\n') is var text && !string.IsNullOrWhiteSpace(text)
             ? text
-            : throw Failure.UsageError($"{name} is empty.");
+            : throw Failure.CreateUsageError($"{name} is empty.");
 
     /// <exception cref="Failure">The file cannot be read or is too large.</exception>
     public static byte[] ReadBytes(string file, Terminal terminal)
     {
         using var stream = Open(file, terminal);
-        return ReadBytes(stream, DisplayName(file));
+        return ReadBytes(stream, GetDisplayName(file));
     }
 
     /// <exception cref="Failure"><see cref="FileText"/> cannot decode the content.</exception>
@@ -71,7 +74,7 @@ internal static class InputFile
         }
         catch (UnreadableTextException e)
         {
-            throw Failure.UsageError($"{name} {e.Message}.");
+            throw Failure.CreateUsageError($"{name} {e.Message}.");
         }
     }
 
@@ -85,17 +88,17 @@ internal static class InputFile
             {
                 bytes.Write(buffer, 0, read);
                 if (bytes.Length > MaxBytes)
-                    throw Failure.UsageError($"{name} is larger than {MaxBytes / 1024 / 1024} MiB; split it.");
+                    throw Failure.CreateUsageError($"{name} is larger than {MaxBytes / 1024 / 1024} MiB; split it.");
             }
 
             return bytes.ToArray();
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw ReadFailure(name, e.Message);
+            throw CreateReadFailure(name, e.Message);
         }
     }
 
-    private static Failure ReadFailure(string name, string reason) =>
-        Failure.UsageError($"{name} cannot be read: {reason.ReplaceLineEndings(" ").TrimEnd('.')}.");
+    private static Failure CreateReadFailure(string name, string reason) =>
+        Failure.CreateUsageError($"{name} cannot be read: {reason.ReplaceLineEndings(" ").TrimEnd('.')}.");
 }

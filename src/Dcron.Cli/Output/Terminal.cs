@@ -12,7 +12,7 @@ internal sealed record Terminal(
     TextWriter Error,
     bool OutIsTerminal,
     bool ErrorIsTerminal,
-    Func<string, string?> Variable,
+    Func<string, string?> GetEnvironmentVariable,
     TimeProvider Clock
 ) : IDisposable
 {
@@ -20,19 +20,19 @@ internal sealed record Terminal(
     public bool CanPrompt { get; init; }
 
     /// <summary>True if the terminal supports colours and the user has not disabled them.</summary>
-    public bool HasColours { get; init; }
+    public bool UsesColours { get; init; }
 
     /// <summary>True if the process ends when the command does. False in tests.</summary>
-    public bool IsRealProcess { get; private init; }
+    public bool ExitsAfterCommand { get; private init; }
 
     /// <summary>The OS user name, or null if the environment does not provide it.</summary>
-    public string? UserName => Variable("USER") ?? Variable("USERNAME");
+    public string? UserName => GetEnvironmentVariable("USER") ?? GetEnvironmentVariable("USERNAME");
 
     /// <summary>The machine's host name, with its domain if it has one. No DNS query is made.</summary>
-    public Func<string> HostName { get; init; } = () => Dns.GetHostName();
+    public Func<string> GetHostName { get; init; } = () => Dns.GetHostName();
 
     /// <summary>In columns and lines. Queried each time, because the window can be resized.</summary>
-    public Func<(int Width, int Height)> Size { get; init; } = () => (100, 30);
+    public Func<(int Width, int Height)> GetWindowSize { get; init; } = () => (100, 30);
 
     public static Terminal ForCurrentProcess()
     {
@@ -54,10 +54,10 @@ internal sealed record Terminal(
             TimeProvider.System
         )
         {
-            IsRealProcess = true,
+            ExitsAfterCommand = true,
             CanPrompt = !Console.IsInputRedirected && !Console.IsErrorRedirected,
-            HasColours = !Console.IsOutputRedirected && SupportsColours(),
-            Size = () => (Console.WindowWidth, Console.WindowHeight),
+            UsesColours = !Console.IsOutputRedirected && SupportsColours(),
+            GetWindowSize = () => (Console.WindowWidth, Console.WindowHeight),
         };
     }
 
@@ -86,7 +86,7 @@ internal sealed record Terminal(
     }
 
     /// <summary>True if a write failed because the reader closed the pipe, as <c>head</c> does.</summary>
-    public static bool IsBrokenPipe(Exception e) => e is IOException { HResult: BrokenPipe };
+    public static bool IsBrokenPipe(Exception e) => e is IOException { HResult: BrokenPipeErrorCode };
 
     // The console stream ignores a broken pipe, so a tail command would never end: write to pipes directly. Files still
     // need the console stream, which alone maintains the file offset shared with other programs.
@@ -101,7 +101,7 @@ internal sealed record Terminal(
         return Console.OpenStandardOutput();
     }
 
-    private const int BrokenPipe = 32;
+    private const int BrokenPipeErrorCode = 32;
 
     public void Dispose() => Flush();
 

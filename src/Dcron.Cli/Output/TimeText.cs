@@ -23,18 +23,18 @@ internal static class TimeText
 
     /// <returns>Null if the option was not given.</returns>
     /// <exception cref="Failure">The value is not a valid time.</exception>
-    public static string? ReadOption(ParseResult parsed, Option<string?> option, Terminal terminal) =>
-        Read(parsed.GetResult(option)?.IdentifierToken?.Value ?? option.Name, parsed.GetValue(option), terminal);
+    public static string? ReadOptionAsRfc3339(ParseResult parsed, Option<string?> option, Terminal terminal) =>
+        ToRfc3339(parsed.GetResult(option)?.IdentifierToken?.Value ?? option.Name, parsed.GetValue(option), terminal);
 
-    /// <inheritdoc cref="ReadOption"/>
-    public static DateTimeOffset? ReadInstant(ParseResult parsed, Option<string?> option, Terminal terminal) =>
-        ReadOption(parsed, option, terminal) is { } text && Instants.TryParse(text, out var at) ? at : null;
+    /// <inheritdoc cref="ReadOptionAsRfc3339"/>
+    public static DateTimeOffset? ReadOptionAsInstant(ParseResult parsed, Option<string?> option, Terminal terminal) =>
+        ReadOptionAsRfc3339(parsed, option, terminal) is { } text && Instants.TryParse(text, out var at) ? at : null;
 
     /// <param name="option">The option's name for messages, such as <c>--from</c>.</param>
     /// <param name="ahead">If true, a duration means a future time rather than a past one.</param>
     /// <returns>Null if the text is null.</returns>
     /// <exception cref="Failure">The text is not a valid time.</exception>
-    public static string? Read(string option, string? text, Terminal terminal, bool ahead = false)
+    public static string? ToRfc3339(string option, string? text, Terminal terminal, bool ahead = false)
     {
         if (text is null)
             return null;
@@ -43,8 +43,8 @@ internal static class TimeText
         if (DurationText.TryParse(text, out var span))
         {
             if (span > MaxDuration)
-                throw Failure.UsageError($"{option} '{text}' is longer than ten years.");
-            return Instants.ExactText(terminal.Clock.GetUtcNow() + (ahead ? span : -span));
+                throw Failure.CreateUsageError($"{option} '{text}' is longer than ten years.");
+            return Instants.FormatWithFullPrecision(terminal.Clock.GetUtcNow() + (ahead ? span : -span));
         }
 
         if (
@@ -58,14 +58,16 @@ internal static class TimeText
         )
         {
             var meaning = ahead ? "from now" : "ago";
-            throw Failure.UsageError(
+            throw Failure.CreateUsageError(
                 $"{option} '{text}' is not a valid time. Examples: 2026-12-15, '2026-12-15 08:00', 2026-12-15T08:00:00+01:00, or 2h for two hours {meaning}."
             );
         }
 
         var zone = terminal.Clock.LocalTimeZone;
         at = new DateTimeOffset(local, zone.GetUtcOffset(local));
-        terminal.PrintNote($"{option} {text} is {Instants.Text(at)}, interpreted in the local time zone ({zone.Id}).");
-        return Instants.ExactText(at);
+        terminal.PrintNote(
+            $"{option} {text} is {Instants.Format(at)}, interpreted in the local time zone ({zone.Id})."
+        );
+        return Instants.FormatWithFullPrecision(at);
     }
 }

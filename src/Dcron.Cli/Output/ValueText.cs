@@ -4,17 +4,18 @@ namespace Dcron.Cli.Output;
 internal static class ValueText
 {
     /// <summary>Uses the API's format, which includes milliseconds only if they are non-zero.</summary>
-    public static string Text(this DateTimeOffset at) =>
-        at.Millisecond == 0 ? Instants.Text(at) : Instants.TextInMilliseconds(at);
+    public static string ToDisplayText(this DateTimeOffset at) =>
+        at.Millisecond == 0 ? Instants.Format(at) : Instants.FormatWithMilliseconds(at);
 
-    public static string Text(this DateOnly day) => day.ToString("O");
+    public static string ToDisplayText(this DateOnly day) => day.ToString("O");
 
     /// <summary>Formats pairs as <c>a=1 b=2</c>.</summary>
-    public static string Text(this IReadOnlyDictionary<string, string> pairs) =>
+    public static string ToDisplayText(this IReadOnlyDictionary<string, string> pairs) =>
         string.Join(' ', pairs.Select(pair => $"{pair.Key}={pair.Value}"));
 
     /// <summary>Formats a string, number or time. Null becomes an empty string.</summary>
-    public static string Format(object? value) => value is DateTimeOffset at ? at.Text() : value?.ToString() ?? "";
+    public static string Format(object? value) =>
+        value is DateTimeOffset at ? at.ToDisplayText() : value?.ToString() ?? "";
 
     /// <summary>Formats the <c>change</c> field of a PUT response.</summary>
     public static string FormatChange(string? change) => change is "none" ? "unchanged" : change ?? "";

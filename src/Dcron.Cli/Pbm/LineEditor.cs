@@ -5,12 +5,12 @@ namespace Dcron.Cli.Pbm;
 /// <summary>
 /// A line editor with shell key bindings: arrows, history, tab completion and Ctrl+A, E, K, U, W, L, C and D.
 /// </summary>
-/// <param name="complete">Returns completions for the text before the cursor.</param>
+/// <param name="getCompletions">Returns completions for the text before the cursor.</param>
 internal sealed class LineEditor(
     Terminal terminal,
-    IKeyboard keys,
+    IKeyboard keyboard,
     string prompt,
-    Func<string, IReadOnlyList<string>> complete
+    Func<string, IReadOnlyList<string>> getCompletions
 )
 {
     private readonly List<string> history = [];
@@ -19,15 +19,15 @@ internal sealed class LineEditor(
     private int historyIndex;
 
     /// <summary>Returns null if the user exits with Ctrl+D.</summary>
-    public string? Read()
+    public string? ReadLine()
     {
         text = "";
         cursor = 0;
         historyIndex = history.Count;
         while (true)
         {
-            Draw();
-            var key = keys.Read();
+            RedrawLine();
+            var key = keyboard.Read();
             var control = key.Modifiers.HasFlag(ConsoleModifiers.Control);
             if (key.Key == ConsoleKey.Enter)
                 return AcceptLine();
@@ -40,7 +40,7 @@ internal sealed class LineEditor(
             if (control)
                 HandleControlKey(key.Key);
             else if (key.Key == ConsoleKey.Tab)
-                Complete();
+                CompleteCurrentWord();
             else if (!TryHandleEditingKey(key.Key) && !char.IsControl(key.KeyChar))
                 Insert(key.KeyChar.ToString());
         }
@@ -50,7 +50,7 @@ internal sealed class LineEditor(
     {
         cursor = text.Length;
         var line = text.Trim();
-        Draw();
+        RedrawLine();
         terminal.Out.WriteLine();
         if (line.Length > 0 && (history.Count == 0 || history[^1] != line))
             history.Add(line);
@@ -80,10 +80,10 @@ internal sealed class LineEditor(
                 RecallHistory(historyIndex + 1);
                 return true;
             case ConsoleKey.Backspace:
-                Cut(Math.Max(0, cursor - 1), cursor);
+                DeleteRange(Math.Max(0, cursor - 1), cursor);
                 return true;
             case ConsoleKey.Delete:
-                Cut(cursor, Math.Min(text.Length, cursor + 1));
+                DeleteRange(cursor, Math.Min(text.Length, cursor + 1));
                 return true;
             default:
                 return false;
@@ -101,13 +101,13 @@ internal sealed class LineEditor(
                 cursor = text.Length;
                 break;
             case ConsoleKey.K:
-                Cut(cursor, text.Length);
+                DeleteRange(cursor, text.Length);
                 break;
             case ConsoleKey.U:
-                Cut(0, cursor);
+                DeleteRange(0, cursor);
                 break;
             case ConsoleKey.W:
-                Cut(text[..cursor].TrimEnd().LastIndexOf(' ') + 1, cursor);
+                DeleteRange(text[..cursor].TrimEnd().LastIndexOf(' ') + 1, cursor);
                 break;
             case ConsoleKey.L:
                 terminal.Out.Write("\u001b[H\u001b[2J");
@@ -136,16 +136,16 @@ internal sealed class LineEditor(
         cursor = cursor + more.Length;
     }
 
-    private void Cut(int from, int to)
+    private void DeleteRange(int from, int to)
     {
         text = text.Remove(from, to - from);
         cursor = from;
     }
 
-    private void Complete()
+    private void CompleteCurrentWord()
     {
         var word = text[..cursor].Split(' ')[^1];
-        var found = complete(text[..cursor])
+        var found = getCompletions(text[..cursor])
             .Where(each => each.StartsWith(word, StringComparison.Ordinal))
             .Distinct()
             .Order(StringComparer.Ordinal)
@@ -176,9 +176,9 @@ internal sealed class LineEditor(
     }
 
     // A long line scrolls horizontally around the cursor, because a wrapped line could not be redrawn.
-    private void Draw()
+    private void RedrawLine()
     {
-        var room = Math.Max(10, terminal.Size().Width - prompt.Length - 1);
+        var room = Math.Max(10, terminal.GetWindowSize().Width - prompt.Length - 1);
         var from = Math.Max(0, cursor - room);
         var shown = text[from..Math.Min(text.Length, from + room)];
         terminal.Out.Write($"\r{prompt}{shown}\u001b[K\r\u001b[{prompt.Length + cursor - from}C");

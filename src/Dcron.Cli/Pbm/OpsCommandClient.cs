@@ -5,7 +5,7 @@ namespace Dcron.Cli.Pbm;
 /// <summary>Runs and tab-completes a node's operator commands. A palette is a group of commands.</summary>
 internal sealed class OpsCommandClient(DcronApiClient api)
 {
-    private IReadOnlyList<OpsPaletteResponse>? palettes;
+    private IReadOnlyList<OpsPaletteResponse>? cachedCommandGroups;
 
     /// <summary>Runs a command and streams its output.</summary>
     /// <exception cref="Failure">The server rejected the command or is unreachable.</exception>
@@ -18,34 +18,37 @@ internal sealed class OpsCommandClient(DcronApiClient api)
         }
     }
 
-    public async Task<IReadOnlyList<string>> SuggestAsync(string text, CancellationToken cancel)
+    public async Task<IReadOnlyList<string>> GetCompletionsAsync(string text, CancellationToken cancel)
     {
-        palettes ??= (await api.GetOpsPalettesAsync(cancel)).Value.Items;
+        cachedCommandGroups ??= (await api.GetOpsPalettesAsync(cancel)).Value.Items;
         var words = text.Split(' ', StringSplitOptions.RemoveEmptyEntries);
         var done = text.EndsWith(' ') || words.Length == 0 ? words : words[..^1];
         if (done.Length == 0)
-            return [.. palettes.Select(each => each.Name), "help", "exit"];
+            return [.. cachedCommandGroups.Select(each => each.Name), "help", "exit"];
         if (done is ["help"])
-            return [.. palettes.Select(each => each.Name)];
-        if (palettes.FirstOrDefault(palette => palette.Name == done[0]) is not { } palette)
+            return [.. cachedCommandGroups.Select(each => each.Name)];
+        if (cachedCommandGroups.FirstOrDefault(palette => palette.Name == done[0]) is not { } palette)
             return [];
         if (done.Length == 1)
             return [.. palette.Commands.Select(command => command.Name)];
 
         var arguments = palette.Commands.FirstOrDefault(command => command.Name == done[1])?.Arguments ?? [];
         if (arguments.FirstOrDefault(argument => argument.Switch == done[^1]) is { } named)
-            return await SuggestValuesAsync(named, cancel);
+            return await GetValueCompletionsAsync(named, cancel);
         var switches = arguments.Select(argument => argument.Switch).Where(each => !done.Contains(each));
         return done.Length == 2 && arguments.Count > 0
-            ? [.. switches, .. await SuggestValuesAsync(arguments[0], cancel)]
+            ? [.. switches, .. await GetValueCompletionsAsync(arguments[0], cancel)]
             : [.. switches];
     }
 
-    private async Task<IReadOnlyList<string>> SuggestValuesAsync(OpsArgumentItem argument, CancellationToken cancel) =>
+    private async Task<IReadOnlyList<string>> GetValueCompletionsAsync(
+        OpsArgumentItem argument,
+        CancellationToken cancel
+    ) =>
         argument.Name switch
         {
-            "job" => [.. await Suggestions.JobsAsync(api, "", cancel)],
-            "node" => [.. await Suggestions.NodesAsync(api, "", cancel)],
+            "job" => [.. await Suggestions.ListJobNamesAsync(api, "", cancel)],
+            "node" => [.. await Suggestions.ListNodeNamesAsync(api, "", cancel)],
             _ => [],
         };
 }

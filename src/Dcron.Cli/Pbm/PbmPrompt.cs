@@ -4,19 +4,19 @@ using Dcron.Cli.Primitives;
 namespace Dcron.Cli.Pbm;
 
 /// <summary>The interactive shell. A failed command does not end it.</summary>
-internal sealed class PbmPrompt(Terminal terminal, DcronApiClient api, IKeyboard keys)
+internal sealed class PbmPrompt(Terminal terminal, DcronApiClient api, IKeyboard keyboard)
 {
     private static readonly TimeSpan KeyPollInterval = TimeSpan.FromMilliseconds(50);
 
-    private readonly OpsCommandClient ops = new(api);
+    private readonly OpsCommandClient commandClient = new(api);
 
     public async Task RunAsync(CancellationToken cancel)
     {
         terminal.Out.WriteLine(
             $"{api.Connection.Endpoint}: type 'help' for commands or 'exit' to quit. Tab completes, Ctrl+C cancels a command."
         );
-        var editor = new LineEditor(terminal, keys, "pbm> ", Suggest);
-        while (editor.Read() is { } line && line is not ("exit" or "quit"))
+        var editor = new LineEditor(terminal, keyboard, "pbm> ", GetCompletions);
+        while (editor.ReadLine() is { } line && line is not ("exit" or "quit"))
         {
             if (line.Length == 0)
                 continue;
@@ -37,10 +37,10 @@ internal sealed class PbmPrompt(Terminal terminal, DcronApiClient api, IKeyboard
     private async Task RunAsync(string line, CancellationToken cancel)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        var running = ops.RunAsync(line, terminal.Out, stop.Token);
+        var running = commandClient.RunAsync(line, terminal.Out, stop.Token);
         while (await Task.WhenAny(running, Task.Delay(KeyPollInterval, terminal.Clock, cancel)) != running)
         {
-            if (keys.HasKey && keys.Read() is { Key: ConsoleKey.C, Modifiers: ConsoleModifiers.Control })
+            if (keyboard.HasKey && keyboard.Read() is { Key: ConsoleKey.C, Modifiers: ConsoleModifiers.Control })
                 await stop.CancelAsync();
         }
 
@@ -55,11 +55,11 @@ internal sealed class PbmPrompt(Terminal terminal, DcronApiClient api, IKeyboard
     }
 
     // The line editor is synchronous. Blocking is harmless, because nothing else runs while a key is handled.
-    private IReadOnlyList<string> Suggest(string text)
+    private IReadOnlyList<string> GetCompletions(string text)
     {
         try
         {
-            return ops.SuggestAsync(text, CancellationToken.None).GetAwaiter().GetResult();
+            return commandClient.GetCompletionsAsync(text, CancellationToken.None).GetAwaiter().GetResult();
         }
         catch (Failure)
         {

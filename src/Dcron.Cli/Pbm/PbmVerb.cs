@@ -29,7 +29,10 @@ internal static class PbmVerb
                 var host = given.Count > 0 && given[0].Contains(':') ? given[0] : null;
                 using var named = host is null
                     ? null
-                    : options.Open(parsed, [host.Contains("://", StringComparison.Ordinal) ? host : "http://" + host]);
+                    : options.OpenSession(
+                        parsed,
+                        [host.Contains("://", StringComparison.Ordinal) ? host : "http://" + host]
+                    );
                 var at = named ?? session;
                 var command = host is null ? given : given[1..];
                 if (command.Count > 0)
@@ -39,9 +42,9 @@ internal static class PbmVerb
                         cancel
                     );
                 else if (at.Terminal is { CanPrompt: true, OutIsTerminal: true })
-                    await PromptAsync(at, cancel);
+                    await RunInteractiveShellAsync(at, cancel);
                 else
-                    await RunLinesAsync(at, cancel);
+                    await RunScriptFromStdinAsync(at, cancel);
             }
         )
         {
@@ -79,14 +82,14 @@ internal static class PbmVerb
         return $"\"{escaped}\"";
     }
 
-    private static async Task PromptAsync(Session session, CancellationToken cancel)
+    private static async Task RunInteractiveShellAsync(Session session, CancellationToken cancel)
     {
         using var keys = new ConsoleKeyboard();
         await new PbmPrompt(session.Terminal, session.Api, keys).RunAsync(cancel);
     }
 
     // Runs standard input as a script, and stops at the first failed line.
-    private static async Task RunLinesAsync(Session session, CancellationToken cancel)
+    private static async Task RunScriptFromStdinAsync(Session session, CancellationToken cancel)
     {
         var ops = new OpsCommandClient(session.Api);
         foreach (

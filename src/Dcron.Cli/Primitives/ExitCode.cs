@@ -27,37 +27,41 @@ internal sealed class Failure(int exitCode, string message, IReadOnlyList<string
     public IReadOnlyList<string> Details { get; } = details;
 
     /// <summary>Null if the failure did not come from a server response.</summary>
-    public int? Status { get; init; }
+    public int? HttpStatus { get; init; }
 
     /// <summary>The line number of a syntax error in a file.</summary>
-    public int? Line { get; init; }
+    public int? LineNumber { get; init; }
 
-    public static Failure Refused(string message, IReadOnlyList<string> details) =>
+    public static Failure CreateRefused(string message, IReadOnlyList<string> details) =>
         new(Dcron.Cli.Primitives.ExitCode.Refused, message, details);
 
-    public static Failure UsageError(string message, params IReadOnlyList<string> details) =>
+    public static Failure CreateUsageError(string message, params IReadOnlyList<string> details) =>
         new(Dcron.Cli.Primitives.ExitCode.UsageError, message, details);
 
-    public static Failure Unreachable(string message) => new(Dcron.Cli.Primitives.ExitCode.Unreachable, message, []);
+    public static Failure CreateUnreachable(string message) =>
+        new(Dcron.Cli.Primitives.ExitCode.Unreachable, message, []);
 
     /// <summary>Converts an API client error, adding advice for CLI users.</summary>
     public static Failure FromApiException(DcronApiException e) =>
         e.Error switch
         {
-            ApiError.ConnectionFailed => Unreachable(
+            ApiError.ConnectionFailed => CreateUnreachable(
                 e.Message.Replace("https:// and a token", "https:// and DCRON_TOKEN", StringComparison.Ordinal)
                     + " Is dcrond running there? Use --endpoint or DCRON_ENDPOINT to set another address."
             ),
-            ApiError.Timeout => Unreachable(e.Message + " Use --timeout to wait longer."),
-            ApiError.Unavailable => new(Primitives.ExitCode.Unreachable, e.Message, e.Details) { Status = e.Status },
+            ApiError.Timeout => CreateUnreachable(e.Message + " Use --timeout to wait longer."),
+            ApiError.Unavailable => new(Primitives.ExitCode.Unreachable, e.Message, e.Details)
+            {
+                HttpStatus = e.Status,
+            },
             ApiError.NoCredentials => new(
                 Primitives.ExitCode.Refused,
                 e.Message,
                 [.. e.Details, "Set DCRON_TOKEN, or use a context that has a token."]
             )
             {
-                Status = e.Status,
+                HttpStatus = e.Status,
             },
-            _ => new(Primitives.ExitCode.Refused, e.Message, e.Details) { Status = e.Status },
+            _ => new(Primitives.ExitCode.Refused, e.Message, e.Details) { HttpStatus = e.Status },
         };
 }

@@ -17,5 +17,5 @@ internal static class JsonMembers
     public static string ToJsonName(string property) => JsonNamingPolicy.CamelCase.ConvertName(property);
 
     /// <inheritdoc cref="JsonText.DecodeString"/>
-    public static string? AsText(this JsonElement element) => JsonText.DecodeString(element);
+    public static string? GetStringOrNull(this JsonElement element) => JsonText.DecodeString(element);
 }

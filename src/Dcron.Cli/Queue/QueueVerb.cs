@@ -24,12 +24,12 @@ internal static class QueueVerb
             {
                 var wanted = parsed.GetValue(limit);
                 if (wanted is < 1 or > 1000)
-                    throw Failure.UsageError($"--limit must be from 1 to 1000, not {wanted}.");
+                    throw Failure.CreateUsageError($"--limit must be from 1 to 1000, not {wanted}.");
                 var answer = await session.Api.GetQueueAsync(wanted, cancel);
                 session.Print(
                     answer,
                     queue => queue.Items.Select(one => one.ExecutionId),
-                    queue => Print(session.Terminal, queue)
+                    queue => PrintQueue(session.Terminal, queue)
                 );
             }
         )
@@ -38,19 +38,19 @@ internal static class QueueVerb
         };
     }
 
-    private static void Print(Terminal terminal, QueueResponse queue)
+    private static void PrintQueue(Terminal terminal, QueueResponse queue)
     {
         var limits = new Grid("Limit", "Most", "Taken", "Waiting");
         foreach (var one in queue.Limits)
             limits.Add(one.Limit, one.Most, one.Taken, one.Waiting);
-        if (limits.Count == 0)
+        if (limits.RowCount == 0)
             terminal.Out.WriteLine("No concurrency limits are configured. Set dcron.limits on the scheduler nodes.");
         else
             limits.Print(terminal);
-        var waiting = new Grid("Position", "Execution", "Priority", "Since", "Reason") { EndsWithReason = true };
+        var waiting = new Grid("Position", "Execution", "Priority", "Since", "Reason") { IsLastColumnReason = true };
         foreach (var one in queue.Items)
             waiting.Add(one.Position, one.ExecutionId, one.Priority, one.Since, one.Reason);
-        if (waiting.Count == 0)
+        if (waiting.RowCount == 0)
             return;
         terminal.Out.WriteLine();
         waiting.Print(terminal);

@@ -44,15 +44,15 @@ internal static class RunReportVerb
             {
                 var words = parsed.GetValue(when) ?? [];
                 if (words.FirstOrDefault(word => word.StartsWith("--", StringComparison.Ordinal)) is { } unknown)
-                    throw Failure.UsageError($"Unknown option '{unknown}'. Run 'dcron report --help' for usage.");
+                    throw Failure.CreateUsageError($"Unknown option '{unknown}'. Run 'dcron report --help' for usage.");
                 var filter = new NightFilter(
                     string.Join(' ', words),
-                    parsed.GetValue(zone) ?? LocalZone.Find(session.Terminal),
+                    parsed.GetValue(zone) ?? LocalZone.FindIanaId(session.Terminal),
                     parsed.GetValue(label),
                     parsed.GetValue(owner)
                 );
                 if (parsed.GetValue(from) is not [_, ..] jobs)
-                    await ShowAsync(session, filter, cancel);
+                    await ShowReportAsync(session, filter, cancel);
                 else
                     await RerunAsync(
                         session,
@@ -73,13 +73,13 @@ internal static class RunReportVerb
         };
     }
 
-    private static async Task ShowAsync(Session session, NightFilter filter, CancellationToken cancel)
+    private static async Task ShowReportAsync(Session session, NightFilter filter, CancellationToken cancel)
     {
         if (session.IsHumanReadable)
         {
             foreach (var line in (await session.Api.GetNightTextAsync(filter, cancel)).TrimEnd().Split('\n'))
                 session.Terminal.Out.WriteLine(
-                    line.StartsWith('`') ? AnsiStyle.Paint(session.Terminal, AnsiStyle.Heading, line) : line
+                    line.StartsWith('`') ? AnsiStyle.ApplyStyle(session.Terminal, AnsiStyle.Heading, line) : line
                 );
             return;
         }
@@ -105,7 +105,7 @@ internal static class RunReportVerb
         if (jobs.Except(dueTimes.Select(due => due.Split('.')[0])).FirstOrDefault() is { } job)
         {
             var causes = groups.Where(group => group.Downstream.Contains(job)).Select(group => group.Summary);
-            throw Failure.Refused(
+            throw Failure.CreateRefused(
                 $"'{job}' is not the root cause of any failed or missed run in that period",
                 [.. causes]
             );
@@ -135,7 +135,7 @@ internal static class RunReportVerb
                 $"{same.First().DueTime}{(same.Count() > 1 ? $" and {same.Count() - 1} more" : "")}: {same.Key.Refusal}"
             );
         if (begun.Count < dueTimes.Count)
-            throw Failure.Refused(
+            throw Failure.CreateRefused(
                 $"{dueTimes.Count - begun.Count} of {dueTimes.Count} due times were not run",
                 [.. refused]
             );

@@ -9,8 +9,8 @@ namespace Dcron.Cli.Status;
 /// <summary>A one-screen health summary, with the problems that <c>dcron doctor</c> finds.</summary>
 internal static class StatusVerb
 {
-    private const string Unhealthy = "unhealthy";
-    private const int MaxWaiting = 100;
+    private const string UnhealthyStatus = "unhealthy";
+    private const int MaxQueueItemsToFetch = 100;
 
     public static Verb Build(GlobalOptions options) =>
         new(
@@ -20,30 +20,39 @@ internal static class StatusVerb
             options,
             async (_, session, cancel) =>
             {
-                var report = await ReadAsync(session, cancel);
-                session.Print(json => Write(json, report), [report.Status], () => Print(session.Terminal, report));
-                if (report.Status == Unhealthy)
-                    throw Failure.Refused("The cluster is unhealthy. Run 'dcron doctor' for all checks.", []);
+                var report = await FetchReportAsync(session, cancel);
+                session.Print(json => WriteJson(json, report), [report.Status], () => Print(session.Terminal, report));
+                if (report.Status == UnhealthyStatus)
+                    throw Failure.CreateRefused("The cluster is unhealthy. Run 'dcron doctor' for all checks.", []);
             }
         );
 
-    private static async Task<Report> ReadAsync(Session session, CancellationToken cancel)
+    private static async Task<Report> FetchReportAsync(Session session, CancellationToken cancel)
     {
         var api = session.Api;
-        var findings = (await ServerFindings.ReadAsync(session, cancel)).Rows;
-        if (findings is [{ Check: "endpoint", Status: CheckRow.Fail } unreachable])
-            throw Failure.Unreachable(unreachable.Cause);
-        if (findings.Exists(finding => finding is { Check: "scheduler", Status: CheckRow.Fail }))
+        var findings = (await ServerFindings.FetchWithEndpointCheckAsync(session, cancel)).Rows;
+        if (findings is [{ CheckName: "endpoint", Status: CheckRow.FailStatus } unreachable])
+            throw Failure.CreateUnreachable(unreachable.Cause);
+        if (findings.Exists(finding => finding is { CheckName: "scheduler", Status: CheckRow.FailStatus }))
             return new(api.Connection.Endpoint, findings, null, null);
 
-        var cluster = (await TryReadAsync("cluster", () => api.GetClusterAsync(cancel), findings))?.Value;
-        var firing = (await TryReadAsync("alerts", () => api.GetAlertStatusAsync(cancel), findings))?.Value.OpenCount;
-        var queue = await TryReadAsync("queue", () => api.GetQueueAsync(MaxWaiting, cancel), findings);
-        return new(api.Connection.Endpoint, findings, cluster, firing) { Waiting = queue?.Value.Items.Count ?? 0 };
+        var cluster = (await FetchOrAddWarningAsync("cluster", () => api.GetClusterAsync(cancel), findings))?.Value;
+        var firing = (await FetchOrAddWarningAsync("alerts", () => api.GetAlertStatusAsync(cancel), findings))
+            ?.Value
+            .OpenCount;
+        var queue = await FetchOrAddWarningAsync(
+            "queue",
+            () => api.GetQueueAsync(MaxQueueItemsToFetch, cancel),
+            findings
+        );
+        return new(api.Connection.Endpoint, findings, cluster, firing)
+        {
+            WaitingExecutionCount = queue?.Value.Items.Count ?? 0,
+        };
     }
 
     // A failed request becomes a warning, so that the other findings are still shown.
-    private static async Task<T?> TryReadAsync<T>(string check, Func<Task<T>> read, List<CheckRow> findings)
+    private static async Task<T?> FetchOrAddWarningAsync<T>(string check, Func<Task<T>> read, List<CheckRow> findings)
     {
         try
         {
@@ -52,7 +61,7 @@ internal static class StatusVerb
         catch (Failure failure)
         {
             // An older release without the alerts or queue API returns 404.
-            if (failure.Status != 404)
+            if (failure.HttpStatus != 404)
                 findings.Add(CheckRow.Create(check, "no-response", "warning", failure.Message));
             return default;
         }
@@ -60,14 +69,14 @@ internal static class StatusVerb
 
     private static void Print(Terminal terminal, Report report)
     {
-        var facts = new Facts();
+        var facts = new KeyValueList();
         facts.Add("status", report.Status);
         facts.Add("endpoint", report.Endpoint);
         if (report.Cluster is { } cluster)
         {
             facts.Add(
                 "scheduler",
-                $"{cluster.Scheduler.Node} (term {cluster.Scheduler.Term}, active since {cluster.Scheduler.Since.Text()})"
+                $"{cluster.Scheduler.Node} (term {cluster.Scheduler.Term}, active since {cluster.Scheduler.Since.ToDisplayText()})"
             );
             var away = cluster.Awaited ?? [];
             var removed = away.Select(node => node.Node).Except(cluster.Members.Select(member => member.Name)).Count();
@@ -78,22 +87,25 @@ internal static class StatusVerb
             var running = cluster.Members.Sum(node => node.Running ?? 0);
             var queued = cluster.Members.Sum(node => node.Queued ?? 0);
             var waiting =
-                report.Waiting == 0
+                report.WaitingExecutionCount == 0
                     ? ""
-                    : $", {report.Waiting}{(report.Waiting < MaxWaiting ? "" : " or more")} waiting for a concurrency limit";
+                    : $", {report.WaitingExecutionCount}{(report.WaitingExecutionCount < MaxQueueItemsToFetch ? "" : " or more")} waiting for a concurrency limit";
             var awaited = away.Count == 0 ? "" : $", {away.Sum(node => node.Attempts)} awaited";
             facts.Add("attempts", $"{running} running{awaited}, {queued} queued{waiting}");
             facts.Add("paused labels", string.Join(", ", cluster.Pauses.Select(pause => pause.Label).OfType<string>()));
         }
 
-        if (report.FiringAlerts is { } firing)
+        if (report.FiringAlertCount is { } firing)
             facts.Add("alerts", $"{firing} firing");
         foreach (var problem in report.Problems)
-            facts.Add(problem.Status == CheckRow.Fail ? "problem" : "warning", $"{problem.Check}: {problem.Text}");
+            facts.Add(
+                problem.Status == CheckRow.FailStatus ? "problem" : "warning",
+                $"{problem.CheckName}: {problem.CauseAndRemedy}"
+            );
         facts.Print(terminal);
     }
 
-    private static void Write(Utf8JsonWriter json, Report report)
+    private static void WriteJson(Utf8JsonWriter json, Report report)
     {
         json.WriteStartObject();
         json.WriteString("status", report.Status);
@@ -105,27 +117,32 @@ internal static class StatusVerb
             json.WriteNumber("nodesUp", report.NodesUp);
         }
 
-        if (report.FiringAlerts is { } firing)
+        if (report.FiringAlertCount is { } firing)
             json.WriteNumber("firingAlerts", firing);
         json.WritePropertyName("problems");
-        CheckRow.Write(json, report.Problems);
+        CheckRow.WriteJsonArray(json, report.Problems);
         json.WriteEndObject();
     }
 
-    private sealed record Report(string Endpoint, List<CheckRow> Findings, ClusterResponse? Cluster, int? FiringAlerts)
+    private sealed record Report(
+        string Endpoint,
+        List<CheckRow> Findings,
+        ClusterResponse? Cluster,
+        int? FiringAlertCount
+    )
     {
         /// <summary>Executions waiting for a concurrency limit. No node counts them as queued yet.</summary>
-        public int Waiting { get; init; }
+        public int WaitingExecutionCount { get; init; }
 
         /// <summary>The problems, with failures first.</summary>
         public List<CheckRow> Problems { get; } =
-        [.. Findings.Where(one => one.IsProblem).OrderBy(one => one.Status != CheckRow.Fail)];
+        [.. Findings.Where(one => one.IsProblem).OrderBy(one => one.Status != CheckRow.FailStatus)];
 
         public string Status =>
             Problems switch
             {
                 [] => "healthy",
-                [{ Status: CheckRow.Fail }, ..] => Unhealthy,
+                [{ Status: CheckRow.FailStatus }, ..] => UnhealthyStatus,
                 _ => "degraded",
             };
 

@@ -36,7 +36,7 @@ internal static class VersionVerb
                     [client],
                     () =>
                     {
-                        var facts = new Facts();
+                        var facts = new KeyValueList();
                         facts.Add("client", client);
                         facts.Add("server", string.Join(", ", servers));
                         facts.Print(session.Terminal);

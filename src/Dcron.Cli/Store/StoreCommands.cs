@@ -13,13 +13,13 @@ namespace Dcron.Cli.Store;
 /// </summary>
 internal static class StoreCommands
 {
-    private const int DcrondUsageError = 64,
-        DcrondConfigError = 78;
+    private const int DcrondUsageExitCode = 64,
+        DcrondConfigExitCode = 78;
 
     public static Command Build(GlobalOptions options) =>
-        Noun.Create("store", "Manages the store of a stopped local node.", Copy(options));
+        CommandGroup.Create("store", "Manages the store of a stopped local node.", BuildCopyVerb(options));
 
-    private static Verb Copy(GlobalOptions options)
+    private static Verb BuildCopyVerb(GlobalOptions options)
     {
         var dataDir = new Option<string>("--data-dir")
         {
@@ -52,7 +52,7 @@ internal static class StoreCommands
                 ForwardOption(dataDir, [parsed.GetValue(dataDir)]);
                 ForwardOption(files, parsed.GetValue(files));
                 ForwardOption(settings, parsed.GetValue(settings));
-                return RunAsync(call, session.Terminal, cancel);
+                return RunDcrondAsync(call, session.Terminal, cancel);
 
                 void ForwardOption(Option option, string?[]? values)
                 {
@@ -81,10 +81,10 @@ internal static class StoreCommands
         return Array.Find(near, File.Exists) ?? name;
     }
 
-    private static async Task RunAsync(ProcessStartInfo call, Terminal terminal, CancellationToken cancel)
+    private static async Task RunDcrondAsync(ProcessStartInfo call, Terminal terminal, CancellationToken cancel)
     {
         call.RedirectStandardOutput = call.RedirectStandardError = true;
-        using var dcrond = Start(call);
+        using var dcrond = StartDcrond(call);
         // A copy is safe to kill at any point, and must not continue unattended.
         await using var interrupted = cancel.Register(() => dcrond.Kill(entireProcessTree: true));
         var errorOutput = dcrond.StandardError.ReadToEndAsync(CancellationToken.None);
@@ -105,12 +105,12 @@ internal static class StoreCommands
             ?? "The copy was interrupted. No data was lost; run it again.";
         var code =
             cancel.IsCancellationRequested ? ExitCode.Interrupted
-            : dcrond.ExitCode is DcrondUsageError or DcrondConfigError ? ExitCode.UsageError
+            : dcrond.ExitCode is DcrondUsageExitCode or DcrondConfigExitCode ? ExitCode.UsageError
             : ExitCode.Refused;
         throw new Failure(code, first, [.. lines.Skip(1)]);
     }
 
-    private static Process Start(ProcessStartInfo call)
+    private static Process StartDcrond(ProcessStartInfo call)
     {
         try
         {
@@ -118,7 +118,7 @@ internal static class StoreCommands
         }
         catch (Exception e) when (e is Win32Exception or InvalidOperationException)
         {
-            throw Failure.UsageError(
+            throw Failure.CreateUsageError(
                 $"Cannot find or run '{call.FileName}'. Run this command on the node's machine, and set the path with --dcrond."
             );
         }

@@ -9,15 +9,15 @@ namespace Dcron.Cli.Tokens;
 internal static class TokenCommands
 {
     public static Command Build(GlobalOptions options) =>
-        Noun.Create(
+        CommandGroup.Create(
             "token",
             "Creates, lists and revokes API tokens.",
             TokenCreate.Build(options),
-            List(options),
-            Revoke(options)
+            BuildListVerb(options),
+            BuildRevokeVerb(options)
         );
 
-    public static Verb WhoAmI(GlobalOptions options) =>
+    public static Verb BuildWhoAmIVerb(GlobalOptions options) =>
         new(
             "whoami",
             "Shows your authenticated identity and permissions.",
@@ -30,10 +30,10 @@ internal static class TokenCommands
                     caller => [caller.Name],
                     caller =>
                     {
-                        var facts = new Facts();
+                        var facts = new KeyValueList();
                         facts.Add("Name", $"{caller.Name} ({caller.Kind})");
                         facts.Add("Role", caller.Role);
-                        facts.Add("Jobs", caller.Labels.Text() is { Length: > 0 } labels ? labels : "all");
+                        facts.Add("Jobs", caller.Labels.ToDisplayText() is { Length: > 0 } labels ? labels : "all");
                         facts.Add("Expires", FormatTime(caller.ExpiresAt));
                         facts.Print(session.Terminal);
                     }
@@ -41,9 +41,9 @@ internal static class TokenCommands
             }
         );
 
-    private static string FormatTime(DateTimeOffset? time) => time is { } at ? Instants.Text(at) : "never";
+    private static string FormatTime(DateTimeOffset? time) => time is { } at ? Instants.Format(at) : "never";
 
-    private static Verb List(GlobalOptions options)
+    private static Verb BuildListVerb(GlobalOptions options)
     {
         var all = new Option<bool>("--all") { Description = "Include recently revoked and expired tokens." };
         return new Verb(
@@ -57,7 +57,7 @@ internal static class TokenCommands
                     .Where(token => parsed.GetValue(all) || token.Value.State == "valid")
                     .ToList();
                 session.PrintAll(tokens, tokens.Select(token => token.Value.Id), shown =>
-                    Print(session.Terminal, shown)
+                    PrintTokens(session.Terminal, shown)
                 );
             }
         )
@@ -66,7 +66,7 @@ internal static class TokenCommands
         };
     }
 
-    private static Verb Revoke(GlobalOptions options)
+    private static Verb BuildRevokeVerb(GlobalOptions options)
     {
         var name = new Argument<string>("token") { Description = "Token name, token ID, or the token itself." };
         var consent = new Confirmation();
@@ -105,12 +105,12 @@ internal static class TokenCommands
             return whole.Id;
         return given.Length is > 0 and <= 64 && char.IsAsciiLetterOrDigit(given[0])
             ? given
-            : throw Failure.UsageError(
+            : throw Failure.CreateUsageError(
                 "Expected a token name, a token ID or a complete token. Run 'dcron token list' to see the tokens."
             );
     }
 
-    private static void Print(Terminal terminal, List<TokenResponse> tokens)
+    private static void PrintTokens(Terminal terminal, List<TokenResponse> tokens)
     {
         var grid = new Grid("Name", "Id", "Kind", "Role", "Labels", "State", "Expires", "Last used", "Made by");
         foreach (var token in tokens)
@@ -120,7 +120,7 @@ internal static class TokenCommands
                 token.Id,
                 token.Kind,
                 token.Role,
-                token.Labels.Text(),
+                token.Labels.ToDisplayText(),
                 token.State,
                 FormatTime(token.ExpiresAt),
                 FormatTime(token.LastUsedAt),
@@ -128,7 +128,7 @@ internal static class TokenCommands
             );
         }
 
-        if (grid.Count == 0)
+        if (grid.RowCount == 0)
             terminal.PrintNote("No tokens found. Create one with 'dcron token create NAME --role viewer'.");
         else
             grid.Print(terminal);

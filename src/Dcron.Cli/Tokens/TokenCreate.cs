@@ -14,7 +14,7 @@ internal static class TokenCreate
         {
             Description = "Role to grant.",
             Required = true,
-        }.AcceptOnlyFromAmong([.. RoleWords.All]);
+        }.AcceptOnlyFromAmong([.. RoleNames.All]);
         var labels = new Option<string[]>("--label")
         {
             Description = "Limit to jobs with this label. If repeated, all must match.",
@@ -42,7 +42,7 @@ internal static class TokenCreate
                 var made = answer.Value;
                 // Print only the token on standard output, for TOKEN=$(dcron token create ...).
                 session.PrintMessage(answer, made.Token ?? "", made.Token ?? "");
-                var end = made.ExpiresAt is { } at ? $"expires at {Instants.Text(at)}" : "never expires";
+                var end = made.ExpiresAt is { } at ? $"expires at {Instants.Format(at)}" : "never expires";
                 if (session.IsHumanReadable)
                     session.Terminal.PrintNote($"Token '{made.Name}' {end}. Save it now: it cannot be shown again.");
             }
@@ -58,7 +58,7 @@ internal static class TokenCreate
     private static string? ValidateLifetime(string? text) =>
         text is null or "ever" || DurationText.TryParse(text, out _)
             ? text
-            : throw Failure.UsageError(
+            : throw Failure.CreateUsageError(
                 $"--for '{text}' is not a valid lifetime. Use a duration such as 30d, or 'ever'."
             );
 }

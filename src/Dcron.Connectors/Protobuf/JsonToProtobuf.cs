@@ -12,19 +12,19 @@ namespace Dcron.Connectors.Protobuf;
 
 /// <summary>Encodes JSON as Protobuf using only a descriptor; Google.Protobuf requires generated types. Errors give the
 /// path but not the value, because users who can read a failure reason may not be allowed to read the body.</summary>
-internal sealed class JsonToProtobuf(TypeRegistry types)
+internal sealed class JsonToProtobuf(TypeRegistry typeRegistry)
 {
     /// <exception cref="ConnectorException"/>
     public byte[] Encode(MessageDescriptor type, JsonElement json, string path)
     {
         // The library parses a wrapper's unquoted number as a double, which rounds 64-bit integers.
-        if (WellKnown.Find(type) is { } known)
+        if (WellKnown.FindDescriptor(type) is { } known)
             return WellKnown.IsScalarWrapper(known)
-                ? WriteToArray(output => Write(output, known.Fields[1], json, path))
-                : EncodeKnown(known, json, path);
+                ? WriteToArray(output => WriteField(output, known.Fields[1], json, path))
+                : EncodeWellKnownType(known, json, path);
         if (json.ValueKind != JsonValueKind.Object)
-            throw InvalidField(path, "must be an object");
-        return type.FullName == WellKnown.AnyName
+            throw CreateInvalidFieldError(path, "must be an object");
+        return type.FullName == WellKnown.AnyTypeName
             ? EncodeAny(json, path)
             : EncodeFields(type, json.EnumerateObject(), path);
     }
@@ -36,7 +36,7 @@ internal sealed class JsonToProtobuf(TypeRegistry types)
         return ConnectorWork.IsBase64(padded) ? Convert.FromBase64String(padded) : null;
     }
 
-    private static byte[] EncodeKnown(MessageDescriptor type, JsonElement json, string path)
+    private static byte[] EncodeWellKnownType(MessageDescriptor type, JsonElement json, string path)
     {
         try
         {
@@ -44,7 +44,7 @@ internal sealed class JsonToProtobuf(TypeRegistry types)
         }
         catch (Exception fault) when (fault is InvalidProtocolBufferException or InvalidJsonException)
         {
-            throw InvalidField(path, $"must be a {type.FullName}");
+            throw CreateInvalidFieldError(path, $"must be a {type.FullName}");
         }
     }
 
@@ -53,18 +53,22 @@ internal sealed class JsonToProtobuf(TypeRegistry types)
         if (json.GetPropertyCount() == 0)
             return [];
         if (
-            !json.TryGetProperty(WellKnown.TypeMember, out var url)
-            || types.Find(Any.GetTypeName(url.ToString())) is not { } type
+            !json.TryGetProperty(WellKnown.TypeUrlJsonProperty, out var url)
+            || typeRegistry.Find(Any.GetTypeName(url.ToString())) is not { } type
         )
-            throw InvalidField(
-                $"{path}.{WellKnown.TypeMember}",
+            throw CreateInvalidFieldError(
+                $"{path}.{WellKnown.TypeUrlJsonProperty}",
                 "must name a type that the server knows, as type.googleapis.com/package.Message"
             );
         var bytes =
-            !WellKnown.IsWrapped(type)
-                ? EncodeFields(type, json.EnumerateObject().Where(member => member.Name != WellKnown.TypeMember), path)
+            !WellKnown.UsesValuePropertyInAny(type)
+                ? EncodeFields(
+                    type,
+                    json.EnumerateObject().Where(member => member.Name != WellKnown.TypeUrlJsonProperty),
+                    path
+                )
             : json.TryGetProperty("value", out var value) ? Encode(type, value, $"{path}.value")
-            : throw InvalidField($"{path}.value", "is missing");
+            : throw CreateInvalidFieldError($"{path}.value", "is missing");
         return new Any { TypeUrl = url.ToString(), Value = ByteString.CopyFrom(bytes) }.ToByteArray();
     }
 
@@ -77,7 +81,7 @@ internal sealed class JsonToProtobuf(TypeRegistry types)
             {
                 var at = $"{path}.{member.Name}";
                 var field = fields.FirstOrDefault(one => one.JsonName == member.Name || one.Name == member.Name)
-                    ?? throw InvalidField(
+                    ?? throw CreateInvalidFieldError(
                         at,
                         $"is no field of {type.FullName}, which has: {string.Join(", ", fields.Select(one => one.JsonName))}"
                     );
@@ -85,20 +89,20 @@ internal sealed class JsonToProtobuf(TypeRegistry types)
                     continue;
                 var place = (IDescriptor?)field.ContainingOneof ?? field;
                 if (!given.TryAdd(place, member.Name))
-                    throw InvalidField(at, $"is given beside {given[place]}; keep one of them");
+                    throw CreateInvalidFieldError(at, $"is given beside {given[place]}; keep one of them");
                 if (field.IsMap)
                     WriteMap(output, field, member.Value, at);
                 else if (field.IsRepeated)
-                    WriteList(output, field, member.Value, at);
+                    WriteRepeatedField(output, field, member.Value, at);
                 else
-                    Write(output, field, member.Value, at);
+                    WriteField(output, field, member.Value, at);
             }
         });
 
     private void WriteMap(CodedOutputStream output, FieldDescriptor field, JsonElement json, string path)
     {
         if (json.ValueKind != JsonValueKind.Object)
-            throw InvalidField(path, "must be an object");
+            throw CreateInvalidFieldError(path, "must be an object");
         foreach (var member in json.EnumerateObject())
         {
             output.WriteTag(field.FieldNumber, WireType.LengthDelimited);
@@ -106,13 +110,13 @@ internal sealed class JsonToProtobuf(TypeRegistry types)
                 ByteString.CopyFrom(
                     WriteToArray(entry =>
                     {
-                        Write(
+                        WriteField(
                             entry,
                             field.MessageType.Fields[1],
                             JsonSerializer.SerializeToElement(member.Name),
                             $"each key of {path}"
                         );
-                        Write(entry, field.MessageType.Fields[2], member.Value, $"{path}.{member.Name}");
+                        WriteField(entry, field.MessageType.Fields[2], member.Value, $"{path}.{member.Name}");
                     })
                 )
             );
@@ -120,38 +124,40 @@ internal sealed class JsonToProtobuf(TypeRegistry types)
     }
 
     // Never uses packed encoding: every parser must accept unpacked fields too.
-    private void WriteList(CodedOutputStream output, FieldDescriptor field, JsonElement json, string path)
+    private void WriteRepeatedField(CodedOutputStream output, FieldDescriptor field, JsonElement json, string path)
     {
         if (json.ValueKind != JsonValueKind.Array)
-            throw InvalidField(path, "must be an array");
+            throw CreateInvalidFieldError(path, "must be an array");
         foreach (var (index, item) in json.EnumerateArray().Index())
-            Write(output, field, item, $"{path}[{index}]");
+            WriteField(output, field, item, $"{path}[{index}]");
     }
 
-    private void Write(CodedOutputStream output, FieldDescriptor field, JsonElement json, string path)
+    private void WriteField(CodedOutputStream output, FieldDescriptor field, JsonElement json, string path)
     {
         // Numbers may be quoted.
         var text = json.ToString();
         var isText = json.ValueKind == JsonValueKind.String;
-        output.WriteTag(field.FieldNumber, ProtobufToJson.WireTypeOf(field));
+        output.WriteTag(field.FieldNumber, ProtobufToJson.GetWireType(field));
         switch (field.FieldType)
         {
             case FieldType.Message:
                 output.WriteBytes(ByteString.CopyFrom(Encode(field.MessageType, json, path)));
                 break;
             case FieldType.String:
-                output.WriteString(isText ? text : throw InvalidField(path, "must be text"));
+                output.WriteString(isText ? text : throw CreateInvalidFieldError(path, "must be text"));
                 break;
             case FieldType.Bytes:
                 output.WriteBytes(
                     ByteString.CopyFrom(
-                        (isText ? FromBase64(text) : null) ?? throw InvalidField(path, "must be base64")
+                        (isText ? FromBase64(text) : null) ?? throw CreateInvalidFieldError(path, "must be base64")
                     )
                 );
                 break;
             case FieldType.Bool:
                 output.WriteBool(
-                    bool.TryParse(text, out var flag) ? flag : throw InvalidField(path, "must be true or false")
+                    bool.TryParse(text, out var flag)
+                        ? flag
+                        : throw CreateInvalidFieldError(path, "must be true or false")
                 );
                 break;
             case FieldType.Enum:
@@ -201,7 +207,7 @@ internal sealed class JsonToProtobuf(TypeRegistry types)
                 WriteGroup(output, field, Encode(field.MessageType, json, path));
                 break;
             default:
-                throw InvalidField(path, $"has the type {field.FieldType}, which the node cannot encode");
+                throw CreateInvalidFieldError(path, $"has the type {field.FieldType}, which the node cannot encode");
         }
     }
 
@@ -224,14 +230,17 @@ internal sealed class JsonToProtobuf(TypeRegistry types)
         ?? (
             int.TryParse(text, out var number)
                 ? number
-                : throw InvalidField(path, $"must be one of {string.Join(", ", type.Values.Select(one => one.Name))}")
+                : throw CreateInvalidFieldError(
+                    path,
+                    $"must be one of {string.Join(", ", type.Values.Select(one => one.Name))}"
+                )
         );
 
     private static T ParseInteger<T>(string text, string path)
         where T : struct, IBinaryInteger<T>, IMinMaxValue<T> =>
         T.TryParse(text, NumberStyles.Float, null, out var number)
             ? number
-            : throw InvalidField(path, $"must be a whole number from {T.MinValue} to {T.MaxValue}");
+            : throw CreateInvalidFieldError(path, $"must be a whole number from {T.MinValue} to {T.MaxValue}");
 
     // An out-of-range value parses as infinity, so infinity is accepted only if spelled out.
     private static T ParseFloatingPoint<T>(string text, string path)
@@ -239,7 +248,7 @@ internal sealed class JsonToProtobuf(TypeRegistry types)
         T.TryParse(text, NumberStyles.Float, null, out var number)
         && (T.IsFinite(number) || text is "NaN" or "Infinity" or "-Infinity")
             ? number
-            : throw InvalidField(path, $"must be a number from {T.MinValue} to {T.MaxValue}");
+            : throw CreateInvalidFieldError(path, $"must be a number from {T.MinValue} to {T.MaxValue}");
 
     private static byte[] WriteToArray(Action<CodedOutputStream> write)
     {
@@ -249,5 +258,6 @@ internal sealed class JsonToProtobuf(TypeRegistry types)
         return bytes.ToArray();
     }
 
-    private static ConnectorException InvalidField(string path, string problem) => new($"not sent: {path} {problem}");
+    private static ConnectorException CreateInvalidFieldError(string path, string problem) =>
+        new($"not sent: {path} {problem}");
 }

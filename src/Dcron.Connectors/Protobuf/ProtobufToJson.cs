@@ -9,16 +9,16 @@ using static Google.Protobuf.WireFormat;
 namespace Dcron.Connectors.Protobuf;
 
 /// <summary>Formats a response as Protobuf JSON, using only its descriptor.</summary>
-internal sealed class ProtobufToJson(TypeRegistry types)
+internal sealed class ProtobufToJson(TypeRegistry typeRegistry)
 {
     private const int MaxDepth = 30;
 
-    private static readonly JsonSerializerOptions RelaxedEscaping = new()
+    private static readonly JsonSerializerOptions RelaxedEscapingOptions = new()
     {
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
     };
 
-    public static WireType WireTypeOf(FieldDescriptor field) =>
+    public static WireType GetWireType(FieldDescriptor field) =>
         field.FieldType switch
         {
             FieldType.Message or FieldType.String or FieldType.Bytes => WireType.LengthDelimited,
@@ -36,7 +36,7 @@ internal sealed class ProtobufToJson(TypeRegistry types)
     {
         try
         {
-            return Decode(type, ByteString.CopyFrom(bytes), 0)?.ToJsonString(RelaxedEscaping) ?? "null";
+            return Decode(type, ByteString.CopyFrom(bytes), 0)?.ToJsonString(RelaxedEscapingOptions) ?? "null";
         }
         catch (Exception fault)
             when (fault
@@ -54,9 +54,9 @@ internal sealed class ProtobufToJson(TypeRegistry types)
     {
         if (depth > MaxDepth)
             throw new InvalidOperationException($"It is nested more than {MaxDepth} deep.");
-        if (WellKnown.Find(type) is { } known)
+        if (WellKnown.FindDescriptor(type) is { } known)
             return JsonNode.Parse(JsonFormatter.Default.Format(known.Parser.ParseFrom(bytes)));
-        if (type.FullName == WellKnown.AnyName)
+        if (type.FullName == WellKnown.AnyTypeName)
             return DecodeAny(Any.Parser.ParseFrom(bytes), depth);
 
         var json = new JsonObject();
@@ -70,17 +70,21 @@ internal sealed class ProtobufToJson(TypeRegistry types)
                 var start = (int)input.Position;
                 input.SkipLastField();
                 var end = (int)input.Position - CodedOutputStream.ComputeTagSize(field.FieldNumber);
-                Add(json, field, Decode(field.MessageType, ByteString.CopyFrom(bytes.Span[start..end]), depth + 1));
+                AddFieldValue(
+                    json,
+                    field,
+                    Decode(field.MessageType, ByteString.CopyFrom(bytes.Span[start..end]), depth + 1)
+                );
             }
-            else if (field is not null && wire == WireTypeOf(field))
+            else if (field is not null && wire == GetWireType(field))
             {
-                Add(json, field, Read(input, field, depth));
+                AddFieldValue(json, field, ReadFieldValue(input, field, depth));
             }
             else if (field is { IsRepeated: true } && wire == WireType.LengthDelimited)
             {
                 using var packed = input.ReadBytes().CreateCodedInput();
                 while (!packed.IsAtEnd)
-                    Add(json, field, Read(packed, field, depth));
+                    AddFieldValue(json, field, ReadFieldValue(packed, field, depth));
             }
             else
             {
@@ -95,14 +99,17 @@ internal sealed class ProtobufToJson(TypeRegistry types)
     {
         if (any.TypeUrl.Length == 0 && any.Value.IsEmpty)
             return [];
-        var type = types.Find(Any.GetTypeName(any.TypeUrl));
+        var type = typeRegistry.Find(Any.GetTypeName(any.TypeUrl));
         var value = type is null ? any.Value.ToBase64() : Decode(type, any.Value, depth + 1);
-        var json = type is null || WellKnown.IsWrapped(type) ? new JsonObject { ["value"] = value } : value!.AsObject();
-        json.Insert(0, WellKnown.TypeMember, any.TypeUrl);
+        var json =
+            type is null || WellKnown.UsesValuePropertyInAny(type)
+                ? new JsonObject { ["value"] = value }
+                : value!.AsObject();
+        json.Insert(0, WellKnown.TypeUrlJsonProperty, any.TypeUrl);
         return json;
     }
 
-    private void Add(JsonObject json, FieldDescriptor field, JsonNode? value)
+    private void AddFieldValue(JsonObject json, FieldDescriptor field, JsonNode? value)
     {
         if (field.IsMap)
             (json[field.JsonName] ??= new JsonObject())[GetEntryField(1)!.ToString()] = GetEntryField(2);
@@ -117,11 +124,11 @@ internal sealed class ProtobufToJson(TypeRegistry types)
             var part = field.MessageType.Fields[number];
             return value!.AsObject().TryGetPropertyValue(part.JsonName, out var given)
                 ? given?.DeepClone()
-                : Read(new CodedInputStream(new byte[8]), part, 0);
+                : ReadFieldValue(new CodedInputStream(new byte[8]), part, 0);
         }
     }
 
-    private JsonNode? Read(CodedInputStream input, FieldDescriptor field, int depth) =>
+    private JsonNode? ReadFieldValue(CodedInputStream input, FieldDescriptor field, int depth) =>
         field.FieldType switch
         {
             FieldType.Message => Decode(field.MessageType, input.ReadBytes(), depth + 1),

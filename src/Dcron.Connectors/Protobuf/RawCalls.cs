@@ -8,7 +8,7 @@ namespace Dcron.Connectors.Protobuf;
 /// </summary>
 internal sealed class RawCalls(CallInvoker invoker, CallOptions options)
 {
-    private static readonly Marshaller<byte[]> Bytes = Marshallers.Create(bytes => bytes, bytes => bytes);
+    private static readonly Marshaller<byte[]> ByteArrayMarshaller = Marshallers.Create(bytes => bytes, bytes => bytes);
 
     /// <returns>The server's status. A status that the library generates for a broken connection is thrown instead, so
     /// it cannot match a job's expected status.</returns>
@@ -20,11 +20,17 @@ internal sealed class RawCalls(CallInvoker invoker, CallOptions options)
     )
     {
         using var call = invoker.AsyncDuplexStreamingCall(
-            new Method<byte[], byte[]>(MethodType.DuplexStreaming, service, method, Bytes, Bytes),
+            new Method<byte[], byte[]>(
+                MethodType.DuplexStreaming,
+                service,
+                method,
+                ByteArrayMarshaller,
+                ByteArrayMarshaller
+            ),
             null,
             options
         );
-        _ = WriteAsync(call.RequestStream, requests);
+        _ = WriteRequestsAsync(call.RequestStream, requests);
         try
         {
             while (await call.ResponseStream.MoveNext(options.CancellationToken))
@@ -38,7 +44,7 @@ internal sealed class RawCalls(CallInvoker invoker, CallOptions options)
         }
     }
 
-    private async Task WriteAsync(IClientStreamWriter<byte[]> stream, IReadOnlyList<byte[]> requests)
+    private async Task WriteRequestsAsync(IClientStreamWriter<byte[]> stream, IReadOnlyList<byte[]> requests)
     {
         try
         {

@@ -7,20 +7,20 @@ using Grpc.Reflection.V1Alpha;
 namespace Dcron.Connectors.Protobuf;
 
 /// <summary>Fetches a method's descriptor by server reflection.</summary>
-internal sealed class ServerSchema(RawCalls calls)
+internal sealed class ServerSchema(RawCalls grpcCalls)
 {
-    private const int MaxFiles = 1000;
+    private const int MaxDescriptorFiles = 1000;
 
     // Both versions use the same messages. v1alpha is tried first, because proxies and access rules set up for Dkron
     // allow it.
-    private readonly Queue<string> versions = new(["v1alpha", "v1"]);
-    private readonly Dictionary<string, FileDescriptorProto> received = [];
-    private readonly HashSet<string> visited = [];
+    private readonly Queue<string> reflectionApiVersions = new(["v1alpha", "v1"]);
+    private readonly Dictionary<string, FileDescriptorProto> receivedFilesByName = [];
+    private readonly HashSet<string> visitedFileNames = [];
     private readonly List<ByteString> filesInDependencyOrder = [];
     private readonly List<string> missingFiles = [];
 
     /// <param name="anyTypes">The types of the request's Any values, which the service's file need not import.</param>
-    public async Task<(MethodDescriptor Method, TypeRegistry Types)> FindAsync(
+    public async Task<(MethodDescriptor Method, TypeRegistry Types)> FindMethodAsync(
         string service,
         string method,
         IEnumerable<string> anyTypes
@@ -28,24 +28,24 @@ internal sealed class ServerSchema(RawCalls calls)
     {
         foreach (var symbol in anyTypes.Prepend(service).Distinct())
             await SendReflectionRequestAsync(new ServerReflectionRequest { FileContainingSymbol = symbol });
-        foreach (var name in received.Keys.ToList())
-            await AddFileAsync(name);
-        var files = Build();
+        foreach (var name in receivedFilesByName.Keys.ToList())
+            await AddFileWithImportsAsync(name);
+        var files = BuildFileDescriptors();
         if (files.SelectMany(file => file.Services).FirstOrDefault(one => one.FullName == service) is not { } found)
         {
             var listed = (await SendReflectionRequestAsync(new ServerReflectionRequest { ListServices = "*" }))
                 .ListServicesResponse
                 ?.Service
                 ?? [];
-            throw NotFound($"the server has no service '{service}'", listed.Select(one => one.Name));
+            throw CreateNotFoundError($"the server has no service '{service}'", listed.Select(one => one.Name));
         }
 
         return found.FindMethodByName(method) is { } described
-            ? (described, TypeRegistry.FromFiles(files.Concat(WellKnown.Files)))
-            : throw NotFound($"{service} has no method '{method}'", found.Methods.Select(one => one.Name));
+            ? (described, TypeRegistry.FromFiles(files.Concat(WellKnown.FileDescriptors)))
+            : throw CreateNotFoundError($"{service} has no method '{method}'", found.Methods.Select(one => one.Name));
     }
 
-    private static ConnectorException NotFound(string what, IEnumerable<string> known) =>
+    private static ConnectorException CreateNotFoundError(string what, IEnumerable<string> known) =>
         new($"not sent: work.url: {what}; it has {string.Join(", ", known)}");
 
     // Requests cannot set extensions, and option extensions need descriptor.proto, which the server may omit.
@@ -58,7 +58,7 @@ internal sealed class ServerSchema(RawCalls calls)
         }
     }
 
-    private IReadOnlyList<FileDescriptor> Build()
+    private IReadOnlyList<FileDescriptor> BuildFileDescriptors()
     {
         try
         {
@@ -72,15 +72,17 @@ internal sealed class ServerSchema(RawCalls calls)
         }
     }
 
-    private async Task AddFileAsync(string name)
+    private async Task AddFileWithImportsAsync(string name)
     {
-        if (!visited.Add(name))
+        if (!visitedFileNames.Add(name))
             return;
-        if (visited.Count > MaxFiles)
-            throw new ConnectorException($"not sent: the server describes the service by more than {MaxFiles} files");
-        if (!received.ContainsKey(name))
+        if (visitedFileNames.Count > MaxDescriptorFiles)
+            throw new ConnectorException(
+                $"not sent: the server describes the service by more than {MaxDescriptorFiles} files"
+            );
+        if (!receivedFilesByName.ContainsKey(name))
             await SendReflectionRequestAsync(new ServerReflectionRequest { FileByFilename = name });
-        if (!received.TryGetValue(name, out var file))
+        if (!receivedFilesByName.TryGetValue(name, out var file))
         {
             // Servers often omit imports that only define options. Use an empty file: building fails if one of its
             // types is needed.
@@ -89,7 +91,7 @@ internal sealed class ServerSchema(RawCalls calls)
         }
 
         foreach (var import in file.Dependency)
-            await AddFileAsync(import);
+            await AddFileWithImportsAsync(import);
         file.Extension.Clear();
         RemoveExtensions(file.MessageType);
         filesInDependencyOrder.Add(file.ToByteString());
@@ -97,10 +99,10 @@ internal sealed class ServerSchema(RawCalls calls)
 
     private async Task<ServerReflectionResponse> SendReflectionRequestAsync(ServerReflectionRequest request)
     {
-        for (; versions.TryPeek(out var version); versions.Dequeue())
+        for (; reflectionApiVersions.TryPeek(out var version); reflectionApiVersions.Dequeue())
         {
             var response = new ServerReflectionResponse();
-            var status = await calls.CallAsync(
+            var status = await grpcCalls.CallAsync(
                 $"grpc.reflection.{version}.ServerReflection",
                 "ServerReflectionInfo",
                 [request.ToByteArray()],
@@ -117,7 +119,7 @@ internal sealed class ServerSchema(RawCalls calls)
                     FileDescriptorProto.Parser.ParseFrom
                 )
             )
-                received.TryAdd(file.Name, file);
+                receivedFilesByName.TryAdd(file.Name, file);
             return response;
         }
 

@@ -7,10 +7,10 @@ namespace Dcron.Connectors.Protobuf;
 /// <summary>Protobuf's well-known types, whose special JSON forms the library converts.</summary>
 internal static class WellKnown
 {
-    public const string AnyName = "google.protobuf.Any",
-        TypeMember = "@type";
+    public const string AnyTypeName = "google.protobuf.Any",
+        TypeUrlJsonProperty = "@type";
 
-    public static readonly FileDescriptor[] Files =
+    public static readonly FileDescriptor[] FileDescriptors =
     [
         Timestamp.Descriptor.File,
         Duration.Descriptor.File,
@@ -19,15 +19,16 @@ internal static class WellKnown
         StringValue.Descriptor.File,
     ];
 
-    private static readonly TypeRegistry Types = TypeRegistry.FromFiles(Files);
+    private static readonly TypeRegistry Registry = TypeRegistry.FromFiles(FileDescriptors);
 
     /// <summary>The library's descriptor for the type, or null if it is not a well-known type.</summary>
-    public static MessageDescriptor? Find(MessageDescriptor type) => Types.Find(type.FullName);
+    public static MessageDescriptor? FindDescriptor(MessageDescriptor type) => Registry.Find(type.FullName);
 
     /// <summary>
     /// True if an Any holds this type under <c>value</c>, rather than as fields next to <c>@type</c>.
     /// </summary>
-    public static bool IsWrapped(MessageDescriptor type) => type.FullName == AnyName || Find(type) is not null;
+    public static bool UsesValuePropertyInAny(MessageDescriptor type) =>
+        type.FullName == AnyTypeName || FindDescriptor(type) is not null;
 
     /// <summary>True for wrappers such as Int64Value, whose JSON is that of their only field.</summary>
     public static bool IsScalarWrapper(MessageDescriptor known) => known.File == StringValue.Descriptor.File;
@@ -41,7 +42,8 @@ internal static class WellKnown
             JsonValueKind.Array => json.EnumerateArray().SelectMany(FindAnyTypeNames),
             JsonValueKind.Object => json.EnumerateObject()
                 .SelectMany(member =>
-                    member.Name == TypeMember && Any.GetTypeName(member.Value.ToString()) is not "" and var name
+                    member.Name == TypeUrlJsonProperty
+                    && Any.GetTypeName(member.Value.ToString()) is not "" and var name
                         ? [name]
                         : FindAnyTypeNames(member.Value)
                 ),

@@ -22,7 +22,7 @@ public sealed class ApiConnection : IDisposable
     private readonly HttpClient http;
     private readonly TimeSpan timeout;
     private readonly EndpointFailover endpoints;
-    private readonly Func<DcronApiException, Exception>? translate;
+    private readonly Func<DcronApiException, Exception>? exceptionTranslator;
 
     /// <param name="endpoints">Addresses of one cluster, in the order in which they are tried.</param>
     /// <param name="timeout">The timeout of each request, except for long-running operations.</param>
@@ -37,10 +37,10 @@ public sealed class ApiConnection : IDisposable
             throw new ArgumentException("At least one endpoint is required.", nameof(endpoints));
         this.endpoints = new EndpointFailover(endpoints, timeout);
         this.timeout = timeout;
-        this.translate = translate;
+        this.exceptionTranslator = translate;
         http = new HttpClient(this.endpoints)
         {
-            BaseAddress = EndpointFailover.Placeholder,
+            BaseAddress = EndpointFailover.PlaceholderBaseAddress,
             Timeout = Timeout.InfiniteTimeSpan,
         };
         http.DefaultRequestHeaders.UserAgent.ParseAdd("dcron");
@@ -62,7 +62,7 @@ public sealed class ApiConnection : IDisposable
     }
 
     /// <summary>The current address, for messages.</summary>
-    public string Endpoint => endpoints.Current.DisplayAddress;
+    public string Endpoint => endpoints.CurrentEndpoint.DisplayAddress;
 
     /// <summary>Sends any request whose response is JSON.</summary>
     /// <param name="path">The escaped path relative to the endpoint, such as <c>api/jobs/backup</c>.</param>
@@ -78,12 +78,18 @@ public sealed class ApiConnection : IDisposable
     )
         where T : class
     {
-        using var response = await CallAsync(CreateRequest(method, path, body, header), cancel, untimed: untimed);
+        using var response = await SendRequestAsync(
+            CreateRequest(method, path, body, header),
+            cancel,
+            untimed: untimed
+        );
         var bytes = await response.Content.ReadAsByteArrayAsync(cancel);
         if (!response.IsSuccessStatusCode)
             throw CreateResponseError((int)response.StatusCode, bytes);
-        var json = Parse(bytes)
-            ?? throw UnavailableError("returned a response that is not JSON; it does not seem to be a Dcron node.");
+        var json = ParseJsonOrNull(bytes)
+            ?? throw CreateUnavailableError(
+                "returned a response that is not JSON; it does not seem to be a Dcron node."
+            );
         return new Response<T>(this, json)
         {
             ETag = response.Headers.ETag?.ToString(),
@@ -94,13 +100,20 @@ public sealed class ApiConnection : IDisposable
     /// <summary>Posts to the Dkron API, whose errors are plain text.</summary>
     public async Task<PlainAnswer> PostPlainAsync(string path, string body, CancellationToken cancel)
     {
-        using var response = await CallAsync(CreateRequest(HttpMethod.Post, path, RequestBody.FromJson(body)), cancel);
+        using var response = await SendRequestAsync(
+            CreateRequest(HttpMethod.Post, path, RequestBody.FromJson(body)),
+            cancel
+        );
         var status = (int)response.StatusCode;
         return IsUnavailableStatus(status)
-            ? throw UnavailableError(
+            ? throw CreateUnavailableError(
                 $"has no active scheduler, or its reverse proxy cannot reach it ({status}). Try again in a few seconds."
             )
-            : new PlainAnswer(status, await response.Content.ReadAsStringAsync(cancel), [.. GetNotes(response)]);
+            : new PlainAnswer(
+                status,
+                await response.Content.ReadAsStringAsync(cancel),
+                [.. GetWarningHeaders(response)]
+            );
     }
 
     public void Dispose() => http.Dispose();
@@ -108,18 +121,18 @@ public sealed class ApiConnection : IDisposable
     /// <summary>Gets the node's health report, which an unhealthy node returns with an error status.</summary>
     internal async Task<Response<HealthResponse>> GetHealthAsync(CancellationToken cancel)
     {
-        using var response = await CallAsync(CreateRequest(HttpMethod.Get, "health/ready", null), cancel);
+        using var response = await SendRequestAsync(CreateRequest(HttpMethod.Get, "health/ready", null), cancel);
         return
-            Parse(await response.Content.ReadAsByteArrayAsync(cancel)) is { } health
+            ParseJsonOrNull(await response.Content.ReadAsByteArrayAsync(cancel)) is { } health
             && health.FindMember("checks") is not null
             ? new Response<HealthResponse>(this, health)
-            : throw UnavailableError("returned an unexpected response; it does not seem to be a Dcron node.");
+            : throw CreateUnavailableError("returned an unexpected response; it does not seem to be a Dcron node.");
     }
 
     /// <summary>Enumerates the items of a paged list.</summary>
     /// <param name="limit">The maximum number of items, or null for all.</param>
     /// <param name="wanted">A filter. Rejected items do not count towards the limit.</param>
-    internal async IAsyncEnumerable<Response<T>> ListAsync<T>(
+    internal async IAsyncEnumerable<Response<T>> EnumeratePagedItemsAsync<T>(
         string path,
         int? limit,
         [EnumeratorCancellation] CancellationToken cancel,
@@ -169,9 +182,12 @@ public sealed class ApiConnection : IDisposable
     }
 
     /// <summary>The caller must dispose the response.</summary>
-    internal async Task<HttpResponseMessage> OpenAsync(HttpRequestMessage request, CancellationToken cancel)
+    internal async Task<HttpResponseMessage> OpenStreamingResponseAsync(
+        HttpRequestMessage request,
+        CancellationToken cancel
+    )
     {
-        var response = await CallAsync(request, cancel, HttpCompletionOption.ResponseHeadersRead);
+        var response = await SendRequestAsync(request, cancel, HttpCompletionOption.ResponseHeadersRead);
         if (response.IsSuccessStatusCode)
             return response;
         using (response)
@@ -190,11 +206,11 @@ public sealed class ApiConnection : IDisposable
         Action<string>? onNote = null
     )
     {
-        using var response = await OpenAsync(
+        using var response = await OpenStreamingResponseAsync(
             CreateRequest(body is null ? HttpMethod.Get : HttpMethod.Post, path, body),
             cancel
         );
-        foreach (var note in GetNotes(response))
+        foreach (var note in GetWarningHeaders(response))
             onNote?.Invoke(note);
         using var lines = new StreamReader(await response.Content.ReadAsStreamAsync(cancel));
         while (await NextAsync() is { } line)
@@ -208,7 +224,7 @@ public sealed class ApiConnection : IDisposable
             }
             catch (Exception e) when (e is IOException or HttpRequestException)
             {
-                throw Translate(new(ApiError.Unavailable, incomplete));
+                throw TranslateException(new(ApiError.Unavailable, incomplete));
             }
         }
     }
@@ -222,7 +238,7 @@ public sealed class ApiConnection : IDisposable
         }
         catch (JsonException e)
         {
-            throw UnavailableError(
+            throw CreateUnavailableError(
                 $"returned JSON that does not match the API ({e.Message.TrimEnd('.')}); it does not seem to be a Dcron node."
             );
         }
@@ -241,12 +257,13 @@ public sealed class ApiConnection : IDisposable
         return request;
     }
 
-    internal Exception UnavailableError(string what) => Translate(new(ApiError.Unavailable, $"{Endpoint} {what}"));
+    internal Exception CreateUnavailableError(string what) =>
+        TranslateException(new(ApiError.Unavailable, $"{Endpoint} {what}"));
 
-    private static IEnumerable<string> GetNotes(HttpResponseMessage response) =>
+    private static IEnumerable<string> GetWarningHeaders(HttpResponseMessage response) =>
         response.Headers.TryGetValues("X-Dcron-Note", out var notes) ? notes : [];
 
-    private async Task<HttpResponseMessage> CallAsync(
+    private async Task<HttpResponseMessage> SendRequestAsync(
         HttpRequestMessage request,
         CancellationToken cancel,
         HttpCompletionOption until = HttpCompletionOption.ResponseContentRead,
@@ -266,16 +283,16 @@ public sealed class ApiConnection : IDisposable
         }
         catch (HttpRequestException e)
             when (e.HttpRequestError == HttpRequestError.SecureConnectionError
-                && endpoints.Current.Trust?.Refusal is { } refusal
+                && endpoints.CurrentEndpoint.Trust?.Refusal is { } refusal
             )
         {
-            throw UnavailableError(
+            throw CreateUnavailableError(
                 $"is not trusted, so the request was not sent: {refusal}.{DescribeOtherEndpoints(e)}"
             );
         }
         catch (HttpRequestException e)
         {
-            throw Translate(
+            throw TranslateException(
                 new(
                     ApiError.ConnectionFailed,
                     $"{Endpoint} cannot be reached: {DescribeConnectionError(e)}.{DescribeOtherEndpoints(e)}"
@@ -284,7 +301,7 @@ public sealed class ApiConnection : IDisposable
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
-            throw Translate(
+            throw TranslateException(
                 new(
                     ApiError.Timeout,
                     $"{Endpoint} did not respond within {timeout.TotalSeconds:0.###} s; the request may or may not have been applied."
@@ -297,8 +314,8 @@ public sealed class ApiConnection : IDisposable
     private Exception CreateResponseError(int status, byte[] body)
     {
         if (status < 400)
-            return UnavailableError($"returned a redirect ({status}); it does not seem to be a Dcron node.");
-        var problem = Parse(body) ?? default;
+            return CreateUnavailableError($"returned a redirect ({status}); it does not seem to be a Dcron node.");
+        var problem = ParseJsonOrNull(body) ?? default;
         var details = new List<string>();
         if (problem.FindMember("errors") is { ValueKind: JsonValueKind.Object } errors)
         {
@@ -318,10 +335,10 @@ public sealed class ApiConnection : IDisposable
             said = $"{Endpoint} rejected the request without an error message; is it a Dcron node?";
         var error =
             IsUnavailableStatus(status) ? ApiError.Unavailable
-            : status == 401 && endpoints.Current.Authorization is null ? ApiError.NoCredentials
+            : status == 401 && endpoints.CurrentEndpoint.Authorization is null ? ApiError.NoCredentials
             : ApiError.Refused;
         var type = problem.FindMember("type")?.ToString();
-        return Translate(
+        return TranslateException(
             new(error, $"{said.TrimEnd('.')} ({status})")
             {
                 Status = status,
@@ -331,12 +348,12 @@ public sealed class ApiConnection : IDisposable
         );
     }
 
-    internal Exception Translate(DcronApiException error) => translate?.Invoke(error) ?? error;
+    internal Exception TranslateException(DcronApiException error) => exceptionTranslator?.Invoke(error) ?? error;
 
     // No scheduler or backend is available; the request was not rejected.
     private static bool IsUnavailableStatus(int status) => status is 502 or 503 or 504;
 
-    private static JsonElement? Parse(byte[] bytes)
+    private static JsonElement? ParseJsonOrNull(byte[] bytes)
     {
         try
         {
@@ -363,7 +380,7 @@ public sealed class ApiConnection : IDisposable
                 + GetInnermostMessage(e)
                 + ")",
             { HttpRequestError: HttpRequestError.ResponseEnded }
-                when endpoints.Current.Address.Scheme == Uri.UriSchemeHttp =>
+                when endpoints.CurrentEndpoint.Address.Scheme == Uri.UriSchemeHttp =>
                 "it closed the connection without responding (a node set up with init or join requires https:// and a token)",
             _ => GetInnermostMessage(e),
         };

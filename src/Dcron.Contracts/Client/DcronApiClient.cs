@@ -58,14 +58,24 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
         AuditFilter filter,
         int? limit = null,
         CancellationToken cancel = default
-    ) => connection.ListAsync<AuditEntryResponse>("api/audit" + BuildAuditQuery(filter, format: null), limit, cancel);
+    ) =>
+        connection.EnumeratePagedItemsAsync<AuditEntryResponse>(
+            "api/audit" + BuildAuditQuery(filter, format: null),
+            limit,
+            cancel
+        );
 
     /// <summary>Lists one job's audit entries. Requires only read access to the job.</summary>
     public IAsyncEnumerable<Response<AuditEntryResponse>> ListJobAuditAsync(
         string name,
         int? limit = null,
         CancellationToken cancel = default
-    ) => connection.ListAsync<AuditEntryResponse>(BuildResourcePath("jobs", name) + "/audit", limit, cancel);
+    ) =>
+        connection.EnumeratePagedItemsAsync<AuditEntryResponse>(
+            BuildResourcePath("jobs", name) + "/audit",
+            limit,
+            cancel
+        );
 
     /// <summary>The lines of the audit log in the <paramref name="format"/> <c>jsonl</c> or <c>csv</c>.</summary>
     public IAsyncEnumerable<string> ExportAuditAsync(
@@ -90,7 +100,7 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
             new(
                 connection,
                 file.FindMember("contents")
-                    ?? throw connection.UnavailableError("returned a response that is not a backup.")
+                    ?? throw connection.CreateUnavailableError("returned a response that is not a backup.")
             )
         );
     }
@@ -105,9 +115,9 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
         PostWithoutTimeoutAsync<BackupRestoredResponse>(
             "api/backup:restore"
                 + Query.Build(
-                    ("catchUp", Query.Flag(catchUp)),
-                    ("paused", Query.Flag(paused)),
-                    ("dryRun", Query.Flag(dryRun))
+                    ("catchUp", Query.FormatFlag(catchUp)),
+                    ("paused", Query.FormatFlag(paused)),
+                    ("dryRun", Query.FormatFlag(dryRun))
                 ),
             new StreamContent(file) { Headers = { ContentType = new("application/json") } },
             cancel
@@ -131,14 +141,14 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
         JobFilter? filter = null,
         int? limit = null,
         CancellationToken cancel = default
-    ) => connection.ListAsync<JobResponse>(BuildJobListPath(filter, limit: null), limit, cancel);
+    ) => connection.EnumeratePagedItemsAsync<JobResponse>(BuildJobListPath(filter, limit: null), limit, cancel);
 
     /// <summary>The number of jobs that match.</summary>
     public async Task<int> CountJobsAsync(JobFilter? filter = null, CancellationToken cancel = default) =>
         (await GetAsync<JobListResponse>(BuildJobListPath(filter, limit: "1"), cancel))
             .Json.FindMember("total")
             ?.GetInt32()
-        ?? throw connection.UnavailableError("returned a job list without a total.");
+        ?? throw connection.CreateUnavailableError("returned a job list without a total.");
 
     /// <summary>
     /// Creates the job from a JSON document. The request is rejected with status 412 if the job already exists.
@@ -202,7 +212,7 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
         );
         // HttpClient would report an invalid header as a connection failure, which callers retry.
         if (run.IdempotencyKey is { } key && key.Any(c => c is < ' ' or > '~'))
-            throw connection.Translate(
+            throw connection.TranslateException(
                 new(ApiError.Refused, "The idempotency key must consist of printable ASCII characters.")
             );
         return connection.SendAsync<RunStartedResponse>(
@@ -236,7 +246,7 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
         DeleteAsync<PauseResponse>(BuildResourcePath("pauses", id), cancel);
 
     public IAsyncEnumerable<Response<DeletedJobResponse>> ListDeletedJobsAsync(CancellationToken cancel = default) =>
-        connection.ListAsync<DeletedJobResponse>("api/jobs:deleted", null, cancel);
+        connection.EnumeratePagedItemsAsync<DeletedJobResponse>("api/jobs:deleted", null, cancel);
 
     public Task<Response<JobResponse>> RestoreJobAsync(string name, CancellationToken cancel = default) =>
         PostAsync<JobResponse>(BuildResourcePath("jobs", name) + "/restore", null, cancel);
@@ -288,9 +298,9 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
             "api/jobs:apply"
                 + Query.Build(
                     ("owner", owner),
-                    ("prune", Query.Flag(prune)),
-                    ("dryRun", Query.Flag(dryRun)),
-                    ("paused", Query.Flag(paused))
+                    ("prune", Query.FormatFlag(prune)),
+                    ("dryRun", Query.FormatFlag(dryRun)),
+                    ("paused", Query.FormatFlag(paused))
                 ),
             documents,
             cancel
@@ -304,7 +314,7 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
         CancellationToken cancel = default
     ) =>
         connection.ReadLinesAsync(
-            "api/jobs:export" + Query.Build(("owner", owner), ("full", Query.Flag(full))),
+            "api/jobs:export" + Query.Build(("owner", owner), ("full", Query.FormatFlag(full))),
             "The connection was lost before the last job was received. The export is incomplete.",
             cancel,
             onNote: onNote
@@ -382,7 +392,7 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
                 ("state", state),
                 ("outcome", outcome),
                 ("node", node),
-                ("blocked", Query.Flag(filter is { Blocked: true })),
+                ("blocked", Query.FormatFlag(filter is { Blocked: true })),
                 ("sort", sort),
                 ("limit", limit)
             );
@@ -418,7 +428,7 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
             ("to", to),
             .. Query.Repeat("outcome", outcomes),
         ]);
-        return connection.ListAsync<ExecutionResponse>("api/executions" + query, limit, cancel);
+        return connection.EnumeratePagedItemsAsync<ExecutionResponse>("api/executions" + query, limit, cancel);
     }
 
     /// <summary>
@@ -430,7 +440,7 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
         int? limit = null,
         Func<ExecutionResponse, bool>? wanted = null,
         CancellationToken cancel = default
-    ) => connection.ListAsync(BuildResourcePath("jobs", name) + "/executions", limit, cancel, wanted);
+    ) => connection.EnumeratePagedItemsAsync(BuildResourcePath("jobs", name) + "/executions", limit, cancel, wanted);
 
     /// <summary>One execution with the output of its attempts. Its outcome is null until it has ended.</summary>
     public Task<Response<ExecutionResponse>> GetExecutionAsync(string id, CancellationToken cancel = default) =>
@@ -718,7 +728,8 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
         bool force,
         CancellationToken cancel
     )
-        where T : class => PostAsync<T>($"api/cluster/{verb}{Query.Build(("force", Query.Flag(force)))}", body, cancel);
+        where T : class =>
+        PostAsync<T>($"api/cluster/{verb}{Query.Build(("force", Query.FormatFlag(force)))}", body, cancel);
 
     // Alerts, silences and notification channels
 
@@ -832,7 +843,7 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
 
     private async Task<string> GetTextAsync(string path, CancellationToken cancel)
     {
-        using var response = await connection.OpenAsync(
+        using var response = await connection.OpenStreamingResponseAsync(
             ApiConnection.CreateRequest(HttpMethod.Get, path, null),
             cancel
         );
@@ -843,7 +854,7 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
     {
         var request = ApiConnection.CreateRequest(HttpMethod.Get, path, null, ("Last-Event-ID", lastEventId));
         request.Headers.Accept.ParseAdd("text/event-stream");
-        return connection.OpenAsync(request, cancel);
+        return connection.OpenStreamingResponseAsync(request, cancel);
     }
 
     private Task<Response<T>> PutAsync<T>(

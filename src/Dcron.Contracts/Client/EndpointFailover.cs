@@ -9,14 +9,14 @@ namespace Dcron.Contracts.Client;
 internal sealed class EndpointFailover : HttpMessageHandler
 {
     /// <summary>Each request replaces it with the address of the current endpoint.</summary>
-    public static readonly Uri Placeholder = new("http://dcron.invalid/");
+    public static readonly Uri PlaceholderBaseAddress = new("http://dcron.invalid/");
 
     // A machine that is down does not refuse connections, so only a timeout detects it.
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(3);
 
     private readonly IReadOnlyList<ApiEndpoint> endpoints;
     private readonly HttpMessageInvoker[] clients;
-    private volatile int current;
+    private volatile int currentIndex;
 
     /// <param name="timeout">The timeout of a whole request, which must cover all connection attempts.</param>
     public EndpointFailover(IReadOnlyList<ApiEndpoint> endpoints, TimeSpan timeout)
@@ -31,10 +31,12 @@ internal sealed class EndpointFailover : HttpMessageHandler
     }
 
     /// <summary>The endpoint that was tried last.</summary>
-    public ApiEndpoint Current => endpoints[current];
+    public ApiEndpoint CurrentEndpoint => endpoints[currentIndex];
 
     public IEnumerable<string> OtherAddresses =>
-        endpoints.Select(endpoint => endpoint.DisplayAddress).Except([Current.DisplayAddress], StringComparer.Ordinal);
+        endpoints
+            .Select(endpoint => endpoint.DisplayAddress)
+            .Except([CurrentEndpoint.DisplayAddress], StringComparer.Ordinal);
 
     public static bool FailedBeforeSending(HttpRequestException e) =>
         e.HttpRequestError
@@ -49,15 +51,15 @@ internal sealed class EndpointFailover : HttpMessageHandler
     )
     {
         var path = request.RequestUri!.PathAndQuery;
-        var first = current;
+        var first = currentIndex;
         for (var tried = 1; ; tried++)
         {
-            var index = current = (first + tried - 1) % endpoints.Count;
+            var index = currentIndex = (first + tried - 1) % endpoints.Count;
             request.RequestUri = new Uri(endpoints[index].DisplayAddress + path);
             request.Headers.Authorization = endpoints[index].Authorization;
             try
             {
-                return await SendToAsync(clients[index], request, cancellationToken);
+                return await SendToEndpointAsync(clients[index], request, cancellationToken);
             }
             catch (HttpRequestException e) when (FailedBeforeSending(e) && tried < endpoints.Count)
             {
@@ -73,7 +75,7 @@ internal sealed class EndpointFailover : HttpMessageHandler
         base.Dispose(disposing);
     }
 
-    private static async Task<HttpResponseMessage> SendToAsync(
+    private static async Task<HttpResponseMessage> SendToEndpointAsync(
         HttpMessageInvoker client,
         HttpRequestMessage request,
         CancellationToken cancel

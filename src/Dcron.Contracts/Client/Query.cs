@@ -12,7 +12,7 @@ internal static class Query
         return given.Count == 0 ? "" : "?" + string.Join('&', given);
     }
 
-    public static string? Flag(bool isSet) => isSet ? "true" : null;
+    public static string? FormatFlag(bool isSet) => isSet ? "true" : null;
 
     public static IEnumerable<(string, string?)> Repeat(string name, IReadOnlyList<string>? values) =>
         (values ?? []).Select(value => (name, (string?)value));

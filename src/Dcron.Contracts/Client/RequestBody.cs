@@ -26,7 +26,7 @@ internal static class RequestBody
         {
             json.WriteStartObject();
             foreach (var (name, value) in given)
-                Write(json, name, value);
+                WriteMember(json, name, value);
             json.WriteEndObject();
         }
 
@@ -35,7 +35,7 @@ internal static class RequestBody
 
     public static StringContent FromJson(string text) => new(text, Encoding.UTF8, "application/json");
 
-    private static void Write(Utf8JsonWriter json, string name, object? value)
+    private static void WriteMember(Utf8JsonWriter json, string name, object? value)
     {
         switch (value)
         {

@@ -8,17 +8,17 @@ namespace Dcron.Contracts.Dkron;
 /// <summary>A running Dkron server whose jobs are read for a migration.</summary>
 public sealed class DkronServer
 {
-    private const int MaxBytes = 256 * 1024 * 1024;
+    private const int MaxResponseBytes = 256 * 1024 * 1024;
 
     // For a reverse proxy: Dkron has no authentication of its own.
-    private readonly string credentials;
+    private readonly string basicAuthCredentials;
 
     private DkronServer(Uri address)
     {
         var path = address.AbsolutePath.TrimEnd('/');
         var root = path.EndsWith("/v1", StringComparison.Ordinal) ? path[..^3] : path;
         JobsUrl = new Uri($"{address.Scheme}://{address.Authority}{root}/v1/jobs");
-        credentials = Uri.UnescapeDataString(address.UserInfo);
+        basicAuthCredentials = Uri.UnescapeDataString(address.UserInfo);
     }
 
     /// <summary>The URL that is requested. It has no credentials, so it is safe to show.</summary>
@@ -47,15 +47,17 @@ public sealed class DkronServer
         using var http = new HttpClient(new ConnectionResetHandler(handler))
         {
             Timeout = Timeout.InfiniteTimeSpan,
-            MaxResponseContentBufferSize = MaxBytes,
+            MaxResponseContentBufferSize = MaxResponseBytes,
         };
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         deadline.CancelAfter(timeout);
         http.DefaultRequestHeaders.UserAgent.ParseAdd("dcron");
         var basic = Encoding.UTF8.GetBytes(
-            credentials.Contains(':', StringComparison.Ordinal) ? credentials : credentials + ":"
+            basicAuthCredentials.Contains(':', StringComparison.Ordinal)
+                ? basicAuthCredentials
+                : basicAuthCredentials + ":"
         );
-        if (credentials.Length > 0)
+        if (basicAuthCredentials.Length > 0)
             http.DefaultRequestHeaders.Authorization = new("Basic", Convert.ToBase64String(basic));
         try
         {
@@ -64,11 +66,11 @@ public sealed class DkronServer
         }
         catch (JsonException)
         {
-            throw ReadError("the response is not a list of jobs, so it does not seem to be a Dkron server");
+            throw CreateReadError("the response is not a list of jobs, so it does not seem to be a Dkron server");
         }
         catch (HttpRequestException e)
         {
-            throw ReadError(
+            throw CreateReadError(
                 e.StatusCode is { } status
                     ? $"the server returned status {(int)status}"
                     : e.GetBaseException().Message.TrimEnd('.'),
@@ -77,10 +79,10 @@ public sealed class DkronServer
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
-            throw ReadError($"there was no response within {timeout.TotalSeconds:0.###} s");
+            throw CreateReadError($"there was no response within {timeout.TotalSeconds:0.###} s");
         }
     }
 
-    private HttpRequestException ReadError(string why, HttpStatusCode? status = null) =>
+    private HttpRequestException CreateReadError(string why, HttpStatusCode? status = null) =>
         new($"Cannot read jobs from {JobsUrl}: {why}.", null, status);
 }

@@ -7,7 +7,7 @@ namespace Dcron.Contracts.Responses;
 public sealed record AlertResponse(
     [OmitEmpty] string Id,
     [Schema("AlertKind")] string Kind,
-    [Schema("AlertKind", OfItems = true), Description("For `recovered`: the kinds of alert that were resolved.")]
+    [Schema("AlertKind", AppliesToItems = true), Description("For `recovered`: the kinds of alert that were resolved.")]
         IReadOnlyList<string> Was,
     DateTimeOffset At,
     string Title,
@@ -44,7 +44,7 @@ public sealed record SilenceResponse(
     IReadOnlyList<string> Jobs,
     IReadOnlyDictionary<string, string> Labels,
     IReadOnlyList<string> Nodes,
-    [Schema("AlertKind", OfItems = true)] IReadOnlyList<string> Kinds,
+    [Schema("AlertKind", AppliesToItems = true)] IReadOnlyList<string> Kinds,
     [Description("The filters as text.")] string Description,
     DateTimeOffset CreatedAt,
     DateTimeOffset Until,

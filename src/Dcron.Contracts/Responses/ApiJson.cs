@@ -37,7 +37,7 @@ public static class ApiJson
                 continue;
             if (
                 type.Properties.FirstOrDefault(other =>
-                    other.Name.Equals(omit.With, StringComparison.OrdinalIgnoreCase)
+                    other.Name.Equals(omit.WrittenWithMember, StringComparison.OrdinalIgnoreCase)
                 ) is
                 { } decisive
             )

@@ -12,7 +12,7 @@ namespace Dcron.Contracts.Responses;
 internal sealed class OmitEmptyAttribute : Attribute
 {
     /// <summary>If the named member is not null, this member is written too, even as null.</summary>
-    public string? With { get; set; }
+    public string? WrittenWithMember { get; set; }
 }
 
 /// <summary>
@@ -24,10 +24,10 @@ internal sealed class SchemaAttribute(string? name = null) : Attribute
     public string? Name => name;
 
     /// <summary>True if the schema applies to the list's items or the dictionary's values.</summary>
-    public bool OfItems { get; set; }
+    public bool AppliesToItems { get; set; }
 
     /// <summary>An inline schema, used instead of a name.</summary>
-    public string? Json { get; set; }
+    public string? InlineJson { get; set; }
 }
 
 internal static class MemberAttributes

@@ -14,7 +14,7 @@ public sealed record ListResponse<T>(IReadOnlyList<T> Items, string? Next);
 )]
 public sealed record ProblemResponse(
     [
-        Schema(Json = """{"type": "string", "format": "uri"}"""),
+        Schema(InlineJson = """{"type": "string", "format": "uri"}"""),
         Description("A stable, machine-readable identifier of the problem type.")
     ]
         string Type,
@@ -23,7 +23,7 @@ public sealed record ProblemResponse(
     [Description("A human-readable explanation of the error and how to fix it.")] string Detail,
     [OmitEmpty, Description("Identifies the error in the node's log. Only for internal errors.")] string? TraceId,
     [Schema(
-        Json = """{"type": "object", "additionalProperties": {"type": "array", "items": {"type": "string"}, "minItems": 1}}"""
+        InlineJson = """{"type": "object", "additionalProperties": {"type": "array", "items": {"type": "string"}, "minItems": 1}}"""
     )]
     [
         OmitEmpty,

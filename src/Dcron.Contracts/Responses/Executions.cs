@@ -73,7 +73,7 @@ public sealed record AttemptResponse(
     [OmitEmpty, Description("The highest observed memory usage. Usually absent for attempts shorter than a second.")]
         long? PeakMemoryBytes,
     [
-        OmitEmpty(With = nameof(AttemptResponse.OutputCut)),
+        OmitEmpty(WrittenWithMember = nameof(AttemptResponse.OutputCut)),
         Description("Truncated to head and tail if over the limit. Only returned for a single execution.")
     ]
         string? Output,

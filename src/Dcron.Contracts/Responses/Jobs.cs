@@ -29,7 +29,7 @@ public sealed record JobResponse(
     )]
         IReadOnlyList<OpenExecutionResponse> Open,
     [Description("The results of the last 5 executions, newest first.")] IReadOnlyList<LastOutcomeResponse> Last,
-    [Schema("Outcome", OfItems = true), Description("The outcomes of the last 20 executions, newest first.")]
+    [Schema("Outcome", AppliesToItems = true), Description("The outcomes of the last 20 executions, newest first.")]
         IReadOnlyList<string> Recent,
     [OmitEmpty, Description("Dependent jobs, which run after this one.")] IReadOnlyList<string> Followers,
     [OmitEmpty, Description("The latest ten due times for which some of its upstream jobs have finished.")]
@@ -89,7 +89,7 @@ public sealed record LastOutcomeResponse(
 public sealed record JoinResponse(
     DateTimeOffset Due,
     [OmitEmpty] string Suffix,
-    [Schema("Outcome", OfItems = true), Description("Upstream jobs that have finished, with their outcomes.")]
+    [Schema("Outcome", AppliesToItems = true), Description("Upstream jobs that have finished, with their outcomes.")]
         IReadOnlyDictionary<string, string> Ended,
     [Description("Upstream jobs that have not finished.")] IReadOnlyList<string> Missing
 );
@@ -130,7 +130,7 @@ public sealed record AppliedResponse(
 public sealed record AppliedJobResponse(
     [
         OmitEmpty,
-        Schema(Json = """{"type": "integer", "minimum": 1}"""),
+        Schema(InlineJson = """{"type": "integer", "minimum": 1}"""),
         Description("Its position in the request, from 1; absent if pruned.")
     ]
         int? Item,
@@ -205,7 +205,7 @@ public sealed record BackfillResponse(
 );
 
 public sealed record BackfillPlanResponse(
-    [Schema(Json = """{"const": true}""")] bool DryRun,
+    [Schema(InlineJson = """{"const": true}""")] bool DryRun,
     [Description("The due times that would run.")] IReadOnlyList<DateTimeOffset> Due,
     int Executed,
     int Unknown,

@@ -18,7 +18,7 @@ namespace Dcron.Contracts.Responses;
 /// </remarks>
 public static class ResponseReader
 {
-    private static readonly ConcurrentDictionary<Type, Member[]> Members = new();
+    private static readonly ConcurrentDictionary<Type, Member[]> MembersByType = new();
 
     /// <exception cref="JsonException">The JSON is not an object, or a value does not match its member's
     /// type.</exception>
@@ -88,7 +88,7 @@ public static class ResponseReader
     private static object ReadRecord(JsonElement json, Type type)
     {
         var record = RuntimeHelpers.GetUninitializedObject(type);
-        var members = Members.GetOrAdd(type, DiscoverMembers);
+        var members = MembersByType.GetOrAdd(type, DiscoverMembers);
         foreach (var (name, field, hasDefault) in members)
         {
             var value = !IsMissing(json) && json.TryGetProperty(name, out var found) ? found : default;
@@ -127,6 +127,6 @@ public static class ResponseReader
         return [.. members];
     }
 
-    /// <param name="HasDefault">True if the field can stay null or zero when the member is missing.</param>
-    private sealed record Member(string Name, FieldInfo Field, bool HasDefault);
+    /// <param name="AllowsDefault">True if the field can stay null or zero when the member is missing.</param>
+    private sealed record Member(string Name, FieldInfo Field, bool AllowsDefault);
 }

@@ -42,13 +42,13 @@ public sealed record AccessToken(
     public bool IsValidAt(DateTimeOffset now) => RevokedAt is null && !(ExpiresAt <= now);
 
     /// <summary>The error message for a revoked or expired token. Null if the token is valid.</summary>
-    public string? WhyNotValid(DateTimeOffset now)
+    public string? GetInvalidReason(DateTimeOffset now)
     {
         if (IsValidAt(now))
             return null;
         var end = RevokedAt is { } revoked
-            ? $"was revoked at {Instants.Text(revoked)}"
-            : $"expired at {Instants.Text(ExpiresAt!.Value)}; this node's time is {Instants.Text(now)}";
+            ? $"was revoked at {Instants.Format(revoked)}"
+            : $"expired at {Instants.Format(ExpiresAt!.Value)}; this node's time is {Instants.Format(now)}";
         return Use == TokenUse.Api
             ? $"The token '{Holder.Name}' {end}. Create a new one: dcron token create NAME --role {Holder.Role.ToName()}"
             : $"The session of '{Holder.Name}' {end}. Sign in again.";

@@ -18,11 +18,12 @@ public static class LabelLimits
             return null;
         if (command is not JobCommand.Put put)
             return present is not null && caller.CanAccess(present) ? null : new JobReply.NotFound(command.Job);
-        if (WhyNotInScope(caller, put.Definition) is { } outside)
+        if (GetScopeViolation(caller, put.Definition) is { } outside)
             return new JobReply.Refused(outside);
         var isFree = present is not null
             ? caller.CanAccess(present)
-            : deleted is null || deleted.Entries().Any(one => caller.Covers(one.Definitions[0]));
+            : deleted is null
+                || deleted.FlattenWithPredecessors().Any(one => caller.CanAccessRevision(one.Definitions[0]));
         return isFree
             ? null
             : new JobReply.Refused(
@@ -33,12 +34,12 @@ public static class LabelLimits
     /// <summary>
     /// Why the caller may not save this definition. Null if its labels are within the caller's scope.
     /// </summary>
-    public static string? WhyNotInScope(Caller caller, JobDefinition job) =>
+    public static string? GetScopeViolation(Caller caller, JobDefinition job) =>
         caller.CanAccess(job)
             ? null
             : $"'{caller.Name}' has the role {caller.RoleDescription}, and job '{job.Name}' would not have those labels. Add them to the job.";
 
-    public static bool Covers(this Caller caller, EarlierDefinition earlier) =>
+    public static bool CanAccessRevision(this Caller caller, EarlierDefinition earlier) =>
         !caller.IsLimitedToLabels || earlier.HasLabels(caller.Labels);
 
     public static bool HasLabels(this EarlierDefinition earlier, params IEnumerable<JobLabel> wanted)

@@ -9,10 +9,10 @@ public static class RequiredRights
     /// A run that overrides anything but inputs requires the edit right, because a variable such as <c>LD_PRELOAD</c>
     /// can execute other code.
     /// </summary>
-    public static Right For(JobCommand command) =>
+    public static Right ForCommand(JobCommand command) =>
         command switch
         {
-            JobCommand.Run { Overrides: var given } when given == given.OnlyInputs() => Right.Operate,
+            JobCommand.Run { Overrides: var given } when given == given.WithOnlyInputVariables() => Right.Operate,
             JobCommand.Pause or JobCommand.Resume or JobCommand.Kill => Right.Operate,
             JobCommand.Backfill or JobCommand.CancelBackfill or JobCommand.MarkSucceeded => Right.Operate,
             JobCommand.ResetClock => Right.Administer,
@@ -20,5 +20,5 @@ public static class RequiredRights
         };
 
     /// <param name="id">The ID of a <see cref="PauseRule"/>.</param>
-    public static Right ForPause(string id) => id == PauseRule.AllJobs ? Right.EditAll : Right.Operate;
+    public static Right ForPause(string id) => id == PauseRule.AllJobsRuleId ? Right.EditAll : Right.Operate;
 }

@@ -46,7 +46,7 @@ public sealed record TokenRequest(string Name, Role Role, ImmutableArray<JobLabe
                 "deploy"
             );
         if (!Enum.IsDefined(Role))
-            yield return new Problem("role", $"must be one of {string.Join(", ", RoleWords.All)}", "viewer");
+            yield return new Problem("role", $"must be one of {string.Join(", ", RoleNames.All)}", "viewer");
         if (
             Labels.Length > MaxLabels
             || !Labels.All(IsValidLabel)
@@ -70,8 +70,8 @@ public sealed record TokenRequest(string Name, Role Role, ImmutableArray<JobLabe
     private static TokenRequest Read(JsonObjectReader document)
     {
         var name = document.ReadString("name", new TextRule(MaxNameLength, "deploy")) ?? "";
-        var role = RoleWords.Parse(document.ReadString("role", new TextRule(MaxNameLength, "viewer")) ?? "");
-        var labels = document.ReadMap("labels", MaxLabels, JobLabel.ValueRule, LabelsExample, key =>
+        var role = RoleNames.Parse(document.ReadString("role", new TextRule(MaxNameLength, "viewer")) ?? "");
+        var labels = document.ReadMap("labels", MaxLabels, JobLabel.ValueTextRule, LabelsExample, key =>
             key.Contains('=') ? "must not contain '='" : null
         );
         // Null normally means absent, but dropping a label would widen the token's scope.

@@ -2,8 +2,8 @@ using Dcron.Core.Identity;
 
 namespace Dcron.Core.Access;
 
-/// <param name="Entry">The journal entry to persist before replying. Null if nothing changes.</param>
-public sealed record TokenDecision(TokenAnswer Answer, TokenEntry? Entry = null);
+/// <param name="JournalEntry">The journal entry to persist before replying. Null if nothing changes.</param>
+public sealed record TokenDecision(TokenAnswer Answer, TokenEntry? JournalEntry = null);
 
 /// <summary>The rules for creating, listing and revoking tokens.</summary>
 public static class TokenRules
@@ -13,7 +13,7 @@ public static class TokenRules
 
     /// <summary>Keeps one caller from exhausting the cluster's limit. API tokens and sessions count
     /// separately.</summary>
-    public const int MaxPerCaller = 50;
+    public const int MaxTokensPerCaller = 50;
 
     /// <summary>The default lifetime of an API token, and the maximum for non-administrators.</summary>
     public static readonly TimeSpan DefaultLifetime = TimeSpan.FromDays(90);
@@ -25,28 +25,28 @@ public static class TokenRules
     // Expired and revoked tokens are kept this long, so that their users get a specific error.
     private static readonly TimeSpan RetentionAfterInvalidation = TimeSpan.FromDays(7);
 
-    public static TokenDecision Decide(TokenState state, TokenCommand command, DateTimeOffset now) =>
+    public static TokenDecision DecideCommand(TokenState state, TokenCommand command, DateTimeOffset now) =>
         command switch
         {
-            TokenCommand.Create c => RejectInvalidCaller(state, c.By, now) ?? Create(state, c, now),
+            TokenCommand.Create c => RejectInvalidCaller(state, c.By, now) ?? CreateApiToken(state, c, now),
             TokenCommand.Begin c => RejectInvalidCaller(state, c.By, now) ?? BeginSession(state, c, now),
-            TokenCommand.Revoke c => RejectInvalidCaller(state, c.By, now) ?? Revoke(state, c, now),
+            TokenCommand.Revoke c => RejectInvalidCaller(state, c.By, now) ?? RevokeWithDescendants(state, c, now),
             TokenCommand.List c => RejectInvalidCaller(state, c.By, now)
                 ?? new TokenDecision(new TokenAnswer([.. GetManageableTokens(state, c.By)])),
-            TokenCommand.Adopt c => Adopt(state, c, now),
-            TokenCommand.Restore c => Restore(state, c.Tokens, now),
+            TokenCommand.Adopt c => RegisterLocalAdminToken(state, c, now),
+            TokenCommand.Restore c => RestoreFromBackup(state, c.Tokens, now),
             _ => throw new ArgumentOutOfRangeException(nameof(command), command, "Unknown token command."),
         };
 
     private static TokenDecision? RejectInvalidCaller(TokenState state, Caller by, DateTimeOffset now) =>
-        state.WhyNotValid(by, now) is { } why ? Refuse(TokenFault.Denied, why) : null;
+        state.GetInvalidCallerReason(by, now) is { } why ? CreateRejection(TokenFault.Denied, why) : null;
 
     // A token can manage itself and its descendants, but not its creator's other tokens.
     private static IEnumerable<AccessToken> GetManageableTokens(TokenState state, Caller by)
     {
         if (by.HasRight(Right.Administer))
             return state.All;
-        var root = by.Kind == CallerKind.Token ? FindParent(state, by) : null;
+        var root = by.Kind == CallerKind.Token ? FindParentToken(state, by) : null;
         return state.All.Where(token =>
             token.Holder.Subject == by.Subject
             && by.HasAllRightsOf(token.Holder)
@@ -57,44 +57,44 @@ public static class TokenRules
             token is not null && (token.Id == root.Id || IsDescendant(state.Find(token.Parent)));
     }
 
-    private static TokenDecision Create(TokenState state, TokenCommand.Create asked, DateTimeOffset now)
+    private static TokenDecision CreateApiToken(TokenState state, TokenCommand.Create asked, DateTimeOffset now)
     {
         var by = asked.By;
         var request = asked.Wish;
         var holder = new Caller(CallerKind.Token, request.Name, request.Role, request.Labels) { Subject = asked.Id };
         if (!by.HasAllRightsOf(holder))
-            return Refuse(
+            return CreateRejection(
                 TokenFault.Denied,
                 $"'{by.Name}' has the role {by.RoleDescription} and may not create a token with the role {holder.RoleDescription}. Request the same access or less."
             );
         if (IsNameTaken(state, request.Name, now))
-            return Refuse(
+            return CreateRejection(
                 TokenFault.Conflict,
                 $"A token named '{request.Name}' already exists. Choose another name, or revoke that token first."
             );
         var token = new AccessToken(asked.Id, TokenUse.Api, asked.Hash, holder, by.Name, now, now + request.Lasts);
         if (by.HasRight(Right.Administer))
-            return Add(state, token, [], now);
+            return AddToken(state, token, [], now);
 
         if (!(request.Lasts <= DefaultLifetime))
-            return Refuse(
+            return CreateRejection(
                 TokenFault.Denied,
                 $"Only an administrator can create tokens valid for more than {DefaultLifetime.Days}d."
             );
-        if (GetValidTokens(state, by, now).Count(own => own.Use == TokenUse.Api) >= MaxPerCaller)
-            return Refuse(
+        if (GetValidTokens(state, by, now).Count(own => own.Use == TokenUse.Api) >= MaxTokensPerCaller)
+            return CreateRejection(
                 TokenFault.Conflict,
-                $"'{by.Name}' has reached the limit of {MaxPerCaller} tokens. Revoke one first."
+                $"'{by.Name}' has reached the limit of {MaxTokensPerCaller} tokens. Revoke one first."
             );
         // A token cannot outlive its parent, or a leaked one could renew itself forever. A token created with a JWT or
         // certificate has no parent, but is limited to that credential's expiry.
-        var parent = FindParent(state, by);
+        var parent = FindParentToken(state, by);
         var end = Instants.Earliest(
             token.ExpiresAt,
             parent?.ExpiresAt,
             by.Kind is CallerKind.Machine or CallerKind.Certificate ? by.ExpiresAt : null
         );
-        return Add(
+        return AddToken(
             state,
             token with
             {
@@ -132,15 +132,15 @@ public static class TokenRules
             .ToHashSet();
         var oldest = open.Intersect(GetManageableTokens(state, by))
             .Where(own => !parents.Contains(own.Id))
-            .Take(open.Count + 1 - MaxPerCaller)
+            .Take(open.Count + 1 - MaxTokensPerCaller)
             .ToList();
-        if (open.Count - oldest.Count >= MaxPerCaller)
-            return Refuse(TokenFault.Conflict, $"'{by.Name}' has too many sessions. Revoke one first.");
-        return Add(state, session with { Parent = FindParent(state, by)?.Id }, [.. oldest], now);
+        if (open.Count - oldest.Count >= MaxTokensPerCaller)
+            return CreateRejection(TokenFault.Conflict, $"'{by.Name}' has too many sessions. Revoke one first.");
+        return AddToken(state, session with { Parent = FindParentToken(state, by)?.Id }, [.. oldest], now);
     }
 
     // Recovers lost access, so it never fails on the token limit or a name conflict.
-    private static TokenDecision Adopt(TokenState state, TokenCommand.Adopt asked, DateTimeOffset now)
+    private static TokenDecision RegisterLocalAdminToken(TokenState state, TokenCommand.Adopt asked, DateTimeOffset now)
     {
         if (state.Find(asked.Id) is { } known)
             return new TokenDecision(new TokenAnswer([known]));
@@ -155,11 +155,15 @@ public static class TokenRules
 
     // Known tokens stay unchanged, because they may have been revoked since the backup. Conflicting names get a suffix,
     // because every new cluster has its own "admin".
-    private static TokenDecision Restore(TokenState state, ImmutableArray<AccessToken> saved, DateTimeOffset now)
+    private static TokenDecision RestoreFromBackup(
+        TokenState state,
+        ImmutableArray<AccessToken> saved,
+        DateTimeOffset now
+    )
     {
         var fresh = saved.RemoveAll(token => state.Find(token.Id) is not null || CanPurge(token, now, isFull: false));
         if (state.Count + fresh.Length > MaxTokens)
-            return Refuse(
+            return CreateRejection(
                 TokenFault.Conflict,
                 $"The cluster has {state.Count} tokens and the backup would add {fresh.Length}; the limit is {MaxTokens}."
             );
@@ -176,7 +180,7 @@ public static class TokenRules
             };
     }
 
-    private static TokenDecision Revoke(TokenState state, TokenCommand.Revoke asked, DateTimeOffset now)
+    private static TokenDecision RevokeWithDescendants(TokenState state, TokenCommand.Revoke asked, DateTimeOffset now)
     {
         var own = GetManageableTokens(state, asked.By).ToList();
         var named = own.Find(token => token.Id == asked.Token)
@@ -184,7 +188,7 @@ public static class TokenRules
                 .OrderBy(token => token.IsValidAt(now))
                 .LastOrDefault();
         if (named is null)
-            return Refuse(
+            return CreateRejection(
                 TokenFault.NotFound,
                 $"Token '{asked.Token}' not found. Run 'dcron token list' to see the tokens you can manage."
             );
@@ -199,7 +203,7 @@ public static class TokenRules
         return new TokenDecision(new TokenAnswer(revoked), new TokenEntry(revoked, []));
     }
 
-    private static TokenDecision Add(
+    private static TokenDecision AddToken(
         TokenState state,
         AccessToken token,
         ImmutableArray<AccessToken> displaced,
@@ -207,13 +211,13 @@ public static class TokenRules
     )
     {
         if (state.Find(token.Id) is not null)
-            return Refuse(TokenFault.Conflict, $"A token with the id {token.Id} already exists. Try again.");
+            return CreateRejection(TokenFault.Conflict, $"A token with the id {token.Id} already exists. Try again.");
         var forgotten = state
             .All.Where(old => CanPurge(old, now, isFull: state.Count >= MaxTokens))
             .Select(old => old.Id)
             .ToImmutableArray();
         if (state.Count - forgotten.Length >= MaxTokens)
-            return Refuse(
+            return CreateRejection(
                 TokenFault.Conflict,
                 $"The cluster has reached its limit of {MaxTokens} tokens and sessions. Revoke unused ones."
             );
@@ -238,9 +242,9 @@ public static class TokenRules
         state.All.Where(token => token.Holder.Subject == by.Subject && token.IsValidAt(now));
 
     // The caller's own token or, for a browser session, the token that it signed in with.
-    private static AccessToken? FindParent(TokenState state, Caller by) =>
+    private static AccessToken? FindParentToken(TokenState state, Caller by) =>
         state.Find(by.TokenId) is { Use: TokenUse.Web } session ? state.Find(session.Parent) : state.Find(by.TokenId);
 
-    private static TokenDecision Refuse(TokenFault fault, string why) =>
+    private static TokenDecision CreateRejection(TokenFault fault, string why) =>
         new(new TokenAnswer([]) { Fault = fault, Refusal = why });
 }

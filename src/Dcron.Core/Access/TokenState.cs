@@ -15,30 +15,32 @@ public sealed class TokenState
 
     public static readonly TokenState Empty = new(ImmutableDictionary<string, AccessToken>.Empty);
 
-    private readonly ImmutableDictionary<string, AccessToken> byId;
+    private readonly ImmutableDictionary<string, AccessToken> tokensById;
 
-    private TokenState(ImmutableDictionary<string, AccessToken> byId) => this.byId = byId;
+    private TokenState(ImmutableDictionary<string, AccessToken> byId) => this.tokensById = byId;
 
     /// <summary>All tokens, oldest first.</summary>
     public IEnumerable<AccessToken> All =>
-        byId.Values.OrderBy(token => token.CreatedAt).ThenBy(token => token.Id, StringComparer.Ordinal);
+        tokensById.Values.OrderBy(token => token.CreatedAt).ThenBy(token => token.Id, StringComparer.Ordinal);
 
-    public int Count => byId.Count;
+    public int Count => tokensById.Count;
 
     public TokenEntry Snapshot => new([.. All], []);
 
-    public AccessToken? Find(string? id) => id is null ? null : byId.GetValueOrDefault(id);
+    public AccessToken? Find(string? id) => id is null ? null : tokensById.GetValueOrDefault(id);
 
     public TokenState Apply(TokenEntry entry) =>
         new(
-            byId.RemoveRange(entry.Forgotten).SetItems(entry.Kept.Select(token => KeyValuePair.Create(token.Id, token)))
+            tokensById
+                .RemoveRange(entry.Forgotten)
+                .SetItems(entry.Kept.Select(token => KeyValuePair.Create(token.Id, token)))
         );
 
     /// <summary>
     /// The creator of the caller's token, or of the first token in its chain. Token names are chosen freely, so they do
     /// not identify a user. Null unless a non-administrator created the token.
     /// </summary>
-    public string? FindCreator(Caller caller)
+    public string? FindCreatorName(Caller caller)
     {
         string? creator = null;
         for (var token = Find(caller.TokenId); token is not null; token = Find(token.Parent))
@@ -48,10 +50,10 @@ public sealed class TokenState
     }
 
     /// <summary>Why a previously authenticated caller is no longer valid. Null if they still are.</summary>
-    public string? WhyNotValid(Caller caller, DateTimeOffset now)
+    public string? GetInvalidCallerReason(Caller caller, DateTimeOffset now)
     {
         if (caller.TokenId is null)
             return caller.ExpiresAt <= now ? $"The credentials of '{caller.Name}' have expired. Sign in again." : null;
-        return Find(caller.TokenId) is { } token ? token.WhyNotValid(now) : UnknownTokenMessage;
+        return Find(caller.TokenId) is { } token ? token.GetInvalidReason(now) : UnknownTokenMessage;
     }
 }

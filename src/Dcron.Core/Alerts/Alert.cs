@@ -113,9 +113,9 @@ public sealed record Alert(AlertKind Kind, string Subject, DateTimeOffset At, st
     internal string WatchKey =>
         Troubles[0] switch
         {
-            AlertKind.NodeGone => ClusterIncidents.NodePrefix + Subject,
-            AlertKind.Stalled => ClusterIncidents.StallPrefix + Subject,
-            var kind when !IsAboutJob => ClusterIncidents.ClusterPrefix + kind.ToName(),
+            AlertKind.NodeGone => ClusterIncidents.NodeKeyPrefix + Subject,
+            AlertKind.Stalled => ClusterIncidents.StallKeyPrefix + Subject,
+            var kind when !IsAboutJob => ClusterIncidents.ClusterKeyPrefix + kind.ToName(),
             _ => Subject,
         };
 
@@ -138,7 +138,7 @@ public sealed record Alert(AlertKind Kind, string Subject, DateTimeOffset At, st
             .Where(label => (room -= label.Key.Length + label.Value.Length) < 0);
         return this with
         {
-            Cause = Excerpt.Head(Cause, 500),
+            Cause = Excerpt.TakeAndAppendEllipsis(Cause, 500),
             Labels = Labels.RemoveRange([.. beyond.Select(label => label.Key)]),
         };
     }
@@ -156,7 +156,7 @@ public sealed record Watch(string Key, DateTimeOffset Seen, ImmutableArray<Alert
 
     public bool IsOfJob => !Key.Contains('/', StringComparison.Ordinal);
 
-    public Alert? Find(AlertKind kind) => Open.FirstOrDefault(alert => alert.Kind == kind);
+    public Alert? FindFiringAlert(AlertKind kind) => Open.FirstOrDefault(alert => alert.Kind == kind);
 }
 
 /// <summary>
@@ -175,7 +175,7 @@ public sealed record AlertEntry
 
     public ImmutableArray<Silence> Silences { get; init; } = [];
 
-    /// <summary>The new <see cref="AlertState.Floor"/>, or null to keep it.</summary>
+    /// <summary>The new <see cref="AlertState.EvaluationWatermark"/>, or null to keep it.</summary>
     public DateTimeOffset? Floor { get; init; }
 
     public bool IsEmpty =>

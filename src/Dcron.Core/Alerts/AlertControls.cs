@@ -23,9 +23,8 @@ public sealed record AcknowledgeAlerts(
 /// </summary>
 public sealed record AddSilence(Silence Silence) : AlertQuestion
 {
-    /// <summary>
-    /// The labels to which the caller is limited. Such a caller gets only a share of <see cref="Silence.MaxActive"/>.
-    /// </summary>
+    /// <summary>The labels to which the caller is limited. Such a caller gets only a share of
+    /// <see cref="Silence.MaxActiveSilences"/>.</summary>
     public ImmutableArray<JobLabel> Scope { get; init; } = [];
 }
 
@@ -42,11 +41,14 @@ public sealed record RemoveSilence(ImmutableArray<JobLabel> Labels, string Id) :
 /// </summary>
 public static class AlertControls
 {
-    public static (AlertEntry Entry, AlertsShown Answer) Decide(AlertState state, AcknowledgeAlerts asked)
+    public static (AlertEntry Entry, AlertsShown Answer) DecideAcknowledgement(
+        AlertState state,
+        AcknowledgeAlerts asked
+    )
     {
         ImmutableArray<Watch> watches =
         [
-            .. from watch in state.Watches.Values
+            .. from watch in state.StatesBySubject.Values
             where watch.Open.Any(Matches)
             select watch with
             {
@@ -67,25 +69,33 @@ public static class AlertControls
             alert.Subject == asked.Subject && alert.IsAboutJob != asked.IsNode && alert.HasLabels(asked.Labels);
     }
 
-    public static (AlertEntry Entry, AlertsShown Answer) Decide(AlertState state, AddSilence asked, DateTimeOffset now)
+    public static (AlertEntry Entry, AlertsShown Answer) DecideAddSilence(
+        AlertState state,
+        AddSilence asked,
+        DateTimeOffset now
+    )
     {
         var expired = state.Silences.Values.Where(silence => silence.Until <= now).ToList();
         var active = state.Silences.Values.Except(expired).ToList();
         // Also count the creator's silences, because a token can create tokens with other label scopes.
         var own = asked.Scope.IsEmpty
             ? 0
-            : active.Count(silence => silence.IsWithin(asked.Scope) || silence.Subject == asked.Silence.Subject);
-        ImmutableArray<Silence> added = FairShare.Admits(own, active.Count, Silence.MaxActive) ? [asked.Silence] : [];
+            : active.Count(silence =>
+                silence.IsLimitedToLabels(asked.Scope) || silence.Subject == asked.Silence.Subject
+            );
+        ImmutableArray<Silence> added = FairShare.AllowsOneMore(own, active.Count, Silence.MaxActiveSilences)
+            ? [asked.Silence]
+            : [];
         return (
-            new AlertEntry { Silences = added, Forgotten = [.. expired.Select(silence => silence.Key)] },
+            new AlertEntry { Silences = added, Forgotten = [.. expired.Select(silence => silence.RemovalKey)] },
             new AlertsShown { Silences = added }
         );
     }
 
     /// <summary>Pending notifications refer to alerts by ID, so they lose the output too.</summary>
-    public static (AlertEntry Entry, AlertsShown Answer) Decide(AlertState state, DeleteAlertOutput asked)
+    public static (AlertEntry Entry, AlertsShown Answer) DecideDeleteOutput(AlertState state, DeleteAlertOutput asked)
     {
-        var watch = state.Watches.GetValueOrDefault(asked.Job);
+        var watch = state.StatesBySubject.GetValueOrDefault(asked.Job);
         var entry = new AlertEntry
         {
             Alerts = [.. state.Alerts.Values.Where(HasOutput).Select(AlertWords.WithoutOutput)],
@@ -113,15 +123,15 @@ public static class AlertControls
             && AlertWords.WithoutOutput(alert) != alert;
     }
 
-    public static (AlertEntry Entry, AlertsShown Answer) Decide(
+    public static (AlertEntry Entry, AlertsShown Answer) DecideRemoveSilence(
         AlertState state,
         RemoveSilence asked,
         DateTimeOffset now
     )
     {
-        var removed = state.ActiveSilences(asked.Labels, now).RemoveAll(silence => silence.Id != asked.Id);
+        var removed = state.GetActiveSilences(asked.Labels, now).RemoveAll(silence => silence.Id != asked.Id);
         return (
-            new AlertEntry { Forgotten = [.. removed.Select(silence => silence.Key)] },
+            new AlertEntry { Forgotten = [.. removed.Select(silence => silence.RemovalKey)] },
             new AlertsShown { Silences = removed }
         );
     }

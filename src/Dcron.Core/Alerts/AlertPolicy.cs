@@ -9,71 +9,71 @@ namespace Dcron.Core.Alerts;
 public sealed record AlertPolicy(
     ImmutableArray<AlertChannel> Channels,
     TimeSpan GroupWait,
-    TimeSpan RetryFor,
-    TimeSpan NodeGrace,
-    int OutputLines
+    TimeSpan MaxRetryDuration,
+    TimeSpan NodeDownGracePeriod,
+    int MaxOutputLines
 )
 {
-    public AlertChannel? Find(string name) => Channels.FirstOrDefault(channel => channel.Name == name);
+    public AlertChannel? FindChannel(string name) => Channels.FirstOrDefault(channel => channel.Name == name);
 }
 
 /// <summary>
 /// A channel's routing rules. An alert must match every filter that is set: all labels, and one item of each other
 /// list.
 /// </summary>
-public sealed record AlertChannel(string Name, string Type, int PerHour)
+public sealed record AlertChannel(string Name, string Type, int MaxMessagesPerHour)
 {
-    /// <summary>The entry in <see cref="To"/> that means the job's owner.</summary>
-    public const string OwnerKeyword = "owner";
+    /// <summary>The entry in <see cref="EmailRecipients"/> that means the job's owner.</summary>
+    public const string OwnerRecipientKeyword = "owner";
 
-    public ImmutableArray<string> To { get; init; } = [];
+    public ImmutableArray<string> EmailRecipients { get; init; } = [];
 
     /// <summary><c>*</c> is a wildcard.</summary>
-    public ImmutableArray<string> Jobs { get; init; } = [];
+    public ImmutableArray<string> JobNamePatterns { get; init; } = [];
 
     public ImmutableArray<JobLabel> Labels { get; init; } = [];
 
-    public ImmutableArray<JobLabel> ExceptLabels { get; init; } = [];
+    public ImmutableArray<JobLabel> ExcludedLabels { get; init; } = [];
 
     /// <summary>Owner names or email addresses.</summary>
     public ImmutableArray<string> Owners { get; init; } = [];
 
     public ImmutableArray<AlertKind> Kinds { get; init; } = [];
 
-    public QuietHours? Quiet { get; init; }
+    public QuietHours? QuietHours { get; init; }
 
     /// <summary>If false, each alert is sent as a separate message.</summary>
     public bool GroupsAlerts { get; init; } = true;
 
     /// <summary>Applies to unacknowledged firing alerts. Zero disables reminders.</summary>
-    public TimeSpan Repeat { get; init; }
+    public TimeSpan ReminderInterval { get; init; }
 
     /// <summary>If set, the channel receives the email digest on this schedule instead of alerts.</summary>
-    public Schedule? Digest { get; init; }
+    public Schedule? DigestSchedule { get; init; }
 
     /// <summary>True for an ungrouped HTTP channel. Its template identifies the incident by a single subject, so a
     /// summary message carries only one job's key.</summary>
     internal bool IsPager => this is { Type: "http", GroupsAlerts: false };
 
-    public bool Accepts(Alert alert)
+    public bool AcceptsAlert(Alert alert)
     {
-        if (Digest is not null)
+        if (DigestSchedule is not null)
             return false;
         if (!Kinds.IsEmpty && !alert.Troubles.Any(Kinds.Contains))
             return false;
         if (alert.IsAboutJob)
-            return Covers(alert);
+            return MatchesJobFilters(alert);
 
         // A channel with job filters gets node and cluster alerts only if it lists their kind.
-        var hasJobFilter = !Jobs.IsEmpty || !Labels.IsEmpty || !Owners.IsEmpty;
+        var hasJobFilter = !JobNamePatterns.IsEmpty || !Labels.IsEmpty || !Owners.IsEmpty;
         return !Kinds.IsEmpty || !hasJobFilter;
     }
 
-    public bool Covers(Alert alert)
+    public bool MatchesJobFilters(Alert alert)
     {
-        return (Jobs.IsEmpty || Jobs.Any(alert.MatchesName))
+        return (JobNamePatterns.IsEmpty || JobNamePatterns.Any(alert.MatchesName))
             && Labels.All(HasLabel)
-            && !ExceptLabels.Any(HasLabel)
+            && !ExcludedLabels.Any(HasLabel)
             && (
                 Owners.IsEmpty
                 || Owners
@@ -90,23 +90,25 @@ public sealed record AlertChannel(string Name, string Type, int PerHour)
     /// </summary>
     public IEnumerable<string> GetRecipients(Owner owner)
     {
-        var owners = To.Contains(OwnerKeyword) ? SplitEmails(owner).Except(To, StringComparer.OrdinalIgnoreCase) : [];
-        return To is [OwnerKeyword] ? owners : owners.Prepend("");
+        var owners = EmailRecipients.Contains(OwnerRecipientKeyword)
+            ? SplitEmails(owner).Except(EmailRecipients, StringComparer.OrdinalIgnoreCase)
+            : [];
+        return EmailRecipients is [OwnerRecipientKeyword] ? owners : owners.Prepend("");
     }
 
-    public string Describe()
+    public string DescribeFilters()
     {
         string?[] parts =
         [
-            Digest is not null
-                ? $"email digest, {ScheduleWords.Describe(Digest)} ({Digest.TimeZone})"
+            DigestSchedule is not null
+                ? $"email digest, {ScheduleDescriber.Describe(DigestSchedule)} ({DigestSchedule.TimeZone})"
                 : FormatList("alerts of kind ", Kinds.Select(AlertWords.ToName)) ?? "all alerts",
-            FormatList("jobs ", Jobs),
+            FormatList("jobs ", JobNamePatterns),
             FormatList("with ", Labels),
-            FormatList("without ", ExceptLabels),
+            FormatList("without ", ExcludedLabels),
             FormatList("owned by ", Owners),
-            FormatList("to ", To),
-            Quiet is null ? null : $"quiet hours {Quiet}",
+            FormatList("to ", EmailRecipients),
+            QuietHours is null ? null : $"quiet hours {QuietHours}",
         ];
         return string.Join("; ", parts.OfType<string>());
 
@@ -132,7 +134,7 @@ public sealed record QuietHours(TimeOnly From, TimeOnly To, string Zone)
             : null;
 
     /// <summary>Null outside quiet hours.</summary>
-    public DateTimeOffset? ActiveUntil(DateTimeOffset now) =>
+    public DateTimeOffset? GetCurrentPeriodEnd(DateTimeOffset now) =>
         DayTime.LastOccurrence(From, Zone, now) > DayTime.LastOccurrence(To, Zone, now)
             ? DayTime.NextOccurrence(To, Zone, now)
             : null;

@@ -41,7 +41,7 @@ public sealed record ChannelView(string Name, string Type, string Gets);
 public sealed record AlertsShown
 {
     /// <summary>The limit for both past and firing alerts, because the reply is a single message.</summary>
-    public const int MaxShown = 100;
+    public const int MaxAlertsShown = 100;
 
     /// <summary>If empty, alerts still fire, but no notifications are sent.</summary>
     public ImmutableArray<ChannelView> Channels { get; init; } = [];
@@ -67,42 +67,45 @@ public sealed record AlertsShown
         Deliveries.Where(delivery => delivery.Alerts.Contains(alert.Id));
 
     public static AlertsShown FromPolicy(AlertPolicy policy) =>
-        new() { Channels = [.. policy.Channels.Select(c => new ChannelView(c.Name, c.Type, c.Describe()))] };
+        new() { Channels = [.. policy.Channels.Select(c => new ChannelView(c.Name, c.Type, c.DescribeFilters()))] };
 
     public static AlertsShown FromState(AlertState state, AlertPolicy policy, ShowAlerts asked, DateTimeOffset now)
     {
-        var open = state.Watches.Values.SelectMany(watch => watch.Open).Where(MatchesQuery).ToList();
+        var open = state.StatesBySubject.Values.SelectMany(watch => watch.Open).Where(MatchesQuery).ToList();
         var alerts = state
             .Alerts.Values.Where(a =>
                 MatchesQuery(a) && (asked.Before.Length == 0 || string.CompareOrdinal(a.Id, asked.Before) < 0)
             )
             .ToList();
-        ImmutableArray<Alert> page = [.. alerts.TakeLast(Math.Min(asked.Limit, MaxShown)).Reverse()];
+        ImmutableArray<Alert> page = [.. alerts.TakeLast(Math.Min(asked.Limit, MaxAlertsShown)).Reverse()];
         var ids = page.Select(alert => alert.Id).ToHashSet();
         var waits = Dispatch
             .GetNextDeliveries(state, policy, now)
-            .ToDictionary(t => t.Delivery.Id, t => t.At > now ? $"{t.Why} until {Instants.Text(t.At)}" : "");
+            .ToDictionary(t => t.Delivery.Id, t => t.At > now ? $"{t.Why} until {Instants.Format(t.At)}" : "");
         return FromPolicy(policy) with
         {
             Open =
             [
                 .. open.OrderByDescending(alert => alert.At)
                     .ThenBy(alert => alert.Subject, StringComparer.Ordinal)
-                    .Take(MaxShown)
+                    .Take(MaxAlertsShown)
                     .Select(alert =>
                         alert with
                         {
-                            Cause = AlertWords.CurrentCause(alert),
+                            Cause = AlertWords.FormatCurrentCause(alert),
                             SilencedUntil = state.FindSilence(alert, now)?.Until,
                         }
                     ),
             ],
-            Silences = state.ActiveSilences(asked.Labels, now),
+            Silences = state.GetActiveSilences(asked.Labels, now),
             SupportsSilences = true,
             OpenCount = open.Count,
             Alerts = page,
             More = alerts.Count > page.Length,
-            Deliveries = [.. state.Deliveries.Values.Reverse().Take(2 * AlertState.DeliveriesKept).Select(ForDisplay)],
+            Deliveries =
+            [
+                .. state.Deliveries.Values.Reverse().Take(2 * AlertState.MaxRetainedDeliveries).Select(ForDisplay),
+            ],
         };
 
         bool MatchesQuery(Alert alert) =>

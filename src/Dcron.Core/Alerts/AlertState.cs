@@ -6,23 +6,24 @@ namespace Dcron.Core.Alerts;
 /// <summary>
 /// Firing alerts, recent alerts and pending notifications. The state is derived only from its journal entries.
 /// </summary>
-/// <param name="origin">Distinguishes this instance's IDs from those of other instances.</param>
-public sealed class AlertState(string origin)
+/// <param name="instanceId">Distinguishes this instance's IDs from those of other instances.</param>
+public sealed class AlertState(string instanceId)
 {
     /// <summary>Pending deliveries and their alerts are kept beyond these limits.</summary>
-    public const int AlertsKept = 1000,
-        DeliveriesKept = 500;
+    public const int MaxRetainedAlerts = 1000,
+        MaxRetainedDeliveries = 500;
 
-    private const int CounterDigits = 14;
+    private const int IdCounterHexDigits = 14;
 
     private readonly SortedDictionary<string, Alert> alerts = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, Delivery> deliveries = new(StringComparer.Ordinal);
-    private long counter;
+    private long highestIdCounter;
 
-    public ImmutableDictionary<string, Watch> Watches { get; private set; } = ImmutableDictionary<string, Watch>.Empty;
+    public ImmutableDictionary<string, Watch> StatesBySubject { get; private set; } =
+        ImmutableDictionary<string, Watch>.Empty;
 
     /// <summary>Results before this time have been evaluated, or predate alerting. Null in a new state.</summary>
-    public DateTimeOffset? Floor { get; private set; }
+    public DateTimeOffset? EvaluationWatermark { get; private set; }
 
     /// <summary>By ID, oldest first.</summary>
     public IReadOnlyDictionary<string, Alert> Alerts => alerts;
@@ -37,34 +38,34 @@ public sealed class AlertState(string origin)
     public AlertEntry Snapshot =>
         new()
         {
-            Watches = [.. Watches.Values],
+            Watches = [.. StatesBySubject.Values],
             Alerts = [.. alerts.Values],
             Deliveries = [.. deliveries.Values],
             Silences = [.. Silences.Values],
-            Floor = Floor,
+            Floor = EvaluationWatermark,
         };
 
     public AlertMessage GetMessage(Delivery delivery) => new(delivery, [.. delivery.Alerts.Select(id => alerts[id])]);
 
     public void Apply(AlertEntry entry)
     {
-        Watches = Watches
+        StatesBySubject = StatesBySubject
             .RemoveRange(entry.Forgotten)
             .SetItems(entry.Watches.Select(watch => KeyValuePair.Create(watch.Key, watch)));
         Silences = Silences
             .RemoveRange(entry.Forgotten)
-            .SetItems(entry.Silences.Select(silence => KeyValuePair.Create(silence.Key, silence)));
+            .SetItems(entry.Silences.Select(silence => KeyValuePair.Create(silence.RemovalKey, silence)));
         foreach (var alert in entry.Alerts)
-            alerts[TrackId(alert.Id)] = alert;
+            alerts[AdvanceIdCounter(alert.Id)] = alert;
         foreach (var delivery in entry.Deliveries)
-            deliveries[TrackId(delivery.Id)] = delivery;
+            deliveries[AdvanceIdCounter(delivery.Id)] = delivery;
         foreach (var withdrawn in entry.Deliveries.Where(delivery => delivery.IsWithdrawn))
             deliveries.Remove(withdrawn.Id);
         if (entry.Floor is { } floor)
         {
-            Floor = floor;
-            Watches = Watches.RemoveRange(
-                Watches.Values.Where(w => w.IsOfJob && w.Open.IsEmpty && w.Seen <= floor).Select(w => w.Key)
+            EvaluationWatermark = floor;
+            StatesBySubject = StatesBySubject.RemoveRange(
+                StatesBySubject.Values.Where(w => w.IsOfJob && w.Open.IsEmpty && w.Seen <= floor).Select(w => w.Key)
             );
         }
 
@@ -72,20 +73,20 @@ public sealed class AlertState(string origin)
             var old in deliveries
                 .Values.Where(d => d.IsOver)
                 .OrderBy(d => d.ChangedAt)
-                .SkipLast(DeliveriesKept)
+                .SkipLast(MaxRetainedDeliveries)
                 .ToList()
         )
             deliveries.Remove(old.Id);
         var owed = deliveries.Values.Where(d => !d.IsOver).SelectMany(d => d.Alerts);
-        foreach (var id in alerts.Keys.SkipLast(AlertsKept).Except(owed).ToList())
+        foreach (var id in alerts.Keys.SkipLast(MaxRetainedAlerts).Except(owed).ToList())
             alerts.Remove(id);
     }
 
     /// <summary>The active silences that are limited to these labels, ordered by expiry.</summary>
-    internal ImmutableArray<Silence> ActiveSilences(ImmutableArray<JobLabel> labels, DateTimeOffset now) =>
+    internal ImmutableArray<Silence> GetActiveSilences(ImmutableArray<JobLabel> labels, DateTimeOffset now) =>
         [
             .. Silences
-                .Values.Where(silence => silence.Until > now && silence.IsWithin(labels))
+                .Values.Where(silence => silence.Until > now && silence.IsLimitedToLabels(labels))
                 .OrderBy(silence => silence.Until)
                 .ThenBy(s => s.CreatedAt),
         ];
@@ -94,7 +95,7 @@ public sealed class AlertState(string origin)
     internal Silence? FindSilence(Alert alert, DateTimeOffset now) =>
         Silences.IsEmpty
             ? null
-            : Silences.Values.Where(silence => silence.Covers(alert, now)).MaxBy(silence => silence.Until);
+            : Silences.Values.Where(silence => silence.MutesAlert(alert, now)).MaxBy(silence => silence.Until);
 
     /// <summary>Whether a pending delivery reports a problem, and not only recoveries.</summary>
     internal bool ReportsProblem(Delivery delivery) =>
@@ -105,15 +106,15 @@ public sealed class AlertState(string origin)
     /// </summary>
     internal Func<string> CreateIdGenerator(DateTimeOffset now)
     {
-        var last = Math.Max(counter, now.ToUnixTimeMilliseconds() * 1000);
-        return () => $"{++last:x14}{(ushort)StableHash.Compute(origin):x4}";
+        var last = Math.Max(highestIdCounter, now.ToUnixTimeMilliseconds() * 1000);
+        return () => $"{++last:x14}{(ushort)StableHash.Compute(instanceId):x4}";
     }
 
-    private string TrackId(string id)
+    private string AdvanceIdCounter(string id)
     {
-        counter = Math.Max(
-            counter,
-            long.Parse(id.AsSpan(0, CounterDigits), NumberStyles.HexNumber, CultureInfo.InvariantCulture)
+        highestIdCounter = Math.Max(
+            highestIdCounter,
+            long.Parse(id.AsSpan(0, IdCounterHexDigits), NumberStyles.HexNumber, CultureInfo.InvariantCulture)
         );
         return id;
     }

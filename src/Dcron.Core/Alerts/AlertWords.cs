@@ -6,7 +6,7 @@ namespace Dcron.Core.Alerts;
 /// <summary>Machine-readable names and human-readable texts for alerts.</summary>
 public static class AlertWords
 {
-    private const int MaxOutput = 1500;
+    private const int MaxOutputLength = 1500;
 
     /// <summary>The kinds that can fire and resolve.</summary>
     public static readonly ImmutableArray<AlertKind> IncidentKinds =
@@ -30,11 +30,11 @@ public static class AlertWords
 
     public static string ToName(this DeliveryState state) => state.ToString().ToLowerInvariant();
 
-    public static string Headline(Alert alert) => Headline(alert, 1);
+    public static string FormatHeadline(Alert alert) => FormatHeadline(alert, 1);
 
     /// <summary>The headline for <paramref name="count"/> jobs or nodes with the same alert.</summary>
-    public static string Headline(Alert alert, int count) =>
-        Headline(
+    public static string FormatHeadline(Alert alert, int count) =>
+        FormatHeadline(
             alert,
             count == 1
                 ? alert.Subject
@@ -43,7 +43,7 @@ public static class AlertWords
         );
 
     /// <param name="subject">The text that names the jobs or nodes.</param>
-    public static string Headline(Alert alert, string subject, bool isPlural)
+    public static string FormatHeadline(Alert alert, string subject, bool isPlural)
     {
         var job = subject;
         var node = isPlural ? subject : "Node " + subject;
@@ -80,19 +80,19 @@ public static class AlertWords
     }
 
     /// <summary>A one-line title for a message with these alerts, ordered by kind.</summary>
-    public static string Title(IReadOnlyList<Alert> alerts, int omitted)
+    public static string FormatTitle(IReadOnlyList<Alert> alerts, int omitted)
     {
         var kinds = alerts
             .OrderBy(a => a.Kind)
-            .GroupBy(a => Headline(a, 2))
-            .Select(same => Headline(same.First(), same.DistinctBy(a => a.Subject).Count()));
-        return Excerpt.Head(string.Join("; ", kinds), 200) + (omitted > 0 ? $"; {omitted} more" : "");
+            .GroupBy(a => FormatHeadline(a, 2))
+            .Select(same => FormatHeadline(same.First(), same.DistinctBy(a => a.Subject).Count()));
+        return Excerpt.TakeAndAppendEllipsis(string.Join("; ", kinds), 200) + (omitted > 0 ? $"; {omitted} more" : "");
     }
 
     internal static Delivery WithTitle(Delivery delivery, IReadOnlyList<Alert> alerts) =>
         delivery with
         {
-            Title = (delivery.IsReminder ? "Reminder: " : "") + Title(alerts, delivery.Omitted),
+            Title = (delivery.IsReminder ? "Reminder: " : "") + FormatTitle(alerts, delivery.Omitted),
         };
 
     /// <summary>
@@ -104,7 +104,7 @@ public static class AlertWords
             .. from ofSubject in alerts.GroupBy(alert => alert.Subject)
             from turn in ofSubject.Index()
             orderby turn.Index, turn.Item.Kind
-            group turn.Item by (turn.Index, Headline(turn.Item, 2), GetGroupingKey(turn.Item)) into same
+            group turn.Item by (turn.Index, FormatHeadline(turn.Item, 2), GetGroupingKey(turn.Item)) into same
             select same.ToList(),
         ];
 
@@ -116,12 +116,12 @@ public static class AlertWords
     {
         var error =
             alert.Kind == AlertKind.Failed && lines > 0 && findsCause
-                ? OutputLines.FindCause(OutputLines.Split(output))
+                ? OutputLines.FindCause(OutputLines.SplitAndSanitize(output))
                 : null;
         return alert with
         {
-            Output = LastLines(output, lines),
-            Cause = error is null ? alert.Cause : $"{StoredReason.Display(alert.Cause)}: {error}",
+            Output = GetLastLines(output, lines),
+            Cause = error is null ? alert.Cause : $"{StoredReason.ToDisplayText(alert.Cause)}: {error}",
         };
     }
 
@@ -134,11 +134,14 @@ public static class AlertWords
         };
 
     /// <summary>The last lines of the output, without terminal control sequences.</summary>
-    public static string LastLines(string output, int lines)
+    public static string GetLastLines(string output, int lines)
     {
-        var plain = string.Join('\n', OutputLines.AsShown(Excerpt.Tail(output.TrimEnd(), 16 * MaxOutput)))
+        var plain = string.Join(
+                '\n',
+                OutputLines.RenderAsTerminalLines(Excerpt.Tail(output.TrimEnd(), 16 * MaxOutputLength))
+            )
             .ReplaceLineEndings("\n");
-        return Excerpt.Tail(string.Join('\n', plain.TrimEnd().Split('\n').TakeLast(lines)), MaxOutput);
+        return Excerpt.Tail(string.Join('\n', plain.TrimEnd().Split('\n').TakeLast(lines)), MaxOutputLength);
     }
 
     internal static string FormatDuration(TimeSpan length) =>
@@ -155,12 +158,13 @@ public static class AlertWords
     /// <summary>
     /// The displayed cause of a firing alert. It explains why the alert still fires after the job has recovered.
     /// </summary>
-    public static string CurrentCause(Alert firing) =>
+    public static string FormatCurrentCause(Alert firing) =>
         firing.ClearedAt is { } at
-            ? $"{firing.Cause}; this ended at {Instants.Text(at)}, and alerts.keepFiringFor delays the recovery"
+            ? $"{firing.Cause}; this ended at {Instants.Format(at)}, and alerts.keepFiringFor delays the recovery"
             : firing.Cause;
 
-    private static bool IsMarkedSucceeded(Alert recovery) => StoredReason.IsMark(Outcome.Succeeded, recovery.Cause);
+    private static bool IsMarkedSucceeded(Alert recovery) =>
+        StoredReason.IsMarkedSucceeded(Outcome.Succeeded, recovery.Cause);
 
     // Ignores times and counts, which vary for the same cause, but keeps exit codes.
     private static string GetGroupingKey(Alert alert) =>

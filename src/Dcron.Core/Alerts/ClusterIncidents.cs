@@ -9,11 +9,11 @@ namespace Dcron.Core.Alerts;
 /// </summary>
 public sealed class ClusterIncidents
 {
-    internal const string NodePrefix = "node/",
-        StallPrefix = "stall/",
-        ClusterPrefix = "cluster/";
+    internal const string NodeKeyPrefix = "node/",
+        StallKeyPrefix = "stall/",
+        ClusterKeyPrefix = "cluster/";
 
-    private static readonly TimeSpan NodeForgottenAfter = TimeSpan.FromDays(7);
+    private static readonly TimeSpan DownNodeRetention = TimeSpan.FromDays(7);
 
     private readonly Dictionary<string, DateTimeOffset> unhealthySince = [];
 
@@ -28,7 +28,7 @@ public sealed class ClusterIncidents
         var there = nodes
             .Where(node => node.Status is not (NodeStatus.Unreachable or NodeStatus.Down))
             .DistinctBy(node => node.Name)
-            .ToDictionary(n => NodePrefix + n.Name);
+            .ToDictionary(n => NodeKeyPrefix + n.Name);
         List<AlertEntry> found =
         [
             new()
@@ -41,10 +41,12 @@ public sealed class ClusterIncidents
                 ],
             },
         ];
-        foreach (var watch in watches.Values.Where(watch => watch.Key.StartsWith(NodePrefix, StringComparison.Ordinal)))
+        foreach (
+            var watch in watches.Values.Where(watch => watch.Key.StartsWith(NodeKeyPrefix, StringComparison.Ordinal))
+        )
         {
             var node = there.GetValueOrDefault(watch.Key);
-            if (watch.Open is [var gone] ? now - gone.At > NodeForgottenAfter : node?.Drain is not null)
+            if (watch.Open is [var gone] ? now - gone.At > DownNodeRetention : node?.Drain is not null)
             {
                 unhealthySince.Remove(watch.Key);
                 found.Add(new AlertEntry { Forgotten = [watch.Key] });
@@ -54,7 +56,9 @@ public sealed class ClusterIncidents
             var why = node is null
                 ? $"unreachable for {AlertWords.FormatDuration(grace)}, and it was not drained first"
                 : null;
-            found.Add(EvaluateWatch(watch, AlertKind.NodeGone, watch.Key[NodePrefix.Length..], why, grace, now));
+            found.Add(
+                RaiseOrResolveAlert(watch, AlertKind.NodeGone, watch.Key[NodeKeyPrefix.Length..], why, grace, now)
+            );
         }
 
         return AlertEntry.Merge(found);
@@ -67,15 +71,15 @@ public sealed class ClusterIncidents
         DateTimeOffset now
     )
     {
-        var stalls = report.Stalls.ToDictionary(stall => StallPrefix + stall.Node);
+        var stalls = report.Stalls.ToDictionary(stall => StallKeyPrefix + stall.Node);
         var begun = stalls
             .Where(stall => !watches.ContainsKey(stall.Key))
             .Select(stall => new Watch(stall.Key, now, [CreateStallAlert(stall.Value)]))
             .ToList();
         var over = watches
             .Values.Where(watch =>
-                report.IsSettled
-                && watch.Key.StartsWith(StallPrefix, StringComparison.Ordinal)
+                report.IsDetectorWarmedUp
+                && watch.Key.StartsWith(StallKeyPrefix, StringComparison.Ordinal)
                 && !stalls.ContainsKey(watch.Key)
             )
             .ToList();
@@ -114,9 +118,9 @@ public sealed class ClusterIncidents
         DateTimeOffset now
     )
     {
-        var key = ClusterPrefix + kind.ToName();
-        return EvaluateWatch(
-            state.Watches.GetValueOrDefault(key) ?? new Watch(key, now, []),
+        var key = ClusterKeyPrefix + kind.ToName();
+        return RaiseOrResolveAlert(
+            state.StatesBySubject.GetValueOrDefault(key) ?? new Watch(key, now, []),
             kind,
             cluster,
             problem,
@@ -125,7 +129,7 @@ public sealed class ClusterIncidents
         );
     }
 
-    private AlertEntry EvaluateWatch(
+    private AlertEntry RaiseOrResolveAlert(
         Watch watch,
         AlertKind kind,
         string subject,
@@ -138,7 +142,7 @@ public sealed class ClusterIncidents
         if (problem is null)
         {
             unhealthySince.Remove(watch.Key);
-            if (watch.Find(kind) is not { } over)
+            if (watch.FindFiringAlert(kind) is not { } over)
                 return new AlertEntry();
             var recovery = new Alert(AlertKind.Recovered, subject, now, AlertWords.FormatRecoveryCause(now - over.At))
             {

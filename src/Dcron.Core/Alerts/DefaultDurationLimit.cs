@@ -11,36 +11,39 @@ public static class DefaultDurationLimit
     /// <summary>Runs up to this duration never exceed the limit.</summary>
     public static readonly TimeSpan MinLimit = TimeSpan.FromMinutes(1);
 
-    private const int Factor = 3,
+    private const int LongestRunMultiplier = 3,
         MinSamples = 5;
     private const string LongestRunText = "its longest successful run took",
-        OutlastedText = "three later runs have become due";
+        LaterRunsDueText = "three later runs have become due";
 
     // A short job can easily take several times as long on a busy machine.
-    private static readonly TimeSpan Margin = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan MinMarginOverLongestRun = TimeSpan.FromMinutes(5);
 
     /// <summary>Null if the run is within the limit. With too few samples, the schedule sets the limit.</summary>
-    public static string? WhyExceeded(JobDefinition job, Durations? durations, TimeSpan? length, DateTimeOffset now)
+    public static string? GetBreachReason(JobDefinition job, Durations? durations, TimeSpan? length, DateTimeOffset now)
     {
         if (
             durations is not { Longest: var longest } known
             || length is not { } ran
             || ran <= MinLimit
-            || ran <= Factor * longest
+            || ran <= LongestRunMultiplier * longest
         )
             return null;
         string? why;
         if (known.Samples >= MinSamples)
-            why = ran > longest + Margin ? $"{LongestRunText} {AlertWords.FormatDuration(longest)}" : null;
+            why =
+                ran > longest + MinMarginOverLongestRun
+                    ? $"{LongestRunText} {AlertWords.FormatDuration(longest)}"
+                    : null;
         else
-            why = DueTimes.HaveThreePassed(job, now - ran, now) ? OutlastedText : null;
+            why = DueTimes.HaveThreeDueTimesPassed(job, now - ran, now) ? LaterRunsDueText : null;
         return why is null ? null : $"it was still running after {AlertWords.FormatDuration(ran)}; {why}";
     }
 
-    internal static bool IsSourceOf(Alert alert) =>
+    internal static bool IsDefaultLimitAlert(Alert alert) =>
         alert.Kind == AlertKind.TooLong
         && (
             alert.Cause.Contains(LongestRunText, StringComparison.Ordinal)
-            || alert.Cause.EndsWith(OutlastedText, StringComparison.Ordinal)
+            || alert.Cause.EndsWith(LaterRunsDueText, StringComparison.Ordinal)
         );
 }

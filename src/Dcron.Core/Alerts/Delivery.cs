@@ -70,7 +70,7 @@ public sealed record Receipt(DeliveryState State, string Detail)
 
     /// <summary>Email recipients that were temporarily rejected while others were accepted. Each is retried
     /// separately.</summary>
-    public ImmutableArray<string> Deferred { get; init; } = [];
+    public ImmutableArray<string> DeferredRecipients { get; init; } = [];
 }
 
 /// <summary>A delivery together with its alerts.</summary>

@@ -7,10 +7,10 @@ public static class Dispatch
 {
     /// <summary>How long a new alert may wait behind other notifications, so that detection and delivery together take
     /// under a minute.</summary>
-    internal static readonly TimeSpan MaxProblemWait = TimeSpan.FromSeconds(40);
+    internal static readonly TimeSpan MaxNewAlertQueueDelay = TimeSpan.FromSeconds(40);
 
     // The rate limit applies after this many messages.
-    private const int Burst = 10;
+    private const int MaxBurstMessages = 10;
 
     // While alerts keep arriving, a message waits at most this many times the group wait.
     private const int MaxGroupWaitFactor = 6;
@@ -61,16 +61,17 @@ public static class Dispatch
     )
     {
         var givenUp =
-            receipt.State == DeliveryState.Sending && (tried.IsTest || now - tried.FirstTriedAt >= policy.RetryFor);
+            receipt.State == DeliveryState.Sending
+            && (tried.IsTest || now - tried.FirstTriedAt >= policy.MaxRetryDuration);
         var settled = tried with
         {
             State = givenUp ? DeliveryState.Failed : receipt.State,
-            Detail = Excerpt.Head(receipt.Detail, 300),
+            Detail = Excerpt.TakeAndAppendEllipsis(receipt.Detail, 300),
             ChangedAt = now,
             RetryAt = now + (receipt.RetryAfter > MaxRetryAfter ? MaxRetryAfter : receipt.RetryAfter),
         };
         var newId = state.CreateIdGenerator(now);
-        var retries = receipt.Deferred.Select(to => new Delivery(newId(), tried.Channel, to, tried.CreatedAt)
+        var retries = receipt.DeferredRecipients.Select(to => new Delivery(newId(), tried.Channel, to, tried.CreatedAt)
         {
             Alerts = tried.Alerts,
             Omitted = tried.Omitted,
@@ -94,8 +95,8 @@ public static class Dispatch
             var pending = queue.Where(d => !d.IsOver).OrderBy(SendOrder).ToList();
             if (pending.Count == 0)
                 continue;
-            var blocksProblem = pending.Skip(1).Any(d => IsNewProblem(state, d));
-            var longest = GetDelays(pending[0], queue, blocksProblem, policy, now).MaxBy(hold => hold.Until);
+            var blocksProblem = pending.Skip(1).Any(d => ReportsNewProblem(state, d));
+            var longest = GetSendDelays(pending[0], queue, blocksProblem, policy, now).MaxBy(hold => hold.Until);
             yield return (pending[0], longest.Until, longest.Why);
         }
 
@@ -103,24 +104,24 @@ public static class Dispatch
         {
             if (delivery.State == DeliveryState.Sending)
                 return 0;
-            return IsNewProblem(state, delivery) ? 1 : 2;
+            return ReportsNewProblem(state, delivery) ? 1 : 2;
         }
     }
 
     /// <summary>
-    /// The number of notifications that the rate limit allows within <see cref="MaxProblemWait"/>. At least one.
+    /// The number of notifications that the rate limit allows within <see cref="MaxNewAlertQueueDelay"/>. At least one.
     /// </summary>
-    internal static int Capacity(IEnumerable<Delivery> queue, AlertChannel channel, DateTimeOffset now)
+    internal static int GetRateLimitCapacity(IEnumerable<Delivery> queue, AlertChannel channel, DateTimeOffset now)
     {
-        var first = Instants.Later(NextAllowedByRateLimit(queue, channel, now), now - GetBurstWindow(channel));
-        return 1 + (int)Math.Max(0, (now + MaxProblemWait - first) / GetSendInterval(channel));
+        var first = Instants.Later(GetNextAllowedSendTime(queue, channel, now), now - GetBurstWindow(channel));
+        return 1 + (int)Math.Max(0, (now + MaxNewAlertQueueDelay - first) / GetSendInterval(channel));
     }
 
     // Reminders get no priority, or they could exhaust the rate limit forever and starve recoveries.
-    private static bool IsNewProblem(AlertState state, Delivery delivery) =>
+    private static bool ReportsNewProblem(AlertState state, Delivery delivery) =>
         !delivery.IsReminder && state.ReportsProblem(delivery);
 
-    private static IEnumerable<(DateTimeOffset Until, string Why)> GetDelays(
+    private static IEnumerable<(DateTimeOffset Until, string Why)> GetSendDelays(
         Delivery next,
         IEnumerable<Delivery> queue,
         bool blocksProblem,
@@ -129,9 +130,9 @@ public static class Dispatch
     )
     {
         yield return (now, "");
-        if (next.IsTest || policy.Find(next.Channel) is not { } channel)
+        if (next.IsTest || policy.FindChannel(next.Channel) is not { } channel)
             yield break;
-        if (channel.Quiet?.ActiveUntil(now) is { } morning)
+        if (channel.QuietHours?.GetCurrentPeriodEnd(now) is { } morning)
             yield return (morning, "held by quiet hours");
         // The clock was set back.
         if (next.ChangedAt > now)
@@ -140,7 +141,7 @@ public static class Dispatch
             yield return (asked, "held by the receiver's Retry-After");
         if (next.State == DeliveryState.Sending)
         {
-            var longest = blocksProblem ? MaxProblemWait : MaxRetryDelay;
+            var longest = blocksProblem ? MaxNewAlertQueueDelay : MaxRetryDelay;
             yield return (
                 next.ChangedAt.AddSeconds(Math.Min(Math.Pow(2, next.Tries), longest.TotalSeconds)),
                 "waiting to retry"
@@ -148,7 +149,7 @@ public static class Dispatch
             yield break;
         }
 
-        if (channel is { GroupsAlerts: true, Digest: null })
+        if (channel is { GroupsAlerts: true, DigestSchedule: null })
             yield return (
                 Instants.Earlier(
                     next.ChangedAt + policy.GroupWait,
@@ -157,12 +158,12 @@ public static class Dispatch
                 "grouping alerts"
             );
         yield return (
-            NextAllowedByRateLimit(queue, channel, now),
-            $"held by the rate limit of {channel.PerHour} per hour"
+            GetNextAllowedSendTime(queue, channel, now),
+            $"held by the rate limit of {channel.MaxMessagesPerHour} per hour"
         );
     }
 
-    private static DateTimeOffset NextAllowedByRateLimit(
+    private static DateTimeOffset GetNextAllowedSendTime(
         IEnumerable<Delivery> queue,
         AlertChannel channel,
         DateTimeOffset now
@@ -176,8 +177,8 @@ public static class Dispatch
                 Instants.Later(drained, tried) + GetSendInterval(channel)
             ) - GetBurstWindow(channel);
 
-    private static TimeSpan GetSendInterval(AlertChannel channel) => TimeSpan.FromHours(1) / channel.PerHour;
+    private static TimeSpan GetSendInterval(AlertChannel channel) => TimeSpan.FromHours(1) / channel.MaxMessagesPerHour;
 
     private static TimeSpan GetBurstWindow(AlertChannel channel) =>
-        (Math.Min(Burst, channel.PerHour) - 1) * GetSendInterval(channel);
+        (Math.Min(MaxBurstMessages, channel.MaxMessagesPerHour) - 1) * GetSendInterval(channel);
 }

@@ -33,14 +33,16 @@ public static class ExpectationRules
         return postponed <= now ? postponed : FindLastDeadline(job, at.AddSeconds(-1));
     }
 
-    public static bool InheritsZone(JobDefinition job) =>
+    public static bool InheritsUpstreamTimeZone(JobDefinition job) =>
         job is { Expect: { DoneBy: not null, TimeZone: null }, Schedule: AfterSchedule { TimeZone: null } };
 
     /// <summary>The time zone shared by all scheduled upstream jobs, or null if they differ.</summary>
-    public static string? CommonZone(IEnumerable<JobAlertFacts> upstream) =>
+    public static string? FindCommonTimeZone(IEnumerable<JobAlertFacts> upstream) =>
         upstream
             .Select(job => job.Definition.Schedule)
-            .Where(schedule => schedule is not AfterSchedule && schedule.Next(DateTimeOffset.UnixEpoch) is not null)
+            .Where(schedule =>
+                schedule is not AfterSchedule && schedule.GetNextDueTime(DateTimeOffset.UnixEpoch) is not null
+            )
             .Select(schedule => schedule.TimeZone ?? "UTC")
             .Distinct()
             .ToList()
@@ -93,7 +95,7 @@ public static class ExpectationRules
             due > step.UpdatedAt
                 ? AfterCooldown(step, due)
                 : step
-                    .Last.Select(end => end.Execution)
+                    .LastOutcomes.Select(end => end.Execution)
                     .Where(id => string.IsNullOrEmpty(id.Suffix))
                     .Select(id => id.Due)
                     .Concat(step.OpenDueTimes)
@@ -105,7 +107,7 @@ public static class ExpectationRules
         DateTimeOffset? AfterCooldown(JobAlertFacts step, DateTimeOffset due)
         {
             var cooldown = step.Definition.Cooldown;
-            var previous = step.Last.FirstOrDefault(end =>
+            var previous = step.LastOutcomes.FirstOrDefault(end =>
                 end.Outcome != Outcome.Skipped && end.Execution.Due <= due && end.At <= deadline
             );
             if (cooldown == TimeSpan.Zero || previous is null || due >= previous.At + cooldown)
@@ -115,7 +117,7 @@ public static class ExpectationRules
     }
 
     /// <summary>False if the alert kind belongs to an SLA that the job does not have.</summary>
-    internal static bool IsApplicable(Expectations expect, AlertKind kind) =>
+    internal static bool IsAlertKindApplicable(Expectations expect, AlertKind kind) =>
         kind switch
         {
             AlertKind.Overdue => expect.DoneBy is not null,
@@ -125,20 +127,20 @@ public static class ExpectationRules
             _ => true,
         };
 
-    internal static string? WhyOverdue(JobAlertFacts job)
+    internal static string? GetOverdueReason(JobAlertFacts job)
     {
         if (
             job.RequiredDueTime is not { } due
-            || job.Last.Any(end => end.Outcome == Outcome.Succeeded && end.Execution.Due >= due)
+            || job.LastOutcomes.Any(end => end.Outcome == Outcome.Succeeded && end.Execution.Due >= due)
         )
             return null;
         // Later results may have pushed the success out of the retained list.
-        if (job.Last.Length == JobState.MaxLastOutcomes && job.Last[^1].Execution.Due > due)
+        if (job.LastOutcomes.Length == JobState.MaxLastOutcomes && job.LastOutcomes[^1].Execution.Due > due)
             return null;
-        var state = job.Last.FirstOrDefault(end => end.Execution.Due >= due) is { } ended
+        var state = job.LastOutcomes.FirstOrDefault(end => end.Execution.Due >= due) is { } ended
             ? Cause.FromUpstreamOutcome(job.Name, ended.Outcome).Text
             : "it has not finished";
-        return $"the run due at {Instants.Text(due)} had to finish by {DayTime.Format(job.Definition.Expect.DoneBy!.Value)} {GetDeadlineZone(job.Definition)}; {state}";
+        return $"the run due at {Instants.Format(due)} had to finish by {DayTime.Format(job.Definition.Expect.DoneBy!.Value)} {GetDeadlineZone(job.Definition)}; {state}";
     }
 
     /// <summary>For each SLA, returns the run that determines its status and a description of the breach, or null if
@@ -146,19 +148,20 @@ public static class ExpectationRules
     internal static IEnumerable<(AlertKind Kind, RunTimes Run, string? Broken)> EvaluateRuns(JobAlertFacts job)
     {
         var expect = job.Definition.Expect;
-        var runs = job.Runs.OrderByDescending(run => run.SeenAt).ThenBy(run => run.Id.Due).ToList();
+        var runs = job.RunTimings.OrderByDescending(run => run.FinishedOrObservedAt).ThenBy(run => run.Id.Due).ToList();
         if (
             expect.StartsWithin is { } within
-            && runs.Find(run => run.Delay > within || run is { Delay: not null, Outcome: not null }) is { } start
+            && runs.Find(run => run.StartDelay > within || run is { StartDelay: not null, Outcome: not null })
+                is { } start
         )
         {
-            var what = start.Length is null
+            var what = start.Duration is null
                 ? "it has not started"
-                : $"it started {FormatDuration(start.Delay!.Value)} late";
+                : $"it started {FormatDuration(start.StartDelay!.Value)} late";
             yield return (
                 AlertKind.Late,
                 start,
-                start.Delay > within ? $"{what}; expected to start within {FormatDuration(within)}" : null
+                start.StartDelay > within ? $"{what}; expected to start within {FormatDuration(within)}" : null
             );
         }
 
@@ -172,21 +175,21 @@ public static class ExpectationRules
 
         bool IsLong(RunTimes run) =>
             expect.RunsAtMost!.Fixed is { } bound
-                ? run.Length > bound
-                : run.Length > DurationTolerance
+                ? run.Duration > bound
+                : run.Duration > DurationTolerance
                     && GetTypicalDuration(runs, run) is { } usual
-                    && run.Length > 2 * usual
-                    && run.Length > usual + DurationTolerance;
+                    && run.Duration > 2 * usual
+                    && run.Duration > usual + DurationTolerance;
 
         bool IsShort(RunTimes run) =>
             expect.RunsAtLeast!.Fixed is { } bound
-                ? run.Length < bound
+                ? run.Duration < bound
                 : GetTypicalDuration(runs, run) is { } usual
-                    && run.Length < usual / 4
-                    && run.Length < usual - DurationTolerance;
+                    && run.Duration < usual / 4
+                    && run.Duration < usual - DurationTolerance;
 
         string DescribeDuration(RunTimes run, RunLength bound, string side) =>
-            $"it {(run.Outcome is null ? "was still running after" : "ran for")} {FormatDuration(run.Length!.Value)}; "
+            $"it {(run.Outcome is null ? "was still running after" : "ran for")} {FormatDuration(run.Duration!.Value)}; "
             + (
                 bound.Fixed is null
                     ? $"the typical duration is {FormatDuration(GetTypicalDuration(runs, run)!.Value)}"
@@ -197,9 +200,10 @@ public static class ExpectationRules
     private static TimeSpan? GetTypicalDuration(List<RunTimes> latestFirst, RunTimes before)
     {
         var earlier = latestFirst.Where(run =>
-            run is { Outcome: Outcome.Succeeded, Length: not null } && run.SeenAt < before.SeenAt
+            run is { Outcome: Outcome.Succeeded, Duration: not null }
+            && run.FinishedOrObservedAt < before.FinishedOrObservedAt
         );
-        var lengths = earlier.Take(MaxBaselineRuns).Select(run => run.Length).Order().ToList();
+        var lengths = earlier.Take(MaxBaselineRuns).Select(run => run.Duration).Order().ToList();
         return lengths.Count < MinBaselineRuns ? null : lengths[lengths.Count / 2];
     }
 

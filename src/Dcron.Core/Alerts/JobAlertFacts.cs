@@ -5,12 +5,12 @@ using Dcron.Core.Jobs;
 namespace Dcron.Core.Alerts;
 
 /// <summary>A snapshot of one job's inputs for alert evaluation.</summary>
-/// <param name="Last">As in <see cref="JobState.Last"/>.</param>
+/// <param name="LastOutcomes">As in <see cref="JobState.Last"/>.</param>
 public sealed record JobAlertFacts(
     JobDefinition Definition,
     DateTimeOffset CreatedAt,
     DateTimeOffset UpdatedAt,
-    ImmutableArray<LastOutcome> Last
+    ImmutableArray<LastOutcome> LastOutcomes
 )
 {
     private static readonly TimeSpan MaxReportDelay = TimeSpan.FromSeconds(30);
@@ -26,29 +26,29 @@ public sealed record JobAlertFacts(
     /// <summary>The due times of unfinished scheduled executions.</summary>
     public ImmutableArray<DateTimeOffset> OpenDueTimes { get; init; } = [];
 
-    public ImmutableArray<ExecutionId> Open { get; init; } = [];
+    public ImmutableArray<ExecutionId> OpenExecutionIds { get; init; } = [];
 
     /// <summary>Whether enough executions in a row have failed for an alert.</summary>
-    public bool ReachesThreshold { get; init; } = true;
+    public bool HasReachedFailureThreshold { get; init; } = true;
 
     /// <summary>
     /// Input for the <see cref="DefaultDurationLimit"/>. Null if the job has its own limit, or its runs are unknown.
     /// </summary>
-    public Durations? Durations { get; init; }
+    public Durations? DurationStatistics { get; init; }
 
     /// <summary>As in <see cref="JobView.Problem"/>.</summary>
-    public JobProblem? Problem { get; init; }
+    public JobProblem? CurrentProblem { get; init; }
 
     /// <summary>False shortly after a failover, when an ongoing problem may not be detected yet.</summary>
-    public bool IsSettled { get; init; } = true;
+    public bool IsProblemDetectionComplete { get; init; } = true;
 
-    public ImmutableArray<string> Downstream { get; init; } = [];
+    public ImmutableArray<string> DownstreamJobs { get; init; } = [];
 
-    /// <summary>Failures since the last evaluation, which may be missing from <see cref="Last"/>.</summary>
+    /// <summary>Failures since the last evaluation, which may be missing from <see cref="LastOutcomes"/>.</summary>
     public ImmutableArray<RunFailure> RecentFailures { get; init; } = [];
 
     /// <summary>The unfinished runs and the latest finished ones. Empty if they are not known for certain.</summary>
-    public ImmutableArray<RunTimes> Runs { get; init; } = [];
+    public ImmutableArray<RunTimes> RunTimings { get; init; } = [];
 
     /// <summary>
     /// The due time that had to finish by the last <see cref="Expectations.DoneBy"/>, or null if there is none.
@@ -56,27 +56,28 @@ public sealed record JobAlertFacts(
     public DateTimeOffset? RequiredDueTime { get; init; }
 
     /// <summary>For an unpaused per-node crontab line, the first due time that its node has not reported.</summary>
-    public DateTimeOffset? FirstUnreported { get; init; }
+    public DateTimeOffset? FirstUnreportedDueTime { get; init; }
 
     public JobId Name => Definition.Name;
 
     /// <summary>Set if the job was failing when it was deleted, and has no result since it was restored.</summary>
-    public RunFailure? RestoredFailure =>
-        RunFailure.FindLatestConclusive(Last) is { } end && end.At < CreatedAt ? RunFailure.FromOutcome(end) : null;
+    public RunFailure? FailureBeforeRestore =>
+        RunFailure.FindLatestSuccessOrFailure(LastOutcomes) is { } end && end.At < CreatedAt
+            ? RunFailure.FromOutcome(end)
+            : null;
 
-    /// <summary>
-    /// True if the node has reported only part of its runs from an outage, so <see cref="Last"/> may be outdated.
-    /// </summary>
-    public bool IsCatchingUp(DateTimeOffset now) =>
-        now - FirstUnreported > MaxReportDelay && !Last.Any(end => now - end.At <= MaxReportDelay);
+    /// <summary>True if the node has reported only part of its runs from an outage, so <see cref="LastOutcomes"/> may
+    /// be outdated.</summary>
+    public bool HasReportBacklog(DateTimeOffset now) =>
+        now - FirstUnreportedDueTime > MaxReportDelay && !LastOutcomes.Any(end => now - end.At <= MaxReportDelay);
 }
 
 /// <summary>A due time that failed, was lost or was skipped unintentionally.</summary>
-/// <param name="IsExecution">False if the due time was skipped before it had an execution.</param>
-public sealed record RunFailure(AlertKind Kind, LastOutcome Result, bool IsExecution = true)
+/// <param name="HasExecution">False if the due time was skipped before it had an execution.</param>
+public sealed record RunFailure(AlertKind Kind, LastOutcome Result, bool HasExecution = true)
 {
     /// <summary>Set only for a skip.</summary>
-    public MissReason Reason { get; init; }
+    public MissReason SkipReason { get; init; }
 
     public string Cause => StoredReason.WithoutDependencyPrefix(Result.Reason);
 
@@ -88,13 +89,13 @@ public sealed record RunFailure(AlertKind Kind, LastOutcome Result, bool IsExecu
             Outcome.Skipped when StoredReason.Classify(end.Reason) is var reason && !reason.IsIntended() =>
                 new RunFailure(reason == MissReason.NoNode ? AlertKind.NoNode : AlertKind.Skipped, end)
                 {
-                    Reason = reason,
+                    SkipReason = reason,
                 },
             _ => null,
         };
 
     /// <summary>Ignores kills and intended skips, which do not show whether the job works.</summary>
-    public static LastOutcome? FindLatestConclusive(ImmutableArray<LastOutcome> last) =>
+    public static LastOutcome? FindLatestSuccessOrFailure(ImmutableArray<LastOutcome> last) =>
         last.FirstOrDefault(end => end.Outcome == Outcome.Succeeded || FromOutcome(end) is not null);
 
     public static RunFailure? FromEvent(JobEvent e) =>
@@ -103,16 +104,16 @@ public sealed record RunFailure(AlertKind Kind, LastOutcome Result, bool IsExecu
             JobEvent.ExecutionEnded { Outcome: not Outcome.Succeeded, IsOrphan: false } x => FromOutcome(
                 new LastOutcome(x.Execution, x.Outcome, x.Reason, x.At)
             ),
-            JobEvent.JoinSkipped { IsExecution: true, Again: false } x => FromOutcome(
+            JobEvent.JoinSkipped { IsListedAsExecution: true, Again: false } x => FromOutcome(
                 new LastOutcome(x.Execution, Outcome.Skipped, x.Reason, x.At)
             ),
-            JobEvent.DueTimesSkipped { Unintended: true } x
+            JobEvent.DueTimesSkipped { IsUnintended: true } x
                 when FromOutcome(
                     new LastOutcome(ExecutionId.Scheduled(x.Job, x.Through), Outcome.Skipped, x.Reason, x.At)
                 )
                     is { } skip => skip with
             {
-                IsExecution = false,
+                HasExecution = false,
             },
             _ => null,
         };
@@ -120,16 +121,16 @@ public sealed record RunFailure(AlertKind Kind, LastOutcome Result, bool IsExecu
 
 /// <summary>The timings of one execution, for SLA evaluation.</summary>
 /// <param name="Outcome">Null while the execution is unfinished.</param>
-/// <param name="Delay">The start delay, or the delay so far if it has not started. Null if it has no planned start or
+/// <param name="StartDelay">The start delay, or the delay so far if it has not started. Null if it has no planned start or
 /// will never start.</param>
-/// <param name="Length">The duration of its longest attempt so far. Null if none has started.</param>
-/// <param name="SeenAt">When it finished, or when it was observed unfinished.</param>
+/// <param name="Duration">The duration of its longest attempt so far. Null if none has started.</param>
+/// <param name="FinishedOrObservedAt">When it finished, or when it was observed unfinished.</param>
 public sealed record RunTimes(
     ExecutionId Id,
     Outcome? Outcome,
-    TimeSpan? Delay,
-    TimeSpan? Length,
-    DateTimeOffset SeenAt
+    TimeSpan? StartDelay,
+    TimeSpan? Duration,
+    DateTimeOffset FinishedOrObservedAt
 )
 {
     // Starts and results are reported with a short delay.
@@ -139,7 +140,7 @@ public sealed record RunTimes(
     {
         // An attempt on a restarting node may have started or finished without being reported.
         DateTimeOffset? certain =
-            run.Outcome is null && run.Attempts.All(attempt => attempt.AwaitedUntil is null)
+            run.Outcome is null && run.Attempts.All(attempt => attempt.NodeRestartDeadline is null)
                 ? now - MaxReportDelay
                 : null;
         var wanted = run.Trigger switch
@@ -147,12 +148,12 @@ public sealed record RunTimes(
             // The first node's start offset does not count as a delay. A start planned beyond the jitter, such as a
             // catch-up run, is late by the excess.
             Trigger.Schedule or Trigger.CatchUp when job.HasNodeOffsets => Instants.Earliest(
-                run.Attempts.Min(attempt => attempt.StartAt),
+                run.Attempts.Min(attempt => attempt.PlannedStartAt),
                 run.Id.Due + job.Jitter
             ),
             Trigger.Schedule or Trigger.CatchUp => job.GetPlannedStart(run.Id.Due),
             Trigger.Backfill => null,
-            _ => run.Attempts.Min(attempt => attempt.StartAt ?? attempt.PlannedAt),
+            _ => run.Attempts.Min(attempt => attempt.PlannedStartAt ?? attempt.PlannedAt),
         };
         return new RunTimes(
             run.Id,

@@ -10,35 +10,35 @@ namespace Dcron.Core.Alerts;
 /// </summary>
 public sealed class JobIncidents
 {
-    private const string JobDeleted = "the job was deleted";
-    private const int MaxDescription = 300;
+    private const string JobDeletedCause = "the job was deleted";
+    private const int MaxDescriptionLength = 300;
 
     private readonly JobAlertFacts job;
     private readonly DateTimeOffset now;
-    private readonly List<Alert> raised = [];
-    private Watch watch;
+    private readonly List<Alert> newAlerts = [];
+    private Watch jobAlertState;
 
     private JobIncidents(JobAlertFacts job, Watch watch, DateTimeOffset now)
     {
         this.job = job;
-        this.watch = watch;
+        this.jobAlertState = watch;
         this.now = now;
     }
 
-    private TimeSpan Damping => job.Definition.Alerts.KeepFiringFor ?? TimeSpan.Zero;
+    private TimeSpan FlapDampingPeriod => job.Definition.Alerts.KeepFiringFor ?? TimeSpan.Zero;
 
-    private RunTimes? OverlongRun =>
-        job.Runs.FirstOrDefault(run => run.Outcome is null && WhyOverlong(run) is not null);
+    private RunTimes? RunOverDefaultLimit =>
+        job.RunTimings.FirstOrDefault(run => run.Outcome is null && GetDurationBreachReason(run) is not null);
 
     public static AlertEntry CloseForDeletedJob(Watch watch, DateTimeOffset now) =>
         new()
         {
             Forgotten = [watch.Key],
-            Alerts = watch.Open.IsEmpty ? [] : [CreateClosingAlert([.. watch.Open], JobDeleted, now)],
+            Alerts = watch.Open.IsEmpty ? [] : [CreateClosingAlert([.. watch.Open], JobDeletedCause, now)],
         };
 
     /// <param name="known">The job's stored alert state, or null if it has had no recent alerts.</param>
-    /// <param name="floor">As in <see cref="AlertState.Floor"/>.</param>
+    /// <param name="floor">As in <see cref="AlertState.EvaluationWatermark"/>.</param>
     public static AlertEntry Evaluate(JobAlertFacts job, Watch? known, DateTimeOffset floor, DateTimeOffset now)
     {
         // A per-node line's latest result may be reported long after the watermark has passed it.
@@ -46,45 +46,45 @@ public sealed class JobIncidents
             floor = DateTimeOffset.UnixEpoch;
         known ??= new Watch(job.Name.Value, floor, []);
         var incidents = new JobIncidents(job, known, now);
-        incidents.Close(alert => alert.At < job.CreatedAt, JobDeleted);
-        incidents.Close(
+        incidents.CloseObsoleteAlerts(alert => alert.At < job.CreatedAt, JobDeletedCause);
+        incidents.CloseObsoleteAlerts(
             alert =>
-                !ExpectationRules.IsApplicable(job.Definition.Expect, alert.Kind)
-                && !DefaultDurationLimit.IsSourceOf(alert),
+                !ExpectationRules.IsAlertKindApplicable(job.Definition.Expect, alert.Kind)
+                && !DefaultDurationLimit.IsDefaultLimitAlert(alert),
             "its SLA was removed"
         );
         incidents.DiscardFutureState();
         incidents.SyncLabelsAndOwner();
-        var seen = Instants.Later(incidents.watch.Seen, floor);
-        incidents.RaiseRestoredFailure();
-        incidents.EvaluateProblem();
-        if (!job.IsCatchingUp(now))
+        var seen = Instants.Later(incidents.jobAlertState.Seen, floor);
+        incidents.RaiseAlertForRestoredJob();
+        incidents.EvaluateOngoingProblem();
+        if (!job.HasReportBacklog(now))
             incidents.EvaluateResults(seen);
         incidents.EvaluateSla(Instants.Later(job.UpdatedAt, floor));
         incidents.EvaluatePause();
-        incidents.ResolveDamped();
-        return incidents.watch == known
+        incidents.ResolveAlertsAfterDamping();
+        return incidents.jobAlertState == known
             ? new AlertEntry()
-            : new AlertEntry { Watches = [incidents.watch], Alerts = [.. incidents.raised] };
+            : new AlertEntry { Watches = [incidents.jobAlertState], Alerts = [.. incidents.newAlerts] };
     }
 
-    private string? WhyOverlong(RunTimes run) =>
-        DefaultDurationLimit.WhyExceeded(job.Definition, job.Durations, run.Length, now);
+    private string? GetDurationBreachReason(RunTimes run) =>
+        DefaultDurationLimit.GetBreachReason(job.Definition, job.DurationStatistics, run.Duration, now);
 
     // State recorded while the clock was far ahead would hide every result until that time.
     private void DiscardFutureState()
     {
-        if (job.Last.Any(end => ClockResets.IsAhead(end.At, now)))
+        if (job.LastOutcomes.Any(end => ClockResets.IsAhead(end.At, now)))
             return;
-        Close(alert => ClockResets.IsAhead(alert.At, now), "the clock was set back");
-        if (ClockResets.IsAhead(watch.Seen, now))
-            watch = watch with { Seen = now - ClockResets.Tolerance };
+        CloseObsoleteAlerts(alert => ClockResets.IsAhead(alert.At, now), "the clock was set back");
+        if (ClockResets.IsAhead(jobAlertState.Seen, now))
+            jobAlertState = jobAlertState with { Seen = now - ClockResets.AheadTolerance };
     }
 
     // Labels and owner determine who sees an alert, and reminders go to the channels that currently match them.
     private void SyncLabelsAndOwner()
     {
-        foreach (var open in watch.Open)
+        foreach (var open in jobAlertState.Open)
         {
             var current = (
                 open with
@@ -94,104 +94,110 @@ public sealed class JobIncidents
                 }
             ).TruncateForStorage();
             if (!current.HasSameAudience(open))
-                watch = watch with { Open = watch.Open.Replace(open, current) };
+                jobAlertState = jobAlertState with { Open = jobAlertState.Open.Replace(open, current) };
         }
     }
 
-    private void EvaluateProblem()
+    private void EvaluateOngoingProblem()
     {
-        if (job.Problem is { } problem)
+        if (job.CurrentProblem is { } problem)
         {
-            Raise(
+            RaiseAlert(
                 AlertKind.Skipped,
                 now,
-                $"{problem.Cause}. {problem.Reason.Remedy(job.Name.Value)}",
+                $"{problem.Cause}. {problem.Reason.GetRemedy(job.Name.Value)}",
                 null,
                 problem.Reason,
                 isOngoing: true
             );
         }
-        else if (job.IsSettled && watch.Find(AlertKind.Skipped) is { IsOngoing: true } open)
+        else if (
+            job.IsProblemDetectionComplete
+            && jobAlertState.FindFiringAlert(AlertKind.Skipped) is { IsOngoing: true } open
+        )
         {
             // If a due time was skipped meanwhile, only a success resolves the alert.
             var hasMissed =
-                OverlapStreak.Describe(job.Last) is not null
-                || RunFailure.FindLatestConclusive(job.Last)?.Outcome == Outcome.Skipped;
+                OverlapStreak.Describe(job.LastOutcomes) is not null
+                || RunFailure.FindLatestSuccessOrFailure(job.LastOutcomes)?.Outcome == Outcome.Skipped;
             if (hasMissed)
-                watch = watch with { Open = watch.Open.Replace(open, open with { IsOngoing = false }) };
+                jobAlertState = jobAlertState with
+                {
+                    Open = jobAlertState.Open.Replace(open, open with { IsOngoing = false }),
+                };
             else
-                Clear(alert => alert.IsOngoing, now, null);
+                ResolveOrStartDamping(alert => alert.IsOngoing, now, null);
         }
     }
 
     private void EvaluateResults(DateTimeOffset seen)
     {
         var ends = job
-            .RecentFailures.Where(s => !job.Last.Contains(s.Result) && !IsCaughtUp(s))
+            .RecentFailures.Where(s => !job.LastOutcomes.Contains(s.Result) && !IsReplacedByCatchUpRun(s))
             .Select(s => (End: s.Result, Setback: (RunFailure?)s))
-            .Concat(job.Last.Reverse().Select(end => (End: end, Setback: RunFailure.FromOutcome(end))))
+            .Concat(job.LastOutcomes.Reverse().Select(end => (End: end, Setback: RunFailure.FromOutcome(end))))
             .OrderBy(x => x.End.At)
             .ToList();
         // For a per-node line, the node uploads the results of a whole outage at once. Only missed due times and the
         // latest result count, even if that result predates the line's job.
         var latest = ends.LastOrDefault(x => x.Setback is not null || x.End.Outcome == Outcome.Succeeded);
         var relevant = ends.Where(x =>
-            job.Definition.IsLocal ? x == latest || x.Setback is { IsExecution: false } : x.End.At >= job.CreatedAt
+            job.Definition.IsLocal ? x == latest || x.Setback is { HasExecution: false } : x.End.At >= job.CreatedAt
         );
         foreach (var (end, setback) in relevant.Where(x => x.End.At > seen))
         {
-            var before = watch;
+            var before = jobAlertState;
             if (setback is not null && MeetsAlertThreshold(setback))
-                Raise(
+                RaiseAlert(
                     setback.Kind,
                     Instants.Later(end.At, job.CreatedAt),
                     setback.Cause,
-                    setback.IsExecution ? end.Execution : null,
-                    setback.Reason
+                    setback.HasExecution ? end.Execution : null,
+                    setback.SkipReason
                 );
             else if (end.Outcome == Outcome.Succeeded)
-                Clear(open => IsResolvedBy(open, end), end.At, end.Execution);
-            if (watch != before)
-                watch = watch with { Seen = end.At };
+                ResolveOrStartDamping(open => IsResolvedBy(open, end), end.At, end.Execution);
+            if (jobAlertState != before)
+                jobAlertState = jobAlertState with { Seen = end.At };
         }
 
         if (
-            OverlapStreak.Describe(job.Last) is not { } streak
-            || job.Last[0].At <= seen
-            || watch.Find(AlertKind.Skipped) is { ClearedAt: null }
+            OverlapStreak.Describe(job.LastOutcomes) is not { } streak
+            || job.LastOutcomes[0].At <= seen
+            || jobAlertState.FindFiringAlert(AlertKind.Skipped) is { ClearedAt: null }
         )
             return;
-        Raise(
+        RaiseAlert(
             AlertKind.Skipped,
-            Instants.Later(job.Last[0].At, job.CreatedAt),
+            Instants.Later(job.LastOutcomes[0].At, job.CreatedAt),
             streak,
-            job.Last[0].Execution,
+            job.LastOutcomes[0].Execution,
             MissReason.Hung
         );
-        watch = watch with { Seen = job.Last[0].At };
+        jobAlertState = jobAlertState with { Seen = job.LastOutcomes[0].At };
     }
 
     // A job restored from the trash keeps its outcomes, but its alerts were closed when it was deleted.
-    private void RaiseRestoredFailure()
+    private void RaiseAlertForRestoredJob()
     {
         if (
             job.Definition.IsLocal
-            || watch.Seen >= job.CreatedAt
-            || job.RestoredFailure is not { } setback
+            || jobAlertState.Seen >= job.CreatedAt
+            || job.FailureBeforeRestore is not { } setback
             || !MeetsAlertThreshold(setback)
         )
             return;
-        Raise(setback.Kind, job.CreatedAt, setback.Cause, setback.Result.Execution);
-        watch = watch with { Seen = job.CreatedAt };
+        RaiseAlert(setback.Kind, job.CreatedAt, setback.Cause, setback.Result.Execution);
+        jobAlertState = jobAlertState with { Seen = job.CreatedAt };
     }
 
     // Only a resume resolves the alert: after a manual success or an operator's own pause, the job still does not run.
     private void EvaluatePause()
     {
         if (job.AutomaticPause is { } pause)
-            Raise(AlertKind.Paused, Instants.Later(pause.At, job.CreatedAt), $"{pause.By}: {pause.Reason}", null);
-        else if (!job.IsPaused && watch.Find(AlertKind.Paused) is { } paused)
-            Resolve([paused], now, null);
+            RaiseAlert(AlertKind.Paused, Instants.Later(pause.At, job.CreatedAt), $"{pause.By}: {pause.Reason}", null);
+        else if (!job.IsPaused && jobAlertState.FindFiringAlert(AlertKind.Paused) is { } paused)
+            ResolveAlerts([paused], now, null);
     }
 
     // The consecutive failure count is known only for the latest failure. The threshold does not apply to an alert that
@@ -201,19 +207,19 @@ public sealed class JobIncidents
         var hasThreshold =
             setback.Kind is (AlertKind.Failed or AlertKind.Lost)
             && job.Definition.Alerts.AfterFailures is not (null or 1);
-        if (!hasThreshold || watch.Find(setback.Kind) is not null)
+        if (!hasThreshold || jobAlertState.FindFiringAlert(setback.Kind) is not null)
             return true;
-        if (!job.ReachesThreshold)
+        if (!job.HasReachedFailureThreshold)
             return false;
-        var hasLaterResult = job.Last.Any(end =>
+        var hasLaterResult = job.LastOutcomes.Any(end =>
             end.At > setback.Result.At && end.Outcome is not (Outcome.Skipped or Outcome.Cancelled)
         );
         return !hasLaterResult;
     }
 
     // After an outage, the misfire policy skips the older due times and runs a later one in their place.
-    private bool IsCaughtUp(RunFailure skip) =>
-        skip is { Reason: MissReason.Misfire, IsExecution: false }
+    private bool IsReplacedByCatchUpRun(RunFailure skip) =>
+        skip is { SkipReason: MissReason.Misfire, HasExecution: false }
         && job.Definition.Misfire.Policy != CatchUp.Skip
         && job.Definition.NextDue(skip.Result.Execution.Due) <= skip.Result.At;
 
@@ -227,8 +233,8 @@ public sealed class JobIncidents
             ),
             AlertKind.Overdue => success.At >= open.At && !(success.Execution.Due < job.RequiredDueTime),
             AlertKind.TooLong when job.Definition.Expect.RunsAtMost is null => success.At >= open.At
-                && OverlongRun is null
-                && !job.Open.Contains(ExecutionId.Parse(open.Execution)),
+                && RunOverDefaultLimit is null
+                && !job.OpenExecutionIds.Contains(ExecutionId.Parse(open.Execution)),
             _ => false,
         };
 
@@ -237,7 +243,9 @@ public sealed class JobIncidents
     private bool IsForEarlierDueTime(LastOutcome success, Alert open)
     {
         var failures = job
-            .Last.Where(end => end.At >= open.At && end.At <= success.At && RunFailure.FromOutcome(end) is not null)
+            .LastOutcomes.Where(end =>
+                end.At >= open.At && end.At <= success.At && RunFailure.FromOutcome(end) is not null
+            )
             .Select(end => end.Execution)
             .Concat(open.Execution.Length > 0 ? [ExecutionId.Parse(open.Execution)] : [])
             .ToList();
@@ -254,21 +262,21 @@ public sealed class JobIncidents
         if (
             ExpectationRules.FindLastDeadline(job.Definition, now) is { } deadline
             && deadline > since
-            && ExpectationRules.WhyOverdue(job) is { } why
+            && ExpectationRules.GetOverdueReason(job) is { } why
         )
-            Raise(AlertKind.Overdue, deadline, why, null);
-        if (OverlongRun is { } overlong)
-            Raise(AlertKind.TooLong, now, WhyOverlong(overlong)!, overlong.Id);
+            RaiseAlert(AlertKind.Overdue, deadline, why, null);
+        if (RunOverDefaultLimit is { } overlong)
+            RaiseAlert(AlertKind.TooLong, now, GetDurationBreachReason(overlong)!, overlong.Id);
         foreach (var (kind, run, broken) in ExpectationRules.EvaluateRuns(job))
         {
             if (broken is null)
-                Clear(open => open.Kind == kind && run.SeenAt >= open.At, now, run.Id);
-            else if (run.SeenAt > since)
-                Raise(kind, run.SeenAt, broken, run.Id);
+                ResolveOrStartDamping(open => open.Kind == kind && run.FinishedOrObservedAt >= open.At, now, run.Id);
+            else if (run.FinishedOrObservedAt > since)
+                RaiseAlert(kind, run.FinishedOrObservedAt, broken, run.Id);
         }
     }
 
-    private void Raise(
+    private void RaiseAlert(
         AlertKind kind,
         DateTimeOffset at,
         string cause,
@@ -277,10 +285,13 @@ public sealed class JobIncidents
         bool isOngoing = false
     )
     {
-        if (watch.Find(kind) is { } firing)
+        if (jobAlertState.FindFiringAlert(kind) is { } firing)
         {
             if (firing.ClearedAt is not null)
-                watch = watch with { Open = watch.Open.Replace(firing, firing with { ClearedAt = null }) };
+                jobAlertState = jobAlertState with
+                {
+                    Open = jobAlertState.Open.Replace(firing, firing with { ClearedAt = null }),
+                };
             return;
         }
 
@@ -288,48 +299,54 @@ public sealed class JobIncidents
         var description = definition.Description.Length > 0 ? definition.Description : $"{definition.Crontab}";
         var alert = CreateAlert(kind, at, cause, execution) with
         {
-            Description = Excerpt.Head(description.ReplaceLineEndings(" "), MaxDescription),
+            Description = Excerpt.TakeAndAppendEllipsis(description.ReplaceLineEndings(" "), MaxDescriptionLength),
             Runbook = definition.Runbook,
             Reason = reason,
             IsOngoing = isOngoing,
         };
-        watch = watch with { Open = watch.Open.Add(alert.TruncateForStorage()) };
-        raised.Add(alert with { Downstream = job.Downstream });
+        jobAlertState = jobAlertState with { Open = jobAlertState.Open.Add(alert.TruncateForStorage()) };
+        newAlerts.Add(alert with { Downstream = job.DownstreamJobs });
     }
 
     /// <summary>Resolves the matching alerts, or starts their flap damping period.</summary>
-    private void Clear(Func<Alert, bool> isOver, DateTimeOffset at, ExecutionId? execution)
+    private void ResolveOrStartDamping(Func<Alert, bool> isOver, DateTimeOffset at, ExecutionId? execution)
     {
-        var over = watch.Open.Where(alert => alert.ClearedAt is null && isOver(alert)).ToList();
+        var over = jobAlertState.Open.Where(alert => alert.ClearedAt is null && isOver(alert)).ToList();
         if (over.Count == 0)
             return;
-        if (Damping == TimeSpan.Zero)
-            Resolve(over, at, execution);
+        if (FlapDampingPeriod == TimeSpan.Zero)
+            ResolveAlerts(over, at, execution);
         else
-            watch = watch with
+            jobAlertState = jobAlertState with
             {
-                Open = [.. watch.Open.Select(alert => over.Contains(alert) ? alert with { ClearedAt = at } : alert)],
+                Open =
+                [
+                    .. jobAlertState.Open.Select(alert => over.Contains(alert) ? alert with { ClearedAt = at } : alert),
+                ],
             };
     }
 
-    private void ResolveDamped()
+    private void ResolveAlertsAfterDamping()
     {
-        if (watch.Open.Where(alert => alert.ClearedAt + Damping <= now).ToList() is not { Count: > 0 } over)
+        if (
+            jobAlertState.Open.Where(alert => alert.ClearedAt + FlapDampingPeriod <= now).ToList()
+            is not { Count: > 0 } over
+        )
             return;
-        Resolve(
+        ResolveAlerts(
             over,
             over.Max(alert => alert.ClearedAt!.Value),
-            job.Last.FirstOrDefault(end => end.Outcome == Outcome.Succeeded)?.Execution
+            job.LastOutcomes.FirstOrDefault(end => end.Outcome == Outcome.Succeeded)?.Execution
         );
     }
 
-    private void Resolve(List<Alert> over, DateTimeOffset at, ExecutionId? execution)
+    private void ResolveAlerts(List<Alert> over, DateTimeOffset at, ExecutionId? execution)
     {
-        watch = watch with { Open = watch.Open.RemoveRange(over) };
-        var mark = job.Last.FirstOrDefault(end =>
-            end.Execution == execution && StoredReason.IsMark(end.Outcome, end.Reason)
+        jobAlertState = jobAlertState with { Open = jobAlertState.Open.RemoveRange(over) };
+        var mark = job.LastOutcomes.FirstOrDefault(end =>
+            end.Execution == execution && StoredReason.IsMarkedSucceeded(end.Outcome, end.Reason)
         );
-        raised.Add(
+        newAlerts.Add(
             CreateAlert(
                 AlertKind.Recovered,
                 at,
@@ -342,12 +359,12 @@ public sealed class JobIncidents
         );
     }
 
-    private void Close(Func<Alert, bool> isObsolete, string why)
+    private void CloseObsoleteAlerts(Func<Alert, bool> isObsolete, string why)
     {
-        if (watch.Open.Where(isObsolete).ToList() is not { Count: > 0 } obsolete)
+        if (jobAlertState.Open.Where(isObsolete).ToList() is not { Count: > 0 } obsolete)
             return;
-        watch = watch with { Open = watch.Open.RemoveRange(obsolete) };
-        raised.Add(CreateClosingAlert(obsolete, why, now));
+        jobAlertState = jobAlertState with { Open = jobAlertState.Open.RemoveRange(obsolete) };
+        newAlerts.Add(CreateClosingAlert(obsolete, why, now));
     }
 
     private static Alert CreateClosingAlert(List<Alert> obsolete, string why, DateTimeOffset now) =>

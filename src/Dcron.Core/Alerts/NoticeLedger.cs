@@ -12,32 +12,35 @@ internal sealed class NoticeLedger
     private readonly AlertState state;
     private readonly AlertPolicy policy;
     private readonly DateTimeOffset now;
-    private readonly Dictionary<string, Watch> changed = [];
-    private readonly HashSet<(string Key, string Channel)> resolved = [];
-    private readonly HashSet<string> forgotten;
+    private readonly Dictionary<string, Watch> changedWatches = [];
+    private readonly HashSet<(string Key, string Channel)> routedRecoveries = [];
+    private readonly HashSet<string> removedWatchKeys;
 
     public NoticeLedger(AlertState state, AlertEntry found, AlertPolicy policy, DateTimeOffset now)
     {
         this.state = state;
         this.policy = policy;
         this.now = now;
-        forgotten = [.. found.Forgotten];
-        foreach (var key in forgotten.Where(state.Watches.ContainsKey))
-            changed[key] = MergeStoredState(state.Watches[key] with { Open = [] });
+        removedWatchKeys = [.. found.Forgotten];
+        foreach (var key in removedWatchKeys.Where(state.StatesBySubject.ContainsKey))
+            changedWatches[key] = MergeStoredState(state.StatesBySubject[key] with { Open = [] });
         foreach (var watch in found.Watches)
-            changed[watch.Key] = MergeStoredState(watch);
-        forgotten.ExceptWith(found.Watches.Select(watch => watch.Key));
+            changedWatches[watch.Key] = MergeStoredState(watch);
+        removedWatchKeys.ExceptWith(found.Watches.Select(watch => watch.Key));
     }
 
-    public ImmutableArray<Watch> Watches =>
+    public ImmutableArray<Watch> WatchesToStore =>
         [
-            .. from watch in changed.Values
-            where !forgotten.Contains(watch.Key)
+            .. from watch in changedWatches.Values
+            where !removedWatchKeys.Contains(watch.Key)
             select watch with
             {
                 Notices = watch.Notices!.Value.RemoveAll(notice =>
                     watch.Open.IsEmpty
-                    || (resolved.Contains((watch.Key, notice.Channel)) && watch.Find(notice.Kind) is null)
+                    || (
+                        routedRecoveries.Contains((watch.Key, notice.Channel))
+                        && watch.FindFiringAlert(notice.Kind) is null
+                    )
                 ),
             },
         ];
@@ -58,39 +61,39 @@ internal sealed class NoticeLedger
         [
             .. from alert in watch.Open
             from channel in policy.Channels
-            where channel.Accepts(alert)
+            where channel.AcceptsAlert(alert)
             select new Notice(channel.Name, alert.Kind, alert.At),
         ];
 
     /// <summary>Whether the channel should get the alert. If so, the notification is recorded.</summary>
     public bool TryRecordNotification(Alert alert, AlertChannel channel)
     {
-        var watch = changed.GetValueOrDefault(alert.WatchKey)
-            ?? (state.Watches.TryGetValue(alert.WatchKey, out var stored) ? MergeStoredState(stored) : null);
+        var watch = changedWatches.GetValueOrDefault(alert.WatchKey)
+            ?? (state.StatesBySubject.TryGetValue(alert.WatchKey, out var stored) ? MergeStoredState(stored) : null);
         var isRecovery = alert.Kind == AlertKind.Recovered;
         var admits =
             isRecovery && watch is not null
                 ? ShouldSendRecovery(alert, watch, channel)
-                : channel.Accepts(alert) && !IsSilenced(alert, channel);
+                : channel.AcceptsAlert(alert) && !IsSilenced(alert, channel);
         if (!admits || watch is null)
             return admits;
 
         var others = watch.Notices!.Value.RemoveAll(notice =>
             notice.Channel == channel.Name && alert.Troubles.Contains(notice.Kind)
         );
-        changed[watch.Key] = watch with
+        changedWatches[watch.Key] = watch with
         {
             Notices = isRecovery ? others : others.Add(new Notice(channel.Name, alert.Kind, now)),
         };
         if (isRecovery)
-            resolved.Add((watch.Key, channel.Name));
+            routedRecoveries.Add((watch.Key, channel.Name));
         return true;
     }
 
     // A silence does not apply while a recovery is queued, because only the new alert can supersede that recovery.
     private bool IsSilenced(Alert alert, AlertChannel channel) =>
         state.FindSilence(alert, now) is not null
-        && !resolved.Contains((alert.WatchKey, channel.Name))
+        && !routedRecoveries.Contains((alert.WatchKey, channel.Name))
         && !QueuedRecoveries.Contains((alert.WatchKey, channel.Name));
 
     // Silences do not apply to recoveries, or a pager would keep its incident open.
@@ -100,19 +103,19 @@ internal sealed class NoticeLedger
             .Notices!.Value.Where(notice => notice.Channel == channel.Name)
             .Select(notice => notice.Kind)
             .ToList();
-        if (known.Count == 0 || !(channel.Accepts(recovery) || known.Exists(recovery.Was.Contains)))
+        if (known.Count == 0 || !(channel.AcceptsAlert(recovery) || known.Exists(recovery.Was.Contains)))
             return false;
 
         // A pager would close the job's incident while the job still has another problem.
         return !watch.Open.Any(open =>
-            !recovery.Was.Contains(open.Kind) && (channel.Accepts(open) || known.Contains(open.Kind))
+            !recovery.Was.Contains(open.Kind) && (channel.AcceptsAlert(open) || known.Contains(open.Kind))
         );
     }
 
     // Evaluation uses a copy of the job's state, which may lack newer notices and acknowledgements.
     private Watch MergeStoredState(Watch watch)
     {
-        if (!state.Watches.TryGetValue(watch.Key, out var stored))
+        if (!state.StatesBySubject.TryGetValue(watch.Key, out var stored))
             return watch with { Notices = [] };
         return watch with
         {
@@ -120,7 +123,7 @@ internal sealed class NoticeLedger
             Open =
             [
                 .. watch.Open.Select(open =>
-                    stored.Find(open.Kind) is { } same && same.At == open.At
+                    stored.FindFiringAlert(open.Kind) is { } same && same.At == open.At
                         ? open with
                         {
                             Acknowledged = same.Acknowledged,

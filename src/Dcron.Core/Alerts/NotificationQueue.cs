@@ -8,17 +8,17 @@ public sealed class NotificationQueue
 
     private readonly AlertState state;
     private readonly AlertChannel channel;
-    private readonly string to;
+    private readonly string recipient;
 
     private NotificationQueue(AlertState state, AlertChannel channel, string to)
     {
         this.state = state;
         this.channel = channel;
-        this.to = to;
+        this.recipient = to;
     }
 
     /// <param name="inFlight">The IDs of in-flight deliveries. Their queues are left unchanged.</param>
-    public static AlertEntry Revise(
+    public static AlertEntry ConsolidatePendingDeliveries(
         AlertState state,
         AlertPolicy policy,
         IReadOnlySet<string> inFlight,
@@ -33,18 +33,26 @@ public sealed class NotificationQueue
                 .. from line in state
                     .Deliveries.Values.Where(delivery => !delivery.IsTest)
                     .GroupBy(delivery => (delivery.Channel, delivery.To))
-                let channel = policy.Find(line.Key.Channel)
+                let channel = policy.FindChannel(line.Key.Channel)
                 where
-                    channel is { Digest: null }
+                    channel is { DigestSchedule: null }
                     && line.Any(delivery => !delivery.IsOver)
                     && !line.Any(delivery => inFlight.Contains(delivery.Id))
-                from changed in new NotificationQueue(state, channel, line.Key.To).Revise([.. line], newId, now)
+                from changed in new NotificationQueue(state, channel, line.Key.To).ConsolidatePendingDeliveries(
+                    [.. line],
+                    newId,
+                    now
+                )
                 select changed,
             ],
         };
     }
 
-    private IEnumerable<Delivery> Revise(List<Delivery> deliveries, Func<string> newId, DateTimeOffset now)
+    private IEnumerable<Delivery> ConsolidatePendingDeliveries(
+        List<Delivery> deliveries,
+        Func<string> newId,
+        DateTimeOffset now
+    )
     {
         var pending = deliveries.FindAll(delivery => !delivery.IsOver);
         var overtaken = FindSupersededAlerts(pending);
@@ -66,7 +74,7 @@ public sealed class NotificationQueue
         if (outdated.Count > 0)
         {
             if (queue.Count == 0)
-                queue.Add(new Delivery(newId(), channel.Name, to, now));
+                queue.Add(new Delivery(newId(), channel.Name, recipient, now));
             queue[0] = queue[0] with
             {
                 Alerts = [.. outdated.SelectMany(delivery => delivery.Alerts), .. queue[0].Alerts],
@@ -84,8 +92,11 @@ public sealed class NotificationQueue
                 }
                 : delivery
         );
-        queue = PreserveOldestAge(KeepOnlyAlerts(queue, current), waiting);
-        queue = Summarize(queue, IsBehind(queue, deliveries, now) ? 1 : Dispatch.Capacity(deliveries, channel, now));
+        queue = PreserveOldestCreationTime(FilterByAlertIds(queue, current), waiting);
+        queue = MergeOverflowIntoSummary(
+            queue,
+            IsReceiverBacklogged(queue, deliveries, now) ? 1 : Dispatch.GetRateLimitCapacity(deliveries, channel, now)
+        );
         var before = waiting.ToDictionary(delivery => delivery.Id);
         return
         [
@@ -159,7 +170,7 @@ public sealed class NotificationQueue
     /// </summary>
     private HashSet<string> FindSupersededAlerts(List<Delivery> pending)
     {
-        if (!channel.To.Contains(to))
+        if (!channel.EmailRecipients.Contains(recipient))
             return [];
         var shared = state.Deliveries.Values.Where(delivery =>
             delivery is { To: "", State: DeliveryState.Delivered } && delivery.Channel == channel.Name
@@ -181,26 +192,26 @@ public sealed class NotificationQueue
     /// True if the receiver is slow or was down, regardless of the rate limit. A pager is given time to catch up after
     /// an outage.
     /// </summary>
-    private bool IsBehind(List<Delivery> queue, List<Delivery> deliveries, DateTimeOffset now)
+    private bool IsReceiverBacklogged(List<Delivery> queue, List<Delivery> deliveries, DateTimeOffset now)
     {
-        var limit = now - Dispatch.MaxProblemWait;
+        var limit = now - Dispatch.MaxNewAlertQueueDelay;
         var wasDown = deliveries.Exists(delivery =>
             delivery.State == DeliveryState.Sending
             || (delivery.Tries > 1 && delivery.ChangedAt >= limit)
             || (delivery.Detail == SupersededDetail && delivery.ChangedAt >= limit)
         );
         return !(channel.IsPager && wasDown)
-            && queue.Exists(delivery => CanMerge(delivery) && delivery.CreatedAt < limit);
+            && queue.Exists(delivery => CanMergeIntoSummary(delivery) && delivery.CreatedAt < limit);
     }
 
-    private List<Delivery> Summarize(List<Delivery> queue, int capacity)
+    private List<Delivery> MergeOverflowIntoSummary(List<Delivery> queue, int capacity)
     {
         if (queue.Count <= capacity)
             return queue;
         if (channel.IsPager)
         {
             var resolved = GetAlerts(queue).Where(IsRecovery).Select(GetSubjectKey).ToHashSet();
-            queue = KeepOnlyAlerts(
+            queue = FilterByAlertIds(
                 queue,
                 [
                     .. GetAlerts(queue)
@@ -210,7 +221,7 @@ public sealed class NotificationQueue
             );
         }
 
-        if (queue.Where(CanMerge).Skip(capacity - 1).ToList() is not [var first, _, ..] overflow)
+        if (queue.Where(CanMergeIntoSummary).Skip(capacity - 1).ToList() is not [var first, _, ..] overflow)
             return queue;
         ImmutableArray<string> alerts = [.. overflow.SelectMany(delivery => delivery.Alerts)];
         var summary = first with
@@ -223,16 +234,16 @@ public sealed class NotificationQueue
         return [.. queue.Except(overflow), summary];
     }
 
-    private bool CanMerge(Delivery delivery) => !channel.IsPager || state.ReportsProblem(delivery);
+    private bool CanMergeIntoSummary(Delivery delivery) => !channel.IsPager || state.ReportsProblem(delivery);
 
     // A job that flaps faster than the group wait keeps superseding its own notification. If that reset its age, it
     // would never be sent.
-    private static List<Delivery> PreserveOldestAge(List<Delivery> queue, List<Delivery> waiting) =>
+    private static List<Delivery> PreserveOldestCreationTime(List<Delivery> queue, List<Delivery> waiting) =>
         queue is [var first, .. var rest] && waiting is [var oldest, ..] && oldest.CreatedAt < first.CreatedAt
             ? [first with { CreatedAt = oldest.CreatedAt }, .. rest]
             : queue;
 
-    private static List<Delivery> KeepOnlyAlerts(List<Delivery> queue, HashSet<string> alerts) =>
+    private static List<Delivery> FilterByAlertIds(List<Delivery> queue, HashSet<string> alerts) =>
         [
             .. queue
                 .Select(delivery => delivery with { Alerts = delivery.Alerts.RemoveAll(id => !alerts.Contains(id)) })

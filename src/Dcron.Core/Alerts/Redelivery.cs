@@ -7,18 +7,20 @@ namespace Dcron.Core.Alerts;
 internal static class Redelivery
 {
     // Keeps an alert that a receiver always rejects from being resent forever.
-    private const int MaxRejections = 3;
+    private const int MaxRejectionsPerAlert = 3;
 
     public static IEnumerable<AlertRoute> FindDueRoutes(AlertState state, AlertPolicy policy, DateTimeOffset now) =>
         from line in state.Deliveries.Values.GroupBy(delivery => (delivery.Channel, delivery.To))
-        let channel = policy.Find(line.Key.Channel)
-        where channel is not null && line.Any(delivery => IsRejected(delivery) || IsPagedSummary(delivery, channel))
+        let channel = policy.FindChannel(line.Key.Channel)
+        where
+            channel is not null
+            && line.Any(delivery => IsRejected(delivery) || IsSummaryDeliveredToPager(delivery, channel))
         from alert in FindMissedAlerts(
             state,
             channel,
             [.. line.OrderBy(delivery => delivery.FirstTriedAt ?? DateTimeOffset.MaxValue)]
         )
-        where channel.Accepts(alert) && IsStillRelevant(state, alert, policy, now)
+        where channel.AcceptsAlert(alert) && IsStillRelevant(state, alert, policy, now)
         select new AlertRoute(channel, line.Key.To, alert, IsReminder: false);
 
     private static IEnumerable<Alert> FindMissedAlerts(
@@ -41,11 +43,11 @@ internal static class Redelivery
             where
                 IsRejected(delivery)
                     ? workedAt > delivery.ChangedAt
-                    : IsPagedSummary(delivery, channel) && IsClosed(latest.Key)
+                    : IsSummaryDeliveredToPager(delivery, channel) && IsClosed(latest.Key)
             from alert in latest
             where
                 sent[alert.WatchKey].Count(one => one.Alert.Id == alert.Id && IsRejected(deliveries[one.Turn]))
-                < MaxRejections
+                < MaxRejectionsPerAlert
             select alert;
 
         IEnumerable<Alert> AlertsOf(Delivery delivery) =>
@@ -63,14 +65,14 @@ internal static class Redelivery
     private static bool IsRejected(Delivery delivery) =>
         delivery is { State: DeliveryState.Failed, IsTest: false, Detail: not NotificationQueue.SupersededDetail };
 
-    private static bool IsPagedSummary(Delivery delivery, AlertChannel channel) =>
+    private static bool IsSummaryDeliveredToPager(Delivery delivery, AlertChannel channel) =>
         channel.IsPager && delivery is { State: DeliveryState.Delivered, IsReminder: false, Alerts.Length: > 1 };
 
     private static bool IsStillRelevant(AlertState state, Alert alert, AlertPolicy policy, DateTimeOffset now)
     {
-        var open = state.Watches.GetValueOrDefault(alert.WatchKey)?.Open ?? [];
+        var open = state.StatesBySubject.GetValueOrDefault(alert.WatchKey)?.Open ?? [];
         return alert.Kind == AlertKind.Recovered
-            ? open.IsEmpty && now - alert.At < policy.RetryFor
+            ? open.IsEmpty && now - alert.At < policy.MaxRetryDuration
             : open.Any(firing => firing.Kind == alert.Kind && firing is { Acknowledged: null, ClearedAt: null })
                 && state.FindSilence(alert, now) is null;
     }

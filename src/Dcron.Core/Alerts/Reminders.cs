@@ -4,14 +4,14 @@ namespace Dcron.Core.Alerts;
 /// silence ends or a channel is added, and <see cref="Redelivery"/>.</summary>
 public static class Reminders
 {
-    public static AlertEntry EnqueueDue(AlertState state, AlertPolicy policy, DateTimeOffset now)
+    public static AlertEntry EnqueueDueNotifications(AlertState state, AlertPolicy policy, DateTimeOffset now)
     {
         var queued = state
             .Deliveries.Values.Where(delivery => !delivery.IsOver && !delivery.IsTest)
             .SelectMany(delivery => delivery.Alerts, (delivery, id) => (delivery.Channel, state.Alerts[id].WatchKey))
             .ToHashSet();
         var due = (
-            from watch in state.Watches.Values
+            from watch in state.StatesBySubject.Values
             from alert in watch.Open
             where alert is { Acknowledged: null, ClearedAt: null } && state.FindSilence(alert, now) is null
             from channel in policy.Channels
@@ -21,11 +21,11 @@ public static class Reminders
             where
                 notice is null
                 || (
-                    channel.Repeat > TimeSpan.Zero
-                    && now - notice.At >= channel.Repeat
+                    channel.ReminderInterval > TimeSpan.Zero
+                    && now - notice.At >= channel.ReminderInterval
                     && !queued.Contains((channel.Name, watch.Key))
                 )
-            where channel.Accepts(alert)
+            where channel.AcceptsAlert(alert)
             orderby alert.At, watch.Key
             select (Channel: channel, Alert: alert, IsReminder: notice is not null)
         ).ToList();
@@ -47,13 +47,13 @@ public static class Reminders
             .SelectMany(one => Routing.GetRoutes(one.Channel, alerts[GetAlertKey(one.Alert)], one.IsReminder));
         var routes = missed
             .Concat(notified)
-            .DistinctBy(route => (route.Channel.Name, route.To, route.Alert.Id))
+            .DistinctBy(route => (route.Channel.Name, route.Recipient, route.Alert.Id))
             .ToList();
         return new AlertEntry
         {
             Alerts = [.. alerts.Values.Where(alert => !state.Alerts.ContainsKey(alert.Id))],
-            Deliveries = Routing.Enqueue(state, routes, newId, now),
-            Watches = ledger.Watches,
+            Deliveries = Routing.EnqueueDeliveries(state, routes, newId, now),
+            Watches = ledger.WatchesToStore,
         };
     }
 

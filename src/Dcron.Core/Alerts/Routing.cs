@@ -1,7 +1,7 @@
 namespace Dcron.Core.Alerts;
 
-/// <param name="To">As in <see cref="Delivery.To"/>.</param>
-internal readonly record struct AlertRoute(AlertChannel Channel, string To, Alert Alert, bool IsReminder);
+/// <param name="Recipient">As in <see cref="Delivery.To"/>.</param>
+internal readonly record struct AlertRoute(AlertChannel Channel, string Recipient, Alert Alert, bool IsReminder);
 
 /// <summary>Assigns alerts to notifications. Each alert joins the receiver's unsent message where possible.</summary>
 public static class Routing
@@ -18,7 +18,7 @@ public static class Routing
     private const string DigestTitle = "Email digest";
 
     /// <summary>Assigns IDs to the alerts of an evaluation result, and adds their deliveries.</summary>
-    public static AlertEntry Route(AlertState state, AlertEntry found, AlertPolicy policy, DateTimeOffset now)
+    public static AlertEntry RouteAlerts(AlertState state, AlertEntry found, AlertPolicy policy, DateTimeOffset now)
     {
         if (found.IsEmpty)
             return found;
@@ -35,9 +35,9 @@ public static class Routing
         ];
         return found with
         {
-            Watches = ledger.Watches,
+            Watches = ledger.WatchesToStore,
             Alerts = [.. raised.Select(alert => alert.TruncateForStorage())],
-            Deliveries = Enqueue(state, routes, newId, now),
+            Deliveries = EnqueueDeliveries(state, routes, newId, now),
         };
     }
 
@@ -45,7 +45,7 @@ public static class Routing
         channel.GetRecipients(alert.Owner).Select(to => new AlertRoute(channel, to, alert, isReminder));
 
     /// <summary>Adds the alerts to their channels' queues. Returns the new and changed deliveries.</summary>
-    internal static ImmutableArray<Delivery> Enqueue(
+    internal static ImmutableArray<Delivery> EnqueueDeliveries(
         AlertState state,
         List<AlertRoute> routes,
         Func<string> newId,
@@ -59,7 +59,7 @@ public static class Routing
             .ToDictionary(alert => alert.Id);
         var pending = state.Deliveries.Values.Where(d => !d.IsOver && !d.IsTest).ToLookup(d => (d.Channel, d.To));
         List<Delivery> changed = [];
-        foreach (var receiver in routes.GroupBy(route => (route.Channel, route.To)))
+        foreach (var receiver in routes.GroupBy(route => (route.Channel, route.Recipient)))
         {
             var (channel, to) = receiver.Key;
             var queue = pending[(channel.Name, to)].ToList();
@@ -88,7 +88,12 @@ public static class Routing
     /// Creates test deliveries for one channel or email digest, or for all channels. With a job, only for channels that
     /// match it.
     /// </summary>
-    public static AlertEntry CreateTest(AlertState state, TestAlert test, AlertPolicy policy, DateTimeOffset now)
+    public static AlertEntry CreateTestDeliveries(
+        AlertState state,
+        TestAlert test,
+        AlertPolicy policy,
+        DateTimeOffset now
+    )
     {
         var newId = state.CreateIdGenerator(now);
         var alert = new Alert(
@@ -107,13 +112,13 @@ public static class Routing
         [
             .. from channel in policy.Channels
             where
-                (test.Channel.Length == 0 ? channel.Digest is null : channel.Name == test.Channel)
-                && (test.Job.Length == 0 || channel.Covers(alert))
+                (test.Channel.Length == 0 ? channel.DigestSchedule is null : channel.Name == test.Channel)
+                && (test.Job.Length == 0 || channel.MatchesJobFilters(alert))
             from to in channel.GetRecipients(alert.Owner)
             select new Delivery(newId(), channel.Name, to, now)
             {
-                Alerts = channel.Digest is null ? [alert.Id] : [],
-                Title = channel.Digest is null ? AlertWords.Headline(alert) : DigestTitle,
+                Alerts = channel.DigestSchedule is null ? [alert.Id] : [],
+                Title = channel.DigestSchedule is null ? AlertWords.FormatHeadline(alert) : DigestTitle,
                 IsTest = true,
             },
         ];
@@ -130,10 +135,10 @@ public static class Routing
         var newId = state.CreateIdGenerator(now);
         return AlertEntry.Merge([
             .. from channel in policy.Channels
-            where channel.Digest is not null
+            where channel.DigestSchedule is not null
             let key = "letter/" + channel.Name
-            let last = state.Watches.GetValueOrDefault(key)
-            where last is null || channel.Digest!.Next(last.Seen) <= now
+            let last = state.StatesBySubject.GetValueOrDefault(key)
+            where last is null || channel.DigestSchedule!.GetNextDueTime(last.Seen) <= now
             select new AlertEntry
             {
                 Watches = [new Watch(key, now, [])],
@@ -156,7 +161,7 @@ public static class Routing
             return queue.Count >= MaxQueueLength;
         // A failure and its recovery are separate messages, unless they are delayed anyway.
         return queue.Count > 1
-            || channel.Quiet?.ActiveUntil(now) is not null
+            || channel.QuietHours?.GetCurrentPeriodEnd(now) is not null
             || !last
                 .Alerts.Select(id => known[id])
                 .Any(other => other.Subject == alert.Subject && other.Was.IsEmpty != alert.Was.IsEmpty);

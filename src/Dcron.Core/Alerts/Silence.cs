@@ -10,8 +10,8 @@ namespace Dcron.Core.Alerts;
 /// </summary>
 public sealed record Silence(string Id, DateTimeOffset CreatedAt, DateTimeOffset Until, string By, string Reason)
 {
-    public const int MaxActive = 100,
-        MaxFilters = 20,
+    public const int MaxActiveSilences = 100,
+        MaxValuesPerFilter = 20,
         MaxFilterLength = 200;
     public static readonly TimeSpan MaxDuration = TimeSpan.FromDays(90);
 
@@ -35,16 +35,16 @@ public sealed record Silence(string Id, DateTimeOffset CreatedAt, DateTimeOffset
     public string Subject { get; init; } = "";
 
     /// <summary>Its key in <see cref="AlertEntry.Forgotten"/>.</summary>
-    internal string Key => "silence/" + Id;
+    internal string RemovalKey => "silence/" + Id;
 
-    public bool Covers(Alert alert, DateTimeOffset now)
+    public bool MutesAlert(Alert alert, DateTimeOffset now)
     {
         if (now >= Until)
             return false;
         if (!Kinds.IsEmpty && !Kinds.Contains(alert.Kind))
             return false;
         if (!alert.IsAboutJob)
-            return Jobs.IsEmpty && Labels.IsEmpty && Matches(Nodes, alert.Subject);
+            return Jobs.IsEmpty && Labels.IsEmpty && MatchesAnyPattern(Nodes, alert.Subject);
         if (!Nodes.IsEmpty)
             return false;
         var matchesJob = Jobs.IsEmpty || Jobs.Any(alert.MatchesName) || MatchesUpstreamJob(alert);
@@ -52,9 +52,9 @@ public sealed record Silence(string Id, DateTimeOffset CreatedAt, DateTimeOffset
     }
 
     /// <summary>Whether it affects only jobs that have all of these labels.</summary>
-    public bool IsWithin(ImmutableArray<JobLabel> labels) => labels.All(Labels.Contains);
+    public bool IsLimitedToLabels(ImmutableArray<JobLabel> labels) => labels.All(Labels.Contains);
 
-    public string Describe()
+    public string DescribeFilters()
     {
         (string Name, IEnumerable<string> Values)[] filters =
         [
@@ -93,12 +93,12 @@ public sealed record Silence(string Id, DateTimeOffset CreatedAt, DateTimeOffset
         )
         {
             if (
-                values.Length > MaxFilters
+                values.Length > MaxValuesPerFilter
                 || values.Any(value => value.Length is 0 or > MaxFilterLength || value.Any(char.IsControl))
             )
                 yield return new Problem(
                     field,
-                    $"must have at most {MaxFilters} entries, each one line of 1 to {MaxFilterLength} characters"
+                    $"must have at most {MaxValuesPerFilter} entries, each one line of 1 to {MaxFilterLength} characters"
                 );
         }
     }
@@ -106,9 +106,9 @@ public sealed record Silence(string Id, DateTimeOffset CreatedAt, DateTimeOffset
     // Silencing a job also silences the skips that its failure causes in dependent jobs.
     private bool MatchesUpstreamJob(Alert alert) =>
         alert is { Kind: AlertKind.Skipped, Reason: MissReason.Upstream }
-        && StoredReason.UpstreamJobOfCause(alert.Cause) is { } job
-        && Matches(Jobs, job.Value);
+        && StoredReason.FindUpstreamJobInCause(alert.Cause) is { } job
+        && MatchesAnyPattern(Jobs, job.Value);
 
-    private static bool Matches(ImmutableArray<string> patterns, string name) =>
+    private static bool MatchesAnyPattern(ImmutableArray<string> patterns, string name) =>
         patterns.IsEmpty || patterns.Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, name));
 }

@@ -9,8 +9,12 @@ namespace Dcron.Core.Alerts;
 public static class SilenceDocument
 {
     private const string UntilExample = "2026-11-24T18:00:00Z";
-    private static readonly TextRule FilterRule = new(4 * Silence.MaxFilterLength, "backup-*");
-    private static readonly TextRule NoteRule = new(4 * OperatorNote.MaxReasonLength, "migration", Empty: true);
+    private static readonly TextRule FilterTextRule = new(4 * Silence.MaxFilterLength, "backup-*");
+    private static readonly TextRule NoteTextRule = new(
+        4 * OperatorNote.MaxReasonLength,
+        "migration",
+        AllowsEmpty: true
+    );
 
     /// <returns>A silence without an ID or creation time. It is invalid if there are problems.</returns>
     public static Silence Read(JsonElement root, out IReadOnlyList<Problem> problems) =>
@@ -23,23 +27,27 @@ public static class SilenceDocument
 
     private static Silence Read(JsonObjectReader document)
     {
-        var labels = document.ReadMap("labels", Silence.MaxFilters, JobLabel.ValueRule, """{"team": "web"}""", _ =>
-            null
+        var labels = document.ReadMap(
+            "labels",
+            Silence.MaxValuesPerFilter,
+            JobLabel.ValueTextRule,
+            """{"team": "web"}""",
+            _ => null
         );
         var silence = new Silence(
             "",
             default,
-            ReadUntil(document),
-            document.ReadString("by", NoteRule) ?? "",
-            document.ReadString("reason", NoteRule) ?? ""
+            ReadExpiryTime(document),
+            document.ReadString("by", NoteTextRule) ?? "",
+            document.ReadString("reason", NoteTextRule) ?? ""
         )
         {
-            Jobs = document.ReadStrings("jobs", Silence.MaxFilters, FilterRule, """["backup-*"]""") ?? [],
+            Jobs = document.ReadStrings("jobs", Silence.MaxValuesPerFilter, FilterTextRule, """["backup-*"]""") ?? [],
             Labels = [.. labels?.Select(label => new JobLabel(label.Key, label.Value)) ?? []],
-            Nodes = document.ReadStrings("nodes", Silence.MaxFilters, FilterRule, """["worker-1"]""") ?? [],
+            Nodes = document.ReadStrings("nodes", Silence.MaxValuesPerFilter, FilterTextRule, """["worker-1"]""") ?? [],
             Kinds =
             [
-                .. (document.ReadStrings("kinds", Silence.MaxFilters, FilterRule, """["failed"]""") ?? [])
+                .. (document.ReadStrings("kinds", Silence.MaxValuesPerFilter, FilterTextRule, """["failed"]""") ?? [])
                     .Distinct()
                     .Select(word => ReadKind(document, word)),
             ],
@@ -48,10 +56,13 @@ public static class SilenceDocument
         return silence;
     }
 
-    private static DateTimeOffset ReadUntil(JsonObjectReader document)
+    private static DateTimeOffset ReadExpiryTime(JsonObjectReader document)
     {
         // Truncate to milliseconds, the journal's precision.
-        if (document.ReadString("until", FilterRule) is { } text && Instants.TryParseInSafeRange(text, out var until))
+        if (
+            document.ReadString("until", FilterTextRule) is { } text
+            && Instants.TryParseInSafeRange(text, out var until)
+        )
             return DateTimeOffset.FromUnixTimeMilliseconds(until.ToUnixTimeMilliseconds());
         document.AddProblem("until", "must be the RFC 3339 time at which the silence expires", UntilExample);
         return default;
@@ -63,7 +74,7 @@ public static class SilenceDocument
         if (kind == default)
             document.AddProblem(
                 "kinds",
-                $"must be among {string.Join(", ", Silence.SilenceableKinds.Select(AlertWords.ToName))}, not '{Excerpt.Shorten(word)}'"
+                $"must be among {string.Join(", ", Silence.SilenceableKinds.Select(AlertWords.ToName))}, not '{Excerpt.TruncateForErrorMessage(word)}'"
             );
         return kind;
     }

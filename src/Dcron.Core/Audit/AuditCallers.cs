@@ -5,7 +5,7 @@ namespace Dcron.Core.Audit;
 public static class AuditCallers
 {
     /// <param name="caller">Null if the caller is unknown.</param>
-    public static AuditCaller ForAudit(this Caller? caller, string from, string door) =>
+    public static AuditCaller ToAuditCaller(this Caller? caller, string from, string door) =>
         new(
             (caller?.Kind ?? CallerKind.Anonymous).ToString().ToLowerInvariant(),
             caller?.Name ?? "",

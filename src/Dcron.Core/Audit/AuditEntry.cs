@@ -50,7 +50,7 @@ public sealed record AuditEntry(AuditCaller Who, string Action, string Thing)
     public static string GetIdPrefix(DateTimeOffset at) =>
         at.UtcDateTime.ToString("yyyyMMdd'T'HHmmssfff", CultureInfo.InvariantCulture);
 
-    public AuditEntry AsDone() => this with { Outcome = AuditOutcome.Done };
+    public AuditEntry WithDoneOutcome() => this with { Outcome = AuditOutcome.Done };
 
     public AuditEntry WithOutcome(AuditOutcome outcome, string why) =>
         this with

@@ -8,7 +8,7 @@ namespace Dcron.Core.Audit;
 /// <summary>The storage and wire format of an audit entry. Members may only be added.</summary>
 public static class AuditJson
 {
-    public static string ToText(AuditEntry entry)
+    public static string Serialize(AuditEntry entry)
     {
         var buffer = new ArrayBufferWriter<byte>();
         using (var json = new Utf8JsonWriter(buffer, JobDocument.WriterOptions))

@@ -5,22 +5,22 @@ namespace Dcron.Core.Audit;
 /// <summary>Keeps audit entries within every store's message and transaction limits, for any input.</summary>
 public static class AuditSize
 {
-    private const int MaxName = 256,
-        MaxDetail = 2000,
-        MaxDocument = 96 * 1024;
-    private const int BatchBytes = 512 * 1024;
+    private const int MaxNameLength = 256,
+        MaxDetailLength = 2000,
+        MaxDocumentBytes = 96 * 1024;
+    private const int TargetBatchBytes = 512 * 1024;
 
     public static AuditEntry Truncate(AuditEntry entry) =>
         entry with
         {
             Who = entry.Who with
             {
-                Name = SanitizeLine(entry.Who.Name, MaxName),
-                From = SanitizeLine(entry.Who.From, MaxName),
+                Name = SanitizeLine(entry.Who.Name, MaxNameLength),
+                From = SanitizeLine(entry.Who.From, MaxNameLength),
             },
-            Action = SanitizeLine(entry.Action, MaxName),
-            Thing = SanitizeLine(entry.Thing, MaxName),
-            Detail = SanitizeLine(entry.Detail, MaxDetail),
+            Action = SanitizeLine(entry.Action, MaxNameLength),
+            Thing = SanitizeLine(entry.Thing, MaxNameLength),
+            Detail = SanitizeLine(entry.Detail, MaxDetailLength),
             Before = OmitIfTooLarge(entry.Before),
             After = OmitIfTooLarge(entry.After),
         };
@@ -33,8 +33,8 @@ public static class AuditSize
         foreach (var entry in entries)
         {
             batch.Add(entry);
-            bytes += Encoding.UTF8.GetByteCount(AuditJson.ToText(entry));
-            if (batch.Count < maxCount && bytes < BatchBytes)
+            bytes += Encoding.UTF8.GetByteCount(AuditJson.Serialize(entry));
+            if (batch.Count < maxCount && bytes < TargetBatchBytes)
                 continue;
             yield return batch;
             batch = [];
@@ -61,7 +61,7 @@ public static class AuditSize
     }
 
     private static string? OmitIfTooLarge(string? json) =>
-        json is not null && Encoding.UTF8.GetByteCount(json) is var bytes and > MaxDocument
+        json is not null && Encoding.UTF8.GetByteCount(json) is var bytes and > MaxDocumentBytes
             ? $$"""{"leftOut":"a document of {{bytes}} bytes"}"""
             : json;
 }

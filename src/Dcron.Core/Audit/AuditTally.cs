@@ -3,36 +3,35 @@ namespace Dcron.Core.Audit;
 /// <summary>Aggregates repeated denials and sign-ins, so that a flood cannot fill the store.</summary>
 public sealed class AuditTally
 {
-    /// <summary>
-    /// The number of distinct entries per caller and <see cref="Window"/>. All unauthenticated callers share one quota.
-    /// </summary>
+    /// <summary>The number of distinct entries per caller and <see cref="AggregationWindow"/>. All unauthenticated
+    /// callers share one quota.</summary>
     public const int MaxEntriesPerCaller = 20;
 
     /// <summary>Sign-ins have their own quota, so that other denials cannot hide them.</summary>
-    public const string SignIn = "session.sign-in";
+    public const string SignInAction = "session.sign-in";
 
-    public static readonly TimeSpan Window = TimeSpan.FromMinutes(15);
+    public static readonly TimeSpan AggregationWindow = TimeSpan.FromMinutes(15);
 
     private readonly Dictionary<
         (string Kind, string Name, AuditOutcome Outcome, bool SignsIn),
         List<AuditEntry>
-    > seen = [];
+    > entriesByCaller = [];
     private DateTimeOffset windowStart;
 
     /// <summary>Returns the entry to write: the new one, or an earlier one with an incremented count.</summary>
     public AuditEntry Add(AuditEntry entry)
     {
-        if ((entry.At - windowStart).Duration() >= Window)
+        if ((entry.At - windowStart).Duration() >= AggregationWindow)
         {
-            seen.Clear();
+            entriesByCaller.Clear();
             windowStart = entry.At;
         }
 
         // Ignore the name of an unauthenticated caller, who can claim any.
         var name = entry.Outcome == AuditOutcome.Denied && entry.Who.TokenId.Length == 0 ? "" : entry.Who.Name;
-        var caller = (entry.Who.Kind, Name: name, entry.Outcome, entry.Action == SignIn);
-        if (!seen.TryGetValue(caller, out var own))
-            seen[caller] = own = [];
+        var caller = (entry.Who.Kind, Name: name, entry.Outcome, entry.Action == SignInAction);
+        if (!entriesByCaller.TryGetValue(caller, out var own))
+            entriesByCaller[caller] = own = [];
         var at = own.FindIndex(earlier =>
             (earlier.Who, earlier.Action, earlier.Thing, earlier.Detail)
             == (entry.Who, entry.Action, entry.Thing, entry.Detail)
@@ -51,7 +50,7 @@ public sealed class AuditTally
                     Action = "audit.more",
                     Thing = "",
                     Detail =
-                        $"more than {MaxEntriesPerCaller} distinct entries in {Window.TotalMinutes:0} minutes; the rest are only counted",
+                        $"more than {MaxEntriesPerCaller} distinct entries in {AggregationWindow.TotalMinutes:0} minutes; the rest are only counted",
                 }
         );
         return own[^1];

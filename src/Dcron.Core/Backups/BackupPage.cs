@@ -21,11 +21,11 @@ public enum BackupPart
 
 /// <summary>Requests a <see cref="BackupPage"/> from the scheduler.</summary>
 /// <param name="Partition">The partition to read, for jobs and the trash.</param>
-/// <param name="After">The previous page's <see cref="BackupPage.Next"/>, or null for the first page.</param>
-public sealed record ReadBackup(BackupPart Part, int Partition = 0, JobId? After = null);
+/// <param name="AfterJob">The previous page's <see cref="BackupPage.Next"/>, or null for the first page.</param>
+public sealed record ReadBackup(BackupPart Part, int Partition = 0, JobId? AfterJob = null);
 
 /// <summary>Restores firing alerts that were already notified, so that only their recovery is sent.</summary>
-public sealed record RestoreIncidents(ImmutableArray<Watch> Troubles) : AlertQuestion;
+public sealed record RestoreIncidents(ImmutableArray<Watch> Incidents) : AlertQuestion;
 
 /// <summary>
 /// A part of a backup that fits in one message. Pages are restored in order, and none depends on a later one.

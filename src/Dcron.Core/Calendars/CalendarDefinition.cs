@@ -34,7 +34,7 @@ public sealed record CalendarDefinition
     public Blackout? Blackout { get; init; }
 
     /// <summary>Null if the day is not excluded.</summary>
-    public string? WhyExcluded(DateOnly day)
+    public string? GetExclusionReason(DateOnly day)
     {
         if (Dates.Contains(day))
             return $"{day:yyyy-MM-dd}";
@@ -62,7 +62,7 @@ public sealed record CalendarDefinition
     public override int GetHashCode() => HashCode.Combine(Name, Dates.Count, Windows.Length);
 
     /// <summary>The calendar's name in a skip reason.</summary>
-    internal string Title => Blackout is null ? $"calendar '{Name}'" : $"blackout '{Name}'";
+    internal string DisplayName => Blackout is null ? $"calendar '{Name}'" : $"blackout '{Name}'";
 }
 
 /// <summary>A date that recurs every year. 29 February occurs only in leap years.</summary>
@@ -88,8 +88,8 @@ public readonly record struct YearlyDate(int Month, int Day) : IComparable<Yearl
 public sealed record CalendarWindow(Schedule Start, TimeSpan Duration)
 {
     /// <summary>Null if no window contains the instant.</summary>
-    public DateTimeOffset? FindStartContaining(DateTimeOffset instant) =>
-        Start.Next(instant - Duration) is { } start && start <= instant ? start : null;
+    public DateTimeOffset? FindStartOfContainingWindow(DateTimeOffset instant) =>
+        Start.GetNextDueTime(instant - Duration) is { } start && start <= instant ? start : null;
 }
 
 /// <summary>

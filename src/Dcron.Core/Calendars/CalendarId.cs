@@ -6,27 +6,30 @@ namespace Dcron.Core.Calendars;
 public readonly record struct CalendarId : IComparable<CalendarId>
 {
     public const int MaxLength = JobId.MaxLength;
-    public const string Rule = JobId.Rule;
+    public const string NamingRuleText = JobId.NamingRule;
 
     private CalendarId(string value) => Value = value;
 
     public string Value { get; }
 
     /// <exception cref="ArgumentException">The text is not a valid calendar name.</exception>
-    public static CalendarId Of(string text) =>
-        TryOf(text, out var id)
+    public static CalendarId Parse(string text) =>
+        TryParse(text, out var id)
             ? id
-            : throw new ArgumentException($"'{text}' is not a valid calendar name: expected {Rule}.", nameof(text));
+            : throw new ArgumentException(
+                $"'{text}' is not a valid calendar name: expected {NamingRuleText}.",
+                nameof(text)
+            );
 
-    public static bool TryOf([NotNullWhen(true)] string? text, out CalendarId id)
+    public static bool TryParse([NotNullWhen(true)] string? text, out CalendarId id)
     {
-        var valid = JobId.TryOf(text, out _);
+        var valid = JobId.TryParse(text, out _);
         id = valid ? new CalendarId(text!) : default;
         return valid;
     }
 
     /// <summary>As <see cref="JobId.WhyInvalid"/>.</summary>
-    public static string WhyNot(string text) => JobId.WhyInvalid(text);
+    public static string DescribeNameError(string text) => JobId.WhyInvalid(text);
 
     public int CompareTo(CalendarId other) => string.CompareOrdinal(Value, other.Value);
 

@@ -5,8 +5,8 @@ namespace Dcron.Core.Calendars;
 /// <summary>The days and windows that a calendar excludes within a time range.</summary>
 public sealed record CalendarPreview(
     string TimeZone,
-    ImmutableArray<(DateOnly Day, string Reason)> Days,
-    ImmutableArray<(DateTimeOffset Start, DateTimeOffset End)> Windows
+    ImmutableArray<(DateOnly Day, string Reason)> ExcludedDays,
+    ImmutableArray<(DateTimeOffset Start, DateTimeOffset End)> ExcludedWindows
 )
 {
     public const int MaxWindows = 1000;
@@ -38,8 +38,8 @@ public sealed record CalendarPreview(
             return null;
 
         var days = ImmutableArray.CreateBuilder<(DateOnly, string)>();
-        for (var day = DayAt(clock, from); day <= DayAt(clock, to); day = day.AddDays(1))
-            if (calendar.WhyExcluded(day) is { } reason)
+        for (var day = GetLocalDate(clock, from); day <= GetLocalDate(clock, to); day = day.AddDays(1))
+            if (calendar.GetExclusionReason(day) is { } reason)
                 days.Add((day, reason));
         var windows = calendar
             .Windows.SelectMany(window => GetOverlappingWindows(window, from, to))
@@ -60,13 +60,13 @@ public sealed record CalendarPreview(
     )
     {
         for (
-            var start = window.Start.Next(from - window.Duration);
+            var start = window.Start.GetNextDueTime(from - window.Duration);
             start is { } at && at <= to;
-            start = window.Start.Next(at)
+            start = window.Start.GetNextDueTime(at)
         )
             yield return (at, at + window.Duration);
     }
 
-    private static DateOnly DayAt(ZoneClock zone, DateTimeOffset at) =>
+    private static DateOnly GetLocalDate(ZoneClock zone, DateTimeOffset at) =>
         DateOnly.FromDateTime(new DateTime(at.UtcTicks + zone.GetPeriodAt(at.UtcTicks).Offset));
 }

@@ -9,89 +9,93 @@ namespace Dcron.Core.Causes;
 internal static partial class CauseExtractor
 {
     // Java prints up to 1,024 frames for each exception of a chain.
-    private const int MaxLines = 5000;
+    private const int MaxLinesToScan = 5000;
 
     // An error that more ordinary lines follow was probably not fatal.
-    private const int MaxDistance = 60;
-    private const RegexOptions Exact = RegexOptions.ExplicitCapture;
-    private const RegexOptions AnyCase = RegexOptions.IgnoreCase | Exact;
+    private const int MaxOrdinaryLinesAfterError = 60;
+    private const RegexOptions CaseSensitiveOptions = RegexOptions.ExplicitCapture;
+    private const RegexOptions IgnoreCaseOptions = RegexOptions.IgnoreCase | CaseSensitiveOptions;
 
     private enum Rank
     {
         /// <summary>A stack frame, a source excerpt or another indented continuation.</summary>
-        Detail,
+        Continuation,
 
         /// <summary>Printed after every failure of a tool, whatever the cause.</summary>
-        Trailer,
+        GenericFailure,
         Ordinary,
 
         /// <summary>Reports a failure that an earlier line usually explains.</summary>
-        Consequence,
-        Complaint,
+        SecondaryError,
+        FailureKeyword,
         Error,
     }
 
-    public static string? Find(List<string> output)
+    public static string? FindCauseLine(List<string> output)
     {
         var lines = output
-            .TakeLast(MaxLines)
+            .TakeLast(MaxLinesToScan)
             .Select(line => RemoveStderrMark(OutputLines.Truncate(line, 0)))
             .Where(line => !string.IsNullOrWhiteSpace(line))
             .ToList();
         (Rank Rank, string Line)? best = null;
-        for (int i = lines.Count - 1, remaining = MaxDistance; i >= 0 && remaining > 0 && best?.Rank != Rank.Error; i--)
+        for (
+            int i = lines.Count - 1, remaining = MaxOrdinaryLinesAfterError;
+            i >= 0 && remaining > 0 && best?.Rank != Rank.Error;
+            i--
+        )
         {
             var rank = RankLine(lines, i);
             if (best is null || rank > best.Value.Rank)
                 best = (rank, lines[i]);
             // tar and rsync continue after an error, and may list thousands of files before they exit.
             if (
-                rank is Rank.Trailer or Rank.Consequence
+                rank is Rank.GenericFailure or Rank.SecondaryError
                 && lines[i].Contains("previous errors", StringComparison.Ordinal)
             )
-                remaining = MaxLines;
-            else if (rank is Rank.Ordinary or Rank.Complaint)
+                remaining = MaxLinesToScan;
+            else if (rank is Rank.Ordinary or Rank.FailureKeyword)
                 remaining--;
         }
 
-        return best is { Line: var cause } ? StripPreamble(cause) : null;
+        return best is { Line: var cause } ? StripLogPrefix(cause) : null;
     }
 
     /// <summary>
     /// Whether the line only says that a tool failed. Two jobs with such a line may have different causes.
     /// </summary>
-    public static bool IsTrailer(string line) => Trailer().IsMatch(line);
+    public static bool IsGenericFailureLine(string line) => GenericFailureRegex().IsMatch(line);
 
     private static Rank RankLine(List<string> lines, int at)
     {
         var line = lines[at];
         var isIndented = char.IsWhiteSpace(line[0]);
-        if (isIndented && Frame().IsMatch(line))
-            return Rank.Detail;
-        var message = StripPreamble(line);
-        if (IsTrailer(message))
-            return Rank.Trailer;
-        if (at > 0 && DbtHeading().IsMatch(lines[at - 1]))
+        if (isIndented && StackFrameRegex().IsMatch(line))
+            return Rank.Continuation;
+        var message = StripLogPrefix(line);
+        if (IsGenericFailureLine(message))
+            return Rank.GenericFailure;
+        if (at > 0 && DbtErrorHeadingRegex().IsMatch(lines[at - 1]))
             return Rank.Error;
         if (line.AsSpan().TrimStart().StartsWith("[cause]: ", StringComparison.Ordinal))
             return Rank.Error;
-        if (isIndented && !ExceptionName().IsMatch(message))
-            return Rank.Detail;
-        if (Consequence().IsMatch(message))
-            return Rank.Consequence;
-        if (ExceptionName().IsMatch(message) || EndsTraceback(lines, at))
+        if (isIndented && !ExceptionNameRegex().IsMatch(message))
+            return Rank.Continuation;
+        if (SecondaryErrorRegex().IsMatch(message))
+            return Rank.SecondaryError;
+        if (ExceptionNameRegex().IsMatch(message) || EndsPythonTraceback(lines, at))
             return Rank.Error;
-        if (Informational().IsMatch(line))
+        if (InfoLogLevelRegex().IsMatch(line))
             return Rank.Ordinary;
-        var text = ZeroCount().Replace(line, "");
-        return Error().IsMatch(text) ? Rank.Error
-            : Complaint().IsMatch(text) ? Rank.Complaint
+        var text = ZeroErrorCountRegex().Replace(line, "");
+        return ExplicitErrorRegex().IsMatch(text) ? Rank.Error
+            : FailureKeywordRegex().IsMatch(text) ? Rank.FailureKeyword
             : Rank.Ordinary;
     }
 
     // A Python exception can have any name. It is the first line after the frames, each of which has at most a few
     // lines of source.
-    private static bool EndsTraceback(List<string> lines, int at)
+    private static bool EndsPythonTraceback(List<string> lines, int at)
     {
         for (var i = at - 1; i >= Math.Max(0, at - 8) && lines[i][0] == ' '; i--)
             if (lines[i].StartsWith("  File \"", StringComparison.Ordinal))
@@ -99,77 +103,81 @@ internal static partial class CauseExtractor
         return false;
     }
 
-    private static string StripPreamble(string line) =>
-        Preamble().Replace(line.Trim(), "") is { Length: > 0 } message ? message : line.Trim();
+    private static string StripLogPrefix(string line) =>
+        LogPrefixRegex().Replace(line.Trim(), "") is { Length: > 0 } message ? message : line.Trim();
 
     private static string RemoveStderrMark(string line) =>
-        line.StartsWith(ShellWork.StderrMark.TrimEnd(), StringComparison.Ordinal)
-            ? (line + "  ")[ShellWork.StderrMark.Length..]
+        line.StartsWith(ShellWork.StderrLinePrefix.TrimEnd(), StringComparison.Ordinal)
+            ? (line + "  ")[ShellWork.StderrLinePrefix.Length..]
             : line;
 
-    [GeneratedRegex(@"^\s+(at |File "")", Exact, Timeout.Infinite)]
-    private static partial Regex Frame();
+    [GeneratedRegex(@"^\s+(at |File "")", CaseSensitiveOptions, Timeout.Infinite)]
+    private static partial Regex StackFrameRegex();
 
     [GeneratedRegex(
         @"^(g?make(\[\d+\])?: (\*\*\* \[.*\] Error \d+$|\*\*\* (Waiting for|Deleting file)|(Entering|Leaving) directory|Target .* not remade)"
             + @"|tar( \(child\))?: (Error is not recoverable|Exiting with failure status|Child returned status)"
             + @"|Node\.js v\d|Done\. PASS=\d|Completed with \d+ error)",
-        Exact,
+        CaseSensitiveOptions,
         Timeout.Infinite
     )]
-    private static partial Regex Trailer();
+    private static partial Regex GenericFailureRegex();
 
     [GeneratedRegex(
         @"^rsync error: |^rsync: connection unexpectedly closed|\bBroken pipe\b|\bcurrent transaction is aborted\b|\breturned non-zero exit status\b"
             + @"|^([\w-]+ ){0,2}(failed|exited)( with (exit )?(code|status) \d+)?[.!]?$",
-        AnyCase,
+        IgnoreCaseOptions,
         Timeout.Infinite
     )]
-    private static partial Regex Consequence();
+    private static partial Regex SecondaryErrorRegex();
 
     // dbt names the model in one line and gives the database's message, indented, in the next.
-    [GeneratedRegex(@"\b(Database|Runtime|Compilation) Error in (model|test|seed|snapshot) ", Exact, Timeout.Infinite)]
-    private static partial Regex DbtHeading();
+    [GeneratedRegex(
+        @"\b(Database|Runtime|Compilation) Error in (model|test|seed|snapshot) ",
+        CaseSensitiveOptions,
+        Timeout.Infinite
+    )]
+    private static partial Regex DbtErrorHeadingRegex();
 
     [GeneratedRegex(
         @"^([\w$]+\.)*([A-Z][\w$]*)?(Exception|Error)( \([\w-]+\)| \[\w+\])?(: |$)",
-        Exact,
+        CaseSensitiveOptions,
         Timeout.Infinite
     )]
-    private static partial Regex ExceptionName();
+    private static partial Regex ExceptionNameRegex();
 
-    [GeneratedRegex(@"^[\d\s\[\]:.,TZ+-]*(INFO|DEBUG|TRACE)\b", Exact, Timeout.Infinite)]
-    private static partial Regex Informational();
+    [GeneratedRegex(@"^[\d\s\[\]:.,TZ+-]*(INFO|DEBUG|TRACE)\b", CaseSensitiveOptions, Timeout.Infinite)]
+    private static partial Regex InfoLogLevelRegex();
 
     [GeneratedRegex(
         @"\b(error|failed)[:=] ?0(?![\w.])|(?<![\w.:] ?)0 (error|failed)\b|, 0 (error|failed)\b",
-        AnyCase,
+        IgnoreCaseOptions,
         Timeout.Infinite
     )]
-    private static partial Regex ZeroCount();
+    private static partial Regex ZeroErrorCountRegex();
 
     [GeneratedRegex(
         @"(error|exception|fatal|panic)\]?:|(?-i:\b(ERROR|FATAL|CRITICAL)\b(?!=)|^Caused by: |^Exception in thread |^g?make\S*: \*\*\* )",
-        AnyCase,
+        IgnoreCaseOptions,
         Timeout.Infinite
     )]
-    private static partial Regex Error();
+    private static partial Regex ExplicitErrorRegex();
 
     // The lookarounds exclude file names such as docs/error.html.
     [GeneratedRegex(
         @"(?<![\w/.-])(error|failed|cannot|can't|could not|unable|denied|refused|not found|no such|no space|not exist|timed out"
             + @"|quota exceeded|read-only file system|out of memory)(?![\w/-]|\.\w)",
-        AnyCase,
+        IgnoreCaseOptions,
         Timeout.Infinite
     )]
-    private static partial Regex Complaint();
+    private static partial Regex FailureKeywordRegex();
 
     [GeneratedRegex(
         @"^(\[?(\d{4}-\d\d-\d\d[T ])?\d\d:\d\d:\d\d[\d.,:+Z-]*\]?\s+)?"
             + @"(Caused by: |Exception in thread ""[^""]*"" |Unhandled exception\. |---> |\[cause\]: )?"
             + @"(\[(error|fatal)\]:?\s*|(error|fatal):\s*|(?-i:ERROR)\s+)?",
-        AnyCase,
+        IgnoreCaseOptions,
         Timeout.Infinite
     )]
-    private static partial Regex Preamble();
+    private static partial Regex LogPrefixRegex();
 }

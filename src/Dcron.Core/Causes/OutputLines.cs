@@ -5,47 +5,48 @@ namespace Dcron.Core.Causes;
 /// <summary>Splits a run's output into lines for quoting and comparison.</summary>
 public static partial class OutputLines
 {
-    private const int MaxLength = 300;
-    private const RegexOptions Options = RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture;
+    private const int MaxLineLength = 300;
+    private const RegexOptions PatternOptions = RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture;
 
     /// <summary>Removes colours, control characters and empty lines, and truncates long lines.</summary>
-    public static List<string> Split(string? output) => [.. GetNonEmptyLines(output).Select(line => Truncate(line, 0))];
+    public static List<string> SplitAndSanitize(string? output) =>
+        [.. GetNonEmptyLines(output).Select(line => Truncate(line, 0))];
 
     /// <summary>The lines that contain the text, ignoring case. Long lines are truncated around the match.</summary>
     public static IEnumerable<string> FindContaining(string? output, string text) =>
         from line in GetNonEmptyLines(output)
         let at = line.IndexOf(text, StringComparison.OrdinalIgnoreCase)
         where at >= 0
-        select Truncate(line, at + text.Length > MaxLength ? Math.Max(0, at - 40) : 0);
+        select Truncate(line, at + text.Length > MaxLineLength ? Math.Max(0, at - 40) : 0);
 
     /// <summary>
     /// The line that most likely explains a failure, without its timestamp and log level. Null if there is no output.
     /// </summary>
     public static string? FindCause(List<string> lines) =>
-        CauseExtractor.Find(lines.FindAll(line => !OutputNotes.IsNote(line)));
+        CauseExtractor.FindCauseLine(lines.FindAll(line => !OutputNotes.IsNote(line)));
 
     /// <summary>The lines that do not occur in the earlier run, ignoring numbers.</summary>
     public static IEnumerable<string> FindNewLines(List<string> lines, List<string> before)
     {
-        var known = before.Select(line => Number().Replace(line, "#")).ToHashSet();
-        return lines.Where(line => !known.Contains(Number().Replace(line, "#")));
+        var known = before.Select(line => NumberOrHexIdRegex().Replace(line, "#")).ToHashSet();
+        return lines.Where(line => !known.Contains(NumberOrHexIdRegex().Replace(line, "#")));
     }
 
     /// <summary>Equal for lines with the same cause: ignores times, IDs and file names. Not for display.</summary>
     public static string ToGroupingKey(string line) => CauseShape.ToGroupingKey(line);
 
-    public static string StripControlSequences(string text) => Control().Replace(text, "");
+    public static string StripControlSequences(string text) => ControlSequenceRegex().Replace(text, "");
 
     /// <summary>Keeps only the text after a line's last carriage return, such as a progress bar's final
     /// state.</summary>
-    public static IEnumerable<string> AsShown(string output) =>
+    public static IEnumerable<string> RenderAsTerminalLines(string output) =>
         StripControlSequences(output).Split('\n').Select(line => line.TrimEnd().Split('\r')[^1]);
 
     private static IEnumerable<string> GetNonEmptyLines(string? output) =>
-        AsShown(output ?? "").Where(line => line != "");
+        RenderAsTerminalLines(output ?? "").Where(line => line != "");
 
     internal static string Truncate(string line, int from) =>
-        Excerpt.Head(Excerpt.Tail(line, line.Length - from), MaxLength);
+        Excerpt.TakeAndAppendEllipsis(Excerpt.Tail(line, line.Length - from), MaxLineLength);
 
     // Stored output has U+241B in place of ESC, and U+2407 in place of BEL.
     [GeneratedRegex(
@@ -53,8 +54,8 @@ public static partial class OutputLines
         RegexOptions.ExplicitCapture,
         Timeout.Infinite
     )]
-    private static partial Regex Control();
+    private static partial Regex ControlSequenceRegex();
 
-    [GeneratedRegex(@"\b[0-9a-f-]{8,}\b|\d[\d.,]*", Options, Timeout.Infinite)]
-    private static partial Regex Number();
+    [GeneratedRegex(@"\b[0-9a-f-]{8,}\b|\d[\d.,]*", PatternOptions, Timeout.Infinite)]
+    private static partial Regex NumberOrHexIdRegex();
 }

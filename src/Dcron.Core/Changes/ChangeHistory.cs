@@ -6,14 +6,14 @@ namespace Dcron.Core.Changes;
 public sealed class ChangeHistory
 {
     public const int MaxChanges = 1000;
-    public const int MaxBytes = 32 * 1024 * 1024;
-    public const int MaxChangeBytes = MaxBytes / 2;
-    public const int PageBytes = 512 * 1024;
+    public const int MaxTotalBytes = 32 * 1024 * 1024;
+    public const int MaxChangeBytes = MaxTotalBytes / 2;
+    public const int MaxPageBytes = 512 * 1024;
 
     public static readonly TimeSpan MaxAge = TimeSpan.FromDays(7);
 
     /// <summary>A bulk change or undo whose node has not reported for this long counts as interrupted.</summary>
-    public static readonly TimeSpan Lease = TimeSpan.FromSeconds(30);
+    public static readonly TimeSpan ProgressReportTimeout = TimeSpan.FromSeconds(30);
 
     private static readonly TimeSpan ClockTolerance = TimeSpan.FromSeconds(1);
 
@@ -31,9 +31,9 @@ public sealed class ChangeHistory
     /// <summary>The scheduler term of the latest entry.</summary>
     public long Term { get; private set; }
 
-    public int Bytes => changes.Sum(change => change.Bytes);
+    public int TotalBytes => changes.Sum(change => change.EstimatedSizeBytes);
 
-    public ChangeSnapshot Save() => new(Term, [.. changes.Select(change => change.Save())]);
+    public ChangeSnapshot CreateSnapshot() => new(Term, [.. changes.Select(change => change.ToSavedChange())]);
 
     public void Apply(ChangeEntry entry)
     {
@@ -41,22 +41,22 @@ public sealed class ChangeHistory
         foreach (var update in entry.Updates)
             Apply(update, entry.At);
         if (entry.HasGap)
-            changes.ForEach(change => change.MarkGap());
+            changes.ForEach(change => change.MarkAsPrecedingHistoryGap());
         changes.RemoveAll(change => IsExpired(change, entry.At));
         while (changes.Count > MaxChanges)
-            Evict(_ => 1);
-        while (changes.Count > 1 && Bytes > MaxBytes)
-            Evict(change => change.Bytes);
+            EvictFromLargestShare(_ => 1);
+        while (changes.Count > 1 && TotalBytes > MaxTotalBytes)
+            EvictFromLargestShare(change => change.EstimatedSizeBytes);
     }
 
     public ChangeAnswer List(ListChanges asked, DateTimeOffset now) =>
-        new([.. VisibleTo(asked.Caller, now).Take(asked.Limit).Select(change => change.Summarize(now))]);
+        new([.. GetVisibleChanges(asked.Caller, now).Take(asked.Limit).Select(change => change.Summarize(now))]);
 
     public ChangeAnswer Find(FindChange asked, DateTimeOffset now)
     {
-        var found = VisibleTo(asked.Caller, now)
+        var found = GetVisibleChanges(asked.Caller, now)
             .FirstOrDefault(change =>
-                asked.Id == FindChange.Latest
+                asked.Id == FindChange.LatestChangeId
                     ? change.Header.Caller.Subject == asked.Caller.Subject
                         && change.Summarize(now) is { PendingItems: > 0 } or { IsTooLarge: true } or { IsRunning: true }
                     : change.Header.Id == asked.Id
@@ -70,7 +70,7 @@ public sealed class ChangeHistory
         {
             if (found.Steps[next] is not { State: StepState.Applied } step)
                 continue;
-            if ((bytes += step.Bytes) > PageBytes && page.Count > 0)
+            if ((bytes += step.EstimatedSizeBytes) > MaxPageBytes && page.Count > 0)
                 break;
             page.Add(step);
         }
@@ -84,7 +84,7 @@ public sealed class ChangeHistory
 
     private static bool IsExpired(StoredChange change, DateTimeOffset now) => now - change.LastStepAt > MaxAge;
 
-    private IEnumerable<StoredChange> VisibleTo(Caller caller, DateTimeOffset now) =>
+    private IEnumerable<StoredChange> GetVisibleChanges(Caller caller, DateTimeOffset now) =>
         Enumerable
             .Reverse(changes)
             .Where(change => caller.HasAllRightsOf(change.Header.Caller) && !IsExpired(change, now));
@@ -121,7 +121,7 @@ public sealed class ChangeHistory
 
     // Evict from the caller with the largest share, so that no caller displaces another's undo history. Tokens share
     // their creator's subject, and thus their quota.
-    private void Evict(Func<StoredChange, int> size)
+    private void EvictFromLargestShare(Func<StoredChange, int> size)
     {
         var shares = changes.GroupBy(change => change.Header.Caller.Subject, StringComparer.Ordinal);
         changes.Remove(

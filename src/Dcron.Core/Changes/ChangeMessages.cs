@@ -19,12 +19,12 @@ public sealed record ChangeUpdate(ChangeHeader Header)
     /// holds the claim.</summary>
     public ChangeProgress? Undoing { get; init; }
 
-    public int Bytes =>
+    public int EstimatedBytes =>
         256
-        + Steps.Sum(step => step.Bytes)
+        + Steps.Sum(step => step.EstimatedSizeBytes)
         + (10 * (Withdrawn.Length + Reverted.Length))
-        + (Doing?.Bytes ?? 0)
-        + (Undoing?.Bytes ?? 0);
+        + (Doing?.EstimatedBytes ?? 0)
+        + (Undoing?.EstimatedBytes ?? 0);
 }
 
 /// <summary>A request from an API node to the change log, answered with a <see cref="ChangeAnswer"/>.</summary>
@@ -37,13 +37,13 @@ public sealed record RecordChanges(ImmutableArray<ChangeUpdate> Updates, bool Ha
 /// <summary>The changes of callers whose permissions do not exceed this caller's, newest first.</summary>
 public sealed record ListChanges(Caller Caller, int Limit) : ChangeQuestion;
 
-/// <param name="Id">A change ID, or <see cref="Latest"/> for the caller's newest change that is not fully
+/// <param name="Id">A change ID, or <see cref="LatestChangeId"/> for the caller's newest change that is not fully
 /// undone.</param>
 /// <param name="From">The start of the page of steps: zero, or the previous page's
 /// <see cref="ChangeAnswer.Next"/>.</param>
 public sealed record FindChange(Caller Caller, string Id, bool WithSteps = false, int From = 0) : ChangeQuestion
 {
-    public const string Latest = "latest";
+    public const string LatestChangeId = "latest";
 }
 
 public sealed record ChangeAnswer(ImmutableArray<ChangeSummary> Changes)

@@ -25,23 +25,23 @@ public sealed record ChangeRequest(string Action)
 
     public Right RequiredRight => RightsByAction[Action];
 
-    /// <summary>If null, jobs are selected by <see cref="Search"/> and <see cref="Label"/>.</summary>
+    /// <summary>If null, jobs are selected by <see cref="SearchText"/> and <see cref="Label"/>.</summary>
     public ImmutableArray<JobId>? Jobs { get; private init; }
 
-    public string? Search { get; private init; }
+    public string? SearchText { get; private init; }
     public JobLabel? Label { get; private init; }
     public JobEdit? Edit { get; private init; }
-    public DateTimeOffset? Hour { get; private init; }
+    public DateTimeOffset? SpreadHourStart { get; private init; }
     public CalendarDefinition? Calendar { get; private init; }
-    public string? Node { get; private init; }
+    public string? NodeToDrain { get; private init; }
     public string Reason { get; private init; } = "";
-    public string By { get; private init; } = "";
-    public DateTimeOffset? Until { get; private init; }
+    public string RequestedBy { get; private init; } = "";
+    public DateTimeOffset? PauseExpiresAt { get; private init; }
 
     /// <summary>
-    /// If set, the change is applied only if the proposal still has this <see cref="Proposal.Fingerprint"/>.
+    /// If set, the change is applied only if the proposal still has this <see cref="Proposal.ComputeFingerprint"/>.
     /// </summary>
-    public string? Fingerprint { get; private init; }
+    public string? ExpectedFingerprint { get; private init; }
 
     public static bool TryRead(
         JsonElement root,
@@ -59,7 +59,7 @@ public sealed record ChangeRequest(string Action)
     private static ChangeRequest? Read(JsonObjectReader document, DateTimeOffset now)
     {
         var word = new TextRule(256);
-        var note = new TextRule(int.MaxValue, Lines: true, Empty: true);
+        var note = new TextRule(int.MaxValue, AllowsLineBreaks: true, AllowsEmpty: true);
         if (document.ReadString("action", word) is not { } action || !RightsByAction.ContainsKey(action))
         {
             document.AddProblem("action", $"must be one of {string.Join(", ", RightsByAction.Keys)}", "edit");
@@ -68,10 +68,10 @@ public sealed record ChangeRequest(string Action)
 
         var request = new ChangeRequest(action)
         {
-            By = document.ReadString("by", note) ?? "",
-            Fingerprint = document.ReadString("fingerprint", word),
+            RequestedBy = document.ReadString("by", note) ?? "",
+            ExpectedFingerprint = document.ReadString("fingerprint", word),
             Reason = action is "pause" or "drain" ? document.ReadString("reason", note) ?? "" : "",
-            Until =
+            PauseExpiresAt =
                 action is "pause" && document.ReadInstant("until") is { } end
                     ? DateTimeOffset.FromUnixTimeMilliseconds(end.ToUnixTimeMilliseconds())
                     : null,
@@ -79,14 +79,16 @@ public sealed record ChangeRequest(string Action)
                 HasRequiredMember("edit", "set") && document.ReadObject("set", JobEdit.Example) is { } set
                     ? JobEdit.Read(set)
                     : null,
-            Hour = HasRequiredMember("spread", "hour") ? document.ReadInstant("hour") : null,
+            SpreadHourStart = HasRequiredMember("spread", "hour") ? document.ReadInstant("hour") : null,
             Calendar = HasRequiredMember("calendar", "calendar") ? ReadCalendar(document) : null,
-            Node = HasRequiredMember("drain", "node") ? document.ReadString("node", word) : null,
+            NodeToDrain = HasRequiredMember("drain", "node") ? document.ReadString("node", word) : null,
         };
-        foreach (var problem in new OperatorNote(request.Reason, request.By, request.Until).Validate(now))
+        foreach (
+            var problem in new OperatorNote(request.Reason, request.RequestedBy, request.PauseExpiresAt).Validate(now)
+        )
             document.AddProblem(problem.Field, problem.Message, problem.Example);
         if (
-            request.Hour is { } hour
+            request.SpreadHourStart is { } hour
             && (hour < now.AddHours(-1) || hour > now.AddYears(1) || hour.Ticks % TimeSpan.TicksPerMinute != 0)
         )
             document.AddProblem(
@@ -131,7 +133,7 @@ public sealed record ChangeRequest(string Action)
         var jobs = ImmutableArray.CreateBuilder<JobId>();
         foreach (var (i, name) in (names ?? []).Index())
         {
-            if (JobId.TryOf(name, out var job))
+            if (JobId.TryParse(name, out var job))
                 jobs.Add(job);
             else
                 document.AddProblem(
@@ -148,7 +150,7 @@ public sealed record ChangeRequest(string Action)
             document.AddProblem("label", "must be name=value", "team=billing");
         if (search?.Trim() is "")
             document.AddProblem("q", "must not be blank", "backup");
-        return request with { Jobs = names is null ? null : [.. jobs.Distinct()], Search = search, Label = label };
+        return request with { Jobs = names is null ? null : [.. jobs.Distinct()], SearchText = search, Label = label };
     }
 
     private static CalendarDefinition? ReadCalendar(JsonObjectReader document)

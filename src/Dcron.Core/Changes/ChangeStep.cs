@@ -19,7 +19,7 @@ public abstract record ChangeStep
     public sealed record Job(JobId Name, JobDefinition? Before, JobDefinition? After) : ChangeStep
     {
         /// <summary>Stored here because the trash does not keep every deleted job.</summary>
-        public Pause? Paused { get; init; }
+        public Pause? PauseAtDeletion { get; init; }
 
         public override string Subject => Name.Value;
 

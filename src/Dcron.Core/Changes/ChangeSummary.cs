@@ -28,7 +28,7 @@ public sealed record ChangeProgress(string RunId, int Count)
 
     public ImmutableArray<string> Unreached { get; init; } = [];
 
-    public int Bytes =>
+    public int EstimatedBytes =>
         64
         + (
             3
@@ -83,7 +83,7 @@ public sealed record ChangeSummary(ChangeHeader Header)
 
     /// <summary>
     /// Whether a node is applying or undoing the change, and has reported progress within
-    /// <see cref="ChangeHistory.Lease"/>.
+    /// <see cref="ChangeHistory.ProgressReportTimeout"/>.
     /// </summary>
     public bool IsRunning { get; init; }
 

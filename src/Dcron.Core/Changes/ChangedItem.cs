@@ -8,16 +8,16 @@ namespace Dcron.Core.Changes;
 
 /// <summary>How to revert one item.</summary>
 /// <param name="Step">Null if no step is needed or possible.</param>
-/// <param name="Conflict">Explains which part cannot be reverted, with field names but never values. Null if there is
+/// <param name="ConflictMessage">Explains which part cannot be reverted, with field names but never values. Null if there is
 /// no conflict.</param>
-public sealed record Reversal(ChangeStep? Step, string? Conflict = null);
+public sealed record Reversal(ChangeStep? Step, string? ConflictMessage = null);
 
 /// <summary>
 /// One job, calendar, pause or drain with its steps in one change, oldest first. It is the unit of an undo.
 /// </summary>
 public sealed record ChangedItem(StepTarget Target, string Name, ImmutableArray<RecordedStep> Steps)
 {
-    private const string UnknownStateConflict =
+    private const string UnknownStateMessage =
         "its earlier state was not recorded, because it was too large or was changed by two requests at once";
 
     private delegate bool Reader<T>(JsonElement root, out T? document, out IReadOnlyList<Problem> problems);
@@ -40,12 +40,12 @@ public sealed record ChangedItem(StepTarget Target, string Name, ImmutableArray<
     public int UndoPhase =>
         Target switch
         {
-            StepTarget.Calendar => IsNew ? 3 : 0,
+            StepTarget.Calendar => WasCreatedOrRestored ? 3 : 0,
             StepTarget.Job => 1,
             _ => 2,
         };
 
-    public string Verb =>
+    public string TitleVerb =>
         (Target, Steps[^1].Action) switch
         {
             (StepTarget.Job or StepTarget.Calendar, StepAction.Deleted) => "Delete",
@@ -61,9 +61,9 @@ public sealed record ChangedItem(StepTarget Target, string Name, ImmutableArray<
             (_, var action) => action == StepAction.Deleted ? "Resume" : "Pause",
         };
 
-    private bool IsNew => Steps[0].Action is StepAction.Created or StepAction.Restored;
+    private bool WasCreatedOrRestored => Steps[0].Action is StepAction.Created or StepAction.Restored;
 
-    private IEnumerable<RecordedStep> OwnSteps => Steps.Where(step => step.Target == Target);
+    private IEnumerable<RecordedStep> StepsWithSameTarget => Steps.Where(step => step.Target == Target);
 
     /// <summary>Groups steps into items, sorted in undo order.</summary>
     public static ImmutableArray<ChangedItem> FromSteps(IEnumerable<RecordedStep> steps)
@@ -92,7 +92,7 @@ public sealed record ChangedItem(StepTarget Target, string Name, ImmutableArray<
     /// <summary>A title such as <c>Delete 3 jobs</c>.</summary>
     public static string BuildTitle(IReadOnlyList<ChangedItem> items)
     {
-        var verb = items.Select(item => item.Verb).Distinct().ToList() is [var only] ? only : "Change";
+        var verb = items.Select(item => item.TitleVerb).Distinct().ToList() is [var only] ? only : "Change";
         var things = items.Select(item => item.Subject).Distinct().ToList();
         return things is [var one]
             ? $"{verb} {one}"
@@ -102,7 +102,7 @@ public sealed record ChangedItem(StepTarget Target, string Name, ImmutableArray<
     /// <param name="present">The current definition, or null if the job does not exist.</param>
     public Reversal Revert(JobDefinition? present)
     {
-        var name = JobId.Of(Name);
+        var name = JobId.Parse(Name);
         var (wanted, conflict) = Revert(
             present,
             JobDocument.ToJson,
@@ -111,15 +111,17 @@ public sealed record ChangedItem(StepTarget Target, string Name, ImmutableArray<
         );
         if (Equals(wanted, present))
             return new Reversal(null, conflict);
-        var deletion = present is null ? OwnSteps.LastOrDefault(step => step.Action == StepAction.Deleted) : null;
+        var deletion = present is null
+            ? StepsWithSameTarget.LastOrDefault(step => step.Action == StepAction.Deleted)
+            : null;
         var pause = deletion is null ? null : RecordedStep.ReadPause(JsonNode.Parse(deletion.Data)!["pause"]);
-        return new Reversal(new ChangeStep.Job(name, present, wanted) { Paused = pause }, conflict);
+        return new Reversal(new ChangeStep.Job(name, present, wanted) { PauseAtDeletion = pause }, conflict);
     }
 
     /// <param name="present">The current definition, or null if the calendar does not exist.</param>
     public Reversal Revert(CalendarDefinition? present)
     {
-        var name = CalendarId.Of(Name);
+        var name = CalendarId.Parse(Name);
         var (wanted, conflict) = Revert(
             present,
             CalendarDocument.ToJson,
@@ -130,16 +132,16 @@ public sealed record ChangedItem(StepTarget Target, string Name, ImmutableArray<
     }
 
     /// <summary>The step is compared with the current state only when it is executed.</summary>
-    public Reversal RevertHold()
+    public Reversal RevertPauseOrDrain()
     {
         if (Steps.Any(step => step.Action == StepAction.Unknown))
-            return new Reversal(null, UnknownStateConflict);
+            return new Reversal(null, UnknownStateMessage);
         var first = JsonNode.Parse(Steps[0].Data)!;
         var earlier = RecordedStep.ReadPause(first["before"]);
         var made = RecordedStep.ReadPause(JsonNode.Parse(Steps[^1].Data)!["after"]);
         ChangeStep.Hold hold = Target switch
         {
-            StepTarget.JobPause => new ChangeStep.JobPause(JobId.Of(Name), earlier),
+            StepTarget.JobPause => new ChangeStep.JobPause(JobId.Parse(Name), earlier),
             StepTarget.NodeDrain => new ChangeStep.NodeDrain(Name, earlier),
             _ => new ChangeStep.LabelPause(
                 first["label"] is { } label ? new JobLabel((string)label[0]!, (string)label[1]!) : null,
@@ -154,7 +156,7 @@ public sealed record ChangedItem(StepTarget Target, string Name, ImmutableArray<
     {
         var state = present;
         var kept = new List<string>();
-        foreach (var step in OwnSteps.Reverse())
+        foreach (var step in StepsWithSameTarget.Reverse())
         {
             switch (step.Action)
             {
@@ -190,7 +192,7 @@ public sealed record ChangedItem(StepTarget Target, string Name, ImmutableArray<
                         );
                     break;
                 default:
-                    return (present, UnknownStateConflict);
+                    return (present, UnknownStateMessage);
             }
         }
 

@@ -7,9 +7,9 @@ namespace Dcron.Core.Changes;
 /// The fields that one edit changed in a job or calendar document, with their old and new values. Each member of an
 /// object is a field, such as <c>labels.team</c>. A list is one field.
 /// </summary>
-public sealed record FieldPatch(IReadOnlyList<DocumentChange> Fields)
+public sealed record FieldPatch(IReadOnlyList<DocumentChange> ChangedFields)
 {
-    public static FieldPatch Between(JsonObject before, JsonObject after) =>
+    public static FieldPatch FromDifference(JsonObject before, JsonObject after) =>
         new([.. DocumentChanges.Between(before, after).SelectMany(SplitIntoLeafChanges)]);
 
     public static FieldPatch Parse(string json) =>
@@ -26,7 +26,7 @@ public sealed record FieldPatch(IReadOnlyList<DocumentChange> Fields)
 
     public JsonArray ToJson() =>
         [
-            .. Fields.Select(field => new JsonArray(
+            .. ChangedFields.Select(field => new JsonArray(
                 new JsonArray([.. field.Path.Select(name => (JsonNode)name)]),
                 field.Before?.DeepClone(),
                 field.After?.DeepClone()
@@ -37,7 +37,7 @@ public sealed record FieldPatch(IReadOnlyList<DocumentChange> Fields)
     /// <returns>The reverted document, and the fields that a later edit changed to another value.</returns>
     public (JsonObject Document, IReadOnlyList<string> Conflicts) Revert(JsonObject present)
     {
-        var open = Fields.Where(field => !HasValueAt(present, field.Path, field.Before)).ToList();
+        var open = ChangedFields.Where(field => !HasValueAt(present, field.Path, field.Before)).ToList();
         var conflicts = open.FindAll(field => !HasValueAt(present, field.Path, field.After));
         // Never revert a job's work partially: mixing two versions could produce an unintended command.
         var keepsWork = conflicts.Exists(field => field.Path[0] == "work");
@@ -45,7 +45,7 @@ public sealed record FieldPatch(IReadOnlyList<DocumentChange> Fields)
         var document = DocumentChanges.Apply(present, reverted.Select(field => field with { After = field.Before }));
         foreach (var field in reverted.Where(field => field.Before is null))
             RemoveEmptyParents(document, field.Path);
-        return (document, [.. conflicts.Select(field => field.Field)]);
+        return (document, [.. conflicts.Select(field => field.DottedPath)]);
     }
 
     // Documents omit empty objects, so without this split, adding the first label would count as changing all labels.

@@ -7,23 +7,23 @@ namespace Dcron.Core.Changes;
 /// <summary>Predicts how a change affects the next day's runs, by comparing each job before and after it.</summary>
 public sealed class Forecast
 {
-    public static readonly TimeSpan Span = TimeSpan.FromDays(1);
+    public static readonly TimeSpan Horizon = TimeSpan.FromDays(1);
 
-    private readonly SortedDictionary<ImpactKind, List<(ImpactedJob Job, double Runs)>> impacts = [];
+    private readonly SortedDictionary<ImpactKind, List<(ImpactedJob Job, double Runs)>> impactsByKind = [];
     private readonly Dictionary<
         (DateTimeOffset[], DateTimeOffset[]),
         (DateTimeOffset[] Gone, DateTimeOffset[] New)
-    > differences = [];
-    private readonly Dictionary<(HashSet<string>, HashSet<string>), int> lostNodes = [];
+    > dueTimeDifferenceCache = [];
+    private readonly Dictionary<(HashSet<string>, HashSet<string>), int> lostNodeCountCache = [];
     private readonly DateTimeOffset now;
-    private readonly ForecastWindow before;
-    private readonly ForecastWindow after;
+    private readonly ForecastWindow windowBeforeChange;
+    private readonly ForecastWindow windowAfterChange;
 
     private Forecast(ForecastInput present, ForecastInput wanted, DateTimeOffset now, int maxDueTimes)
     {
         this.now = now;
-        before = new ForecastWindow(present, now, now + Span, maxDueTimes);
-        after = new ForecastWindow(wanted, now, now + Span, maxDueTimes);
+        windowBeforeChange = new ForecastWindow(present, now, now + Horizon, maxDueTimes);
+        windowAfterChange = new ForecastWindow(wanted, now, now + Horizon, maxDueTimes);
     }
 
     /// <summary>Returns the impacts, most severe first. Empty if no runs change.</summary>
@@ -57,7 +57,7 @@ public sealed class Forecast
 
         return
         [
-            .. forecast.impacts.Select(kind => new Impact(
+            .. forecast.impactsByKind.Select(kind => new Impact(
                 kind.Key,
                 kind.Value.Count,
                 (long)Math.Ceiling(Math.Round(kind.Value.Sum(one => one.Runs), 3)),
@@ -68,9 +68,15 @@ public sealed class Forecast
 
     private bool IsAffected(JobId job)
     {
-        if (before.FindEntry(job) is not { } current || after.FindEntry(job) is not { } proposed)
+        if (
+            windowBeforeChange.FindEntry(job) is not { } current
+            || windowAfterChange.FindEntry(job) is not { } proposed
+        )
             return true;
-        if (current.RunnableFrom != proposed.RunnableFrom || current.Nodes.Count != proposed.Nodes.Count)
+        if (
+            current.RunnableFrom != proposed.RunnableFrom
+            || current.EligibleNodes.Count != proposed.EligibleNodes.Count
+        )
             return true;
         if (!current.Job.AppliedCalendars.SequenceEqual(proposed.Job.AppliedCalendars))
             return true;
@@ -80,20 +86,20 @@ public sealed class Forecast
 
     private void CompareJob(JobId job)
     {
-        var was = before.FindEntry(job);
-        var will = after.FindEntry(job);
-        var old = before.GetRuns(was);
-        var runs = after.GetRuns(will);
-        if (was?.Nodes.Count > 0 && will?.Nodes.Count == 0)
+        var was = windowBeforeChange.FindEntry(job);
+        var will = windowAfterChange.FindEntry(job);
+        var old = windowBeforeChange.GetDueTimes(was);
+        var runs = windowAfterChange.GetDueTimes(will);
+        if (was?.EligibleNodes.Count > 0 && will?.EligibleNodes.Count == 0)
             AddImpact(ImpactKind.LosesNode, old?.Length ?? 0, new(job, FirstOrNull(old), null));
-        else if (was?.Nodes.Count == 0 && will?.Nodes.Count > 0)
+        else if (was?.EligibleNodes.Count == 0 && will?.EligibleNodes.Count > 0)
             AddImpact(ImpactKind.GainsNode, runs?.Length ?? 0, new(job, null, FirstOrNull(runs)));
         else if (old is null || runs is null)
             AddImpact(ImpactKind.Uncounted, 0, new(job, null, null));
         else if (old.Length + runs.Length > 0)
             CompareRuns(job, was, will, old, runs);
-        else if (NextRun(was) != NextRun(will))
-            AddImpact(ImpactKind.Later, 0, new(job, NextRun(was), NextRun(will)));
+        else if (FindNextRunTime(was) != FindNextRunTime(will))
+            AddImpact(ImpactKind.Later, 0, new(job, FindNextRunTime(was), FindNextRunTime(will)));
     }
 
     private void CompareRuns(
@@ -104,8 +110,8 @@ public sealed class Forecast
         DateTimeOffset[] runs
     )
     {
-        if (!differences.TryGetValue((old, runs), out var times))
-            differences[(old, runs)] = times = ([.. old.Except(runs)], [.. runs.Except(old)]);
+        if (!dueTimeDifferenceCache.TryGetValue((old, runs), out var times))
+            dueTimeDifferenceCache[(old, runs)] = times = ([.. old.Except(runs)], [.. runs.Except(old)]);
         var moved = Math.Min(times.Gone.Length, times.New.Length);
         if (times.Gone.Length > moved)
             AddImpact(ImpactKind.Dropped, times.Gone.Length - moved, new(job, times.Gone[moved], null));
@@ -119,7 +125,7 @@ public sealed class Forecast
             if (FindEquivalentPastDueTime(was.Job, will.Job, FirstOrNull(runs)) is { } last)
                 AddImpact(ImpactKind.Repeated, 1, new(job, last, runs[0]));
             if (FindEquivalentPastDueTime(will.Job, was.Job, FirstOrNull(old)) is not null)
-                AddImpact(ImpactKind.Missed, 1, new(job, old[0], NextRun(will)));
+                AddImpact(ImpactKind.Missed, 1, new(job, old[0], FindNextRunTime(will)));
         }
 
         var staying = Math.Min(old.Length, runs.Length);
@@ -146,13 +152,16 @@ public sealed class Forecast
         int runs
     )
     {
-        if (!lostNodes.TryGetValue((was.Nodes, will.Nodes), out var lost))
-            lostNodes[(was.Nodes, will.Nodes)] = lost = was.Nodes.Except(will.Nodes).Count();
-        var gained = will.Nodes.Count - was.Nodes.Count + lost;
+        if (!lostNodeCountCache.TryGetValue((was.EligibleNodes, will.EligibleNodes), out var lost))
+            lostNodeCountCache[(was.EligibleNodes, will.EligibleNodes)] = lost = was
+                .EligibleNodes.Except(will.EligibleNodes)
+                .Count();
+        var gained = will.EligibleNodes.Count - was.EligibleNodes.Count + lost;
         // Estimate the share of runs that move. Nodes are chosen shortly before the start, with equal probability.
         var share = Math.Min(
             1,
-            UsedNodeCount(was) * Math.Max((double)lost / was.Nodes.Count, (double)gained / will.Nodes.Count)
+            UsedNodeCount(was)
+                * Math.Max((double)lost / was.EligibleNodes.Count, (double)gained / will.EligibleNodes.Count)
         );
         if (UsedNodeCount(will) != UsedNodeCount(was))
             AddImpact(
@@ -164,28 +173,28 @@ public sealed class Forecast
             AddImpact(ImpactKind.OtherNode, runs * share, job);
 
         static int UsedNodeCount(ForecastWindow.ForecastEntry one) =>
-            Math.Min(one.Job.Target.Nodes ?? int.MaxValue, one.Nodes.Count);
+            Math.Min(one.Job.Target.Nodes ?? int.MaxValue, one.EligibleNodes.Count);
     }
 
     // Returns the last due time of <paramref name="one"/> if the next of <paramref name="other"/> is close enough to
     // count as the same run. Example: at 02:10, a daily job moves from 02:00 to 02:30.
     private DateTimeOffset? FindEquivalentPastDueTime(JobDefinition one, JobDefinition other, DateTimeOffset? coming) =>
         coming is { } next
-        && DueTimes.LatestRunnable(one, now - Span, now, 1) is [var last]
+        && DueTimes.LatestRunnable(one, now - Horizon, now, 1) is [var last]
         && 2 * (next - last) < one.NextDue(last) - last
         && 2 * (next - last) < other.NextDue(next) - next
             ? last
             : null;
 
-    private DateTimeOffset? NextRun(ForecastWindow.ForecastEntry? job) =>
+    private DateTimeOffset? FindNextRunTime(ForecastWindow.ForecastEntry? job) =>
         job is null || job.RunnableFrom == DateTimeOffset.MaxValue
             ? null
-            : FirstOrNull(DueTimes.Upcoming(job.Job, Instants.Later(now, job.RunnableFrom.AddTicks(-1)), 1).Run);
+            : FirstOrNull(DueTimes.GetUpcoming(job.Job, Instants.Later(now, job.RunnableFrom.AddTicks(-1)), 1).Run);
 
     private void AddImpact(ImpactKind kind, double runs, ImpactedJob job)
     {
-        if (!impacts.TryGetValue(kind, out var jobs))
-            impacts[kind] = jobs = [];
+        if (!impactsByKind.TryGetValue(kind, out var jobs))
+            impactsByKind[kind] = jobs = [];
         jobs.Add((job, runs));
     }
 

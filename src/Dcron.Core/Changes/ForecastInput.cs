@@ -5,15 +5,15 @@ using Dcron.Core.Nodes;
 namespace Dcron.Core.Changes;
 
 /// <summary>The cluster state that determines when and where jobs run.</summary>
-/// <param name="Jobs">Each job with its own pause. Pauses by rule come from <paramref name="Pauses"/>.</param>
+/// <param name="Jobs">Each job with its own pause. Pauses by rule come from <paramref name="PauseRules"/>.</param>
 public sealed record ForecastInput(
     IReadOnlyDictionary<JobId, (JobDefinition Definition, Pause? Pause)> Jobs,
     ImmutableArray<NodeView> Nodes,
     CalendarCatalogue Calendars,
-    PauseRules Pauses
+    PauseRules PauseRules
 )
 {
-    public IReadOnlyDictionary<JobId, DateTimeOffset> Cooldowns { get; init; } =
+    public IReadOnlyDictionary<JobId, DateTimeOffset> CooldownEndsByJob { get; init; } =
         ImmutableDictionary<JobId, DateTimeOffset>.Empty;
 
     public static ForecastInput FromViews(
@@ -23,7 +23,7 @@ public sealed record ForecastInput(
         ImmutableArray<PauseRule> pauses
     ) =>
         new(
-            jobs.Where(job => job.Fault is null)
+            jobs.Where(job => job.QuarantineReason is null)
                 .ToDictionary(
                     job => job.Definition.Name,
                     job => (job.Definition, job.Pause is { Rule: null } ? job.Pause : null)
@@ -33,7 +33,7 @@ public sealed record ForecastInput(
             new PauseRules(0, pauses)
         )
         {
-            Cooldowns = jobs.Where(job => job.CooldownUntil is not null)
+            CooldownEndsByJob = jobs.Where(job => job.CooldownUntil is not null)
                 .ToDictionary(job => job.Definition.Name, job => job.CooldownUntil!.Value),
         };
 
@@ -45,7 +45,7 @@ public sealed record ForecastInput(
         var jobs = Jobs.ToDictionary();
         var nodes = Nodes;
         var calendars = Calendars;
-        var pauses = Pauses;
+        var pauses = PauseRules;
         foreach (var step in steps)
         {
             switch (step)
@@ -55,7 +55,7 @@ public sealed record ForecastInput(
                     if (x.After is null)
                         jobs.Remove(x.Name);
                     else
-                        jobs[x.Name] = (x.After, x.Before is null ? x.Paused : job.Pause);
+                        jobs[x.Name] = (x.After, x.Before is null ? x.PauseAtDeletion : job.Pause);
                     break;
                 case ChangeStep.JobPause x
                     when jobs.TryGetValue(x.Name, out var job) && (x.Before is null || x.MatchesBefore(job.Pause)):
@@ -67,7 +67,7 @@ public sealed record ForecastInput(
                         : pauses.Without(x.Id);
                     break;
                 case ChangeStep.Calendar x:
-                    calendars = calendars.With(0, x.After is null ? [] : [x.After], [x.Name]);
+                    calendars = calendars.WithChanges(0, x.After is null ? [] : [x.After], [x.Name]);
                     break;
                 case ChangeStep.NodeDrain x:
                     var drain = x.After is null ? null : new Drain(x.Node, x.After.Reason, x.After.By, x.After.At);
@@ -81,7 +81,7 @@ public sealed record ForecastInput(
             Jobs = jobs,
             Nodes = nodes,
             Calendars = calendars,
-            Pauses = pauses,
+            PauseRules = pauses,
         };
     }
 }

@@ -12,9 +12,9 @@ namespace Dcron.Core.Changes;
 /// </summary>
 /// <param name="maxDueTimes">The maximum total number of due times to examine.</param>
 internal sealed class ForecastWindow(
-    ForecastInput situation,
-    DateTimeOffset after,
-    DateTimeOffset through,
+    ForecastInput input,
+    DateTimeOffset startExclusive,
+    DateTimeOffset endInclusive,
     int maxDueTimes
 )
 {
@@ -22,45 +22,45 @@ internal sealed class ForecastWindow(
     private readonly Dictionary<
         (Schedule, DateTimeOffset First, DateTimeOffset?, OnExcluded, string Calendars),
         DateTimeOffset[]?
-    > scheduledRuns = [];
-    private readonly Dictionary<JobId, DateTimeOffset[]?> dependentRuns = [];
-    private int examinedDueTimes;
+    > dueTimesBySchedule = [];
+    private readonly Dictionary<JobId, DateTimeOffset[]?> dueTimesByDependentJob = [];
+    private int examinedDueTimeCount;
 
     /// <param name="Job">The definition, bound to its calendars.</param>
     /// <param name="RunnableFrom">The end of the job's pause or cooldown.</param>
-    public sealed record ForecastEntry(JobDefinition Job, DateTimeOffset RunnableFrom, HashSet<string> Nodes);
+    public sealed record ForecastEntry(JobDefinition Job, DateTimeOffset RunnableFrom, HashSet<string> EligibleNodes);
 
     /// <summary>Null if the job does not exist.</summary>
     public ForecastEntry? FindEntry(JobId name)
     {
-        if (!situation.Jobs.TryGetValue(name, out var job))
+        if (!input.Jobs.TryGetValue(name, out var job))
             return null;
-        var from = job.Pause is null ? after : job.Pause.Until ?? DateTimeOffset.MaxValue;
+        var from = job.Pause is null ? startExclusive : job.Pause.Until ?? DateTimeOffset.MaxValue;
         if (job.Definition.Cooldown > TimeSpan.Zero)
-            from = Instants.Later(from, situation.Cooldowns.GetValueOrDefault(name));
-        foreach (var rule in situation.Pauses.Rules)
+            from = Instants.Later(from, input.CooldownEndsByJob.GetValueOrDefault(name));
+        foreach (var rule in input.PauseRules.Rules)
             if (rule.AppliesTo(job.Definition))
                 from = Instants.Later(from, rule.Until ?? DateTimeOffset.MaxValue);
         return new ForecastEntry(
-            job.Definition.BindCalendars(situation.Calendars),
+            job.Definition.BindCalendars(input.Calendars),
             from,
             GetEligibleNodes(job.Definition.EffectiveTarget)
         );
     }
 
     /// <summary>The job's due times in order, or null if there are too many to count.</summary>
-    public DateTimeOffset[]? GetRuns(ForecastEntry? job)
+    public DateTimeOffset[]? GetDueTimes(ForecastEntry? job)
     {
-        if (job is null || job.Nodes.Count == 0 || job.RunnableFrom > through)
+        if (job is null || job.EligibleNodes.Count == 0 || job.RunnableFrom > endInclusive)
             return [];
         return job.Job.Schedule is AfterSchedule parents
-            ? GetDependentRuns(job, parents)
-            : GetScheduledRuns(job.Job, Instants.Later(after, job.RunnableFrom.AddTicks(-1)));
+            ? GetDependentDueTimes(job, parents)
+            : GetScheduledDueTimes(job.Job, Instants.Later(startExclusive, job.RunnableFrom.AddTicks(-1)));
     }
 
-    private DateTimeOffset[]? GetScheduledRuns(JobDefinition job, DateTimeOffset since)
+    private DateTimeOffset[]? GetScheduledDueTimes(JobDefinition job, DateTimeOffset since)
     {
-        if (job.NextDue(since) is not { } first || first > through)
+        if (job.NextDue(since) is not { } first || first > endInclusive)
             return [];
         // The key includes the first due time because 'H' resolves differently for each job.
         var key = (
@@ -70,31 +70,33 @@ internal sealed class ForecastWindow(
             job.OnExcluded,
             string.Join(' ', job.AppliedCalendars.Select(calendar => calendar.Name))
         );
-        if (!scheduledRuns.TryGetValue(key, out var runs))
-            scheduledRuns[key] = runs = CollectWithinLimit(DueTimes.Scan(job, since, through));
+        if (!dueTimesBySchedule.TryGetValue(key, out var runs))
+            dueTimesBySchedule[key] = runs = CollectWithinLimit(
+                DueTimes.EnumerateWithExclusionGaps(job, since, endInclusive)
+            );
         return runs;
     }
 
-    private DateTimeOffset[]? GetDependentRuns(ForecastEntry job, AfterSchedule schedule)
+    private DateTimeOffset[]? GetDependentDueTimes(ForecastEntry job, AfterSchedule schedule)
     {
         // A draft may contain a dependency cycle, which is rejected only on save.
-        if (!dependentRuns.TryAdd(job.Job.Name, []) || schedule.On == AfterOn.Failure)
-            return dependentRuns[job.Job.Name];
-        if (examinedDueTimes > maxDueTimes || !RuntimeHelpers.TryEnsureSufficientExecutionStack())
-            return dependentRuns[job.Job.Name] = null;
+        if (!dueTimesByDependentJob.TryAdd(job.Job.Name, []) || schedule.On == AfterOn.Failure)
+            return dueTimesByDependentJob[job.Job.Name];
+        if (examinedDueTimeCount > maxDueTimes || !RuntimeHelpers.TryEnsureSufficientExecutionStack())
+            return dueTimesByDependentJob[job.Job.Name] = null;
         IEnumerable<DateTimeOffset>? joined = null;
         foreach (var parent in schedule.Jobs)
         {
-            if (GetRuns(FindEntry(parent)) is not { } runs)
-                return dependentRuns[job.Job.Name] = null;
-            examinedDueTimes += runs.Length;
+            if (GetDueTimes(FindEntry(parent)) is not { } runs)
+                return dueTimesByDependentJob[job.Job.Name] = null;
+            examinedDueTimeCount += runs.Length;
             joined =
                 joined is null ? runs
                 : schedule.Join == AfterJoin.All ? joined.Intersect(runs)
                 : joined.Union(runs);
         }
 
-        return dependentRuns[job.Job.Name] = [.. joined!.Where(IsAllowed).Order()];
+        return dueTimesByDependentJob[job.Job.Name] = [.. joined!.Where(IsAllowed).Order()];
 
         bool IsAllowed(DateTimeOffset due) =>
             due >= job.RunnableFrom
@@ -104,8 +106,11 @@ internal sealed class ForecastWindow(
 
     private DateTimeOffset[]? CollectWithinLimit(IEnumerable<DateTimeOffset?> looks)
     {
-        DateTimeOffset[] found = [.. looks.TakeWhile(_ => ++examinedDueTimes <= maxDueTimes).OfType<DateTimeOffset>()];
-        return examinedDueTimes <= maxDueTimes ? found : null;
+        DateTimeOffset[] found =
+        [
+            .. looks.TakeWhile(_ => ++examinedDueTimeCount <= maxDueTimes).OfType<DateTimeOffset>(),
+        ];
+        return examinedDueTimeCount <= maxDueTimes ? found : null;
     }
 
     private HashSet<string> GetEligibleNodes(Target target)
@@ -116,7 +121,7 @@ internal sealed class ForecastWindow(
             : string.Join('\n', target.Tags);
         if (nodesByTarget.TryGetValue(key, out var known))
             return known;
-        var working = situation.Nodes.Where(node =>
+        var working = input.Nodes.Where(node =>
             node is { Drain: null, Status: NodeStatus.Up or NodeStatus.Joining }
             && node.Roles.Contains(NodeRoles.Executor)
         );

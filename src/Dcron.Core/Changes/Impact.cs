@@ -21,11 +21,11 @@ public enum ImpactKind
 }
 
 /// <summary>An affected job, with the time of its first affected run before and after the change.</summary>
-public sealed record ImpactedJob(JobId Name, DateTimeOffset? Before, DateTimeOffset? After);
+public sealed record ImpactedJob(JobId Name, DateTimeOffset? FirstRunBeforeChange, DateTimeOffset? FirstRunAfterChange);
 
 /// <summary>One line of a <see cref="Forecast"/>.</summary>
 /// <param name="ListedJobs">The first <see cref="MaxListedJobs"/> affected jobs, sorted by name.</param>
-public sealed record Impact(ImpactKind Kind, int Jobs, long Runs, ImmutableArray<ImpactedJob> ListedJobs)
+public sealed record Impact(ImpactKind Kind, int JobCount, long RunCount, ImmutableArray<ImpactedJob> ListedJobs)
 {
     public const int MaxListedJobs = 100;
 
@@ -36,32 +36,35 @@ public sealed record Impact(ImpactKind Kind, int Jobs, long Runs, ImmutableArray
     public string Text =>
         Kind switch
         {
-            ImpactKind.LosesNode => JobsWithVerb("loses its", "lose their")
+            ImpactKind.LosesNode => FormatJobCountWithVerb("loses its", "lose their")
                 + " only eligible node"
-                + (Runs > 0 ? $": {FormatCount(Runs, "run")} cannot start" : ""),
-            ImpactKind.Repeated => JobsWithVerb("runs", "run")
+                + (RunCount > 0 ? $": {FormatCount(RunCount, "run")} cannot start" : ""),
+            ImpactKind.Repeated => FormatJobCountWithVerb("runs", "run")
                 + " an extra time: the old due time has just passed and the new one is still ahead",
-            ImpactKind.Missed => JobsWithVerb("misses", "miss")
+            ImpactKind.Missed => FormatJobCountWithVerb("misses", "miss")
                 + " a run: the old due time is still ahead and the new one has just passed",
-            ImpactKind.Dropped => RunsWithVerb("is", "are") + " skipped",
-            ImpactKind.FewerNodes => RunsWithVerb("is", "are") + " on fewer nodes",
-            ImpactKind.GainsNode => JobsWithVerb("has", "have")
+            ImpactKind.Dropped => FormatRunCountWithVerb("is", "are") + " skipped",
+            ImpactKind.FewerNodes => FormatRunCountWithVerb("is", "are") + " on fewer nodes",
+            ImpactKind.GainsNode => FormatJobCountWithVerb("has", "have")
                 + " an eligible node again"
-                + (Runs > 0 ? $", for {FormatCount(Runs, "run")}" : ""),
-            ImpactKind.Added => RunsWithVerb("is", "are") + " added",
-            ImpactKind.MoreNodes => RunsWithVerb("is", "are") + " on more nodes",
-            ImpactKind.Moved => RunsWithVerb("moves", "move") + " to another time",
-            ImpactKind.OtherNode => $"About {RunsWithVerb("moves", "move")} to another node",
-            ImpactKind.Altered => RunsWithVerb("uses", "use") + " the new definition",
-            ImpactKind.Later => JobsWithVerb("is", "are") + " not due in this period, but the next run changes",
-            ImpactKind.Uncounted => JobsWithVerb("is", "are") + " not included: too many scheduled runs to count",
+                + (RunCount > 0 ? $", for {FormatCount(RunCount, "run")}" : ""),
+            ImpactKind.Added => FormatRunCountWithVerb("is", "are") + " added",
+            ImpactKind.MoreNodes => FormatRunCountWithVerb("is", "are") + " on more nodes",
+            ImpactKind.Moved => FormatRunCountWithVerb("moves", "move") + " to another time",
+            ImpactKind.OtherNode => $"About {FormatRunCountWithVerb("moves", "move")} to another node",
+            ImpactKind.Altered => FormatRunCountWithVerb("uses", "use") + " the new definition",
+            ImpactKind.Later => FormatJobCountWithVerb("is", "are")
+                + " not due in this period, but the next run changes",
+            ImpactKind.Uncounted => FormatJobCountWithVerb("is", "are")
+                + " not included: too many scheduled runs to count",
             _ => throw new InvalidOperationException($"Unknown impact kind {Kind}."),
         };
 
-    private string JobsWithVerb(string one, string many) => $"{FormatCount(Jobs, "job")} {(Jobs == 1 ? one : many)}";
+    private string FormatJobCountWithVerb(string one, string many) =>
+        $"{FormatCount(JobCount, "job")} {(JobCount == 1 ? one : many)}";
 
-    private string RunsWithVerb(string one, string many) =>
-        $"{FormatCount(Runs, "run")} of {FormatCount(Jobs, "job")} {(Runs == 1 ? one : many)}";
+    private string FormatRunCountWithVerb(string one, string many) =>
+        $"{FormatCount(RunCount, "run")} of {FormatCount(JobCount, "job")} {(RunCount == 1 ? one : many)}";
 
     private static string FormatCount(long count, string thing) => count == 1 ? $"1 {thing}" : $"{count:N0} {thing}s";
 }

@@ -12,13 +12,13 @@ namespace Dcron.Core.Changes;
 public sealed record Proposal(string Title, ImmutableArray<ChangeStep> Steps)
 {
     /// <summary>The requested jobs to which the change cannot be applied.</summary>
-    public ImmutableArray<Remark> LeftOut { get; init; } = [];
+    public ImmutableArray<Remark> SkippedJobs { get; init; } = [];
 
     /// <summary>Whether this reverts an earlier change. An undo preserves later modifications.</summary>
     public bool IsUndo { get; init; }
 
     /// <summary>A hash of the title, the affected resources, and the old and new job definitions.</summary>
-    public string Fingerprint() =>
+    public string ComputeFingerprint() =>
         Steps
             .Select(step =>
                 step is ChangeStep.Job job ? ToJsonOrEmpty(job.Before) + ToJsonOrEmpty(job.After) : step.Subject
@@ -47,9 +47,9 @@ public sealed record Proposal(string Title, ImmutableArray<ChangeStep> Steps)
                 steps.Add(new ChangeStep.Job(job.Name, job, edited));
         }
 
-        return ForJobs($"Edit {edit.FieldNames} of", steps) with
+        return ForJobs($"Edit {edit.EditedFieldNames} of", steps) with
         {
-            LeftOut = [.. left],
+            SkippedJobs = [.. left],
         };
     }
 
@@ -60,7 +60,7 @@ public sealed record Proposal(string Title, ImmutableArray<ChangeStep> Steps)
         var left = new List<Remark>();
         foreach (var job in jobs)
         {
-            if (Pauses.WhyKept(job.Pause, until) is { } kept)
+            if (Pauses.WhyExistingPauseIsKept(job.Pause, until) is { } kept)
                 left.Add(new Remark(job.Definition.Name.Value, kept));
             else
                 steps.Add(new ChangeStep.JobPause(job.Definition.Name, CreatePause(reason, by, until)));
@@ -68,7 +68,7 @@ public sealed record Proposal(string Title, ImmutableArray<ChangeStep> Steps)
 
         return ForJobs("Pause", steps) with
         {
-            LeftOut = [.. left],
+            SkippedJobs = [.. left],
         };
     }
 
@@ -82,7 +82,7 @@ public sealed record Proposal(string Title, ImmutableArray<ChangeStep> Steps)
         var left = new List<Remark>();
         foreach (var job in jobs.Select(view => view.Definition))
         {
-            if (WatchedJobs.WhyNoDelete(job) is { } watched)
+            if (WatchedJobs.WhyDeleteRefused(job) is { } watched)
                 left.Add(new Remark(job.Name.Value, watched));
             else
                 steps.Add(new ChangeStep.Job(job.Name, job, null));
@@ -90,7 +90,7 @@ public sealed record Proposal(string Title, ImmutableArray<ChangeStep> Steps)
 
         return ForJobs("Delete", steps) with
         {
-            LeftOut = [.. left],
+            SkippedJobs = [.. left],
         };
     }
 

@@ -50,7 +50,10 @@ public sealed record RecordedStep(StepTarget Target, string Name, StepAction Act
     /// </summary>
     public const int MaxBytes = 3 * 1024 * 1024;
 
-    private static readonly JsonSerializerOptions Compact = new() { Encoder = JobDocument.WriterOptions.Encoder };
+    private static readonly JsonSerializerOptions CompactJsonOptions = new()
+    {
+        Encoder = JobDocument.WriterOptions.Encoder,
+    };
 
     /// <summary>Unique within its change, so that a repeated message adds nothing.</summary>
     public long Id { get; init; }
@@ -58,13 +61,13 @@ public sealed record RecordedStep(StepTarget Target, string Name, StepAction Act
     public StepState State { get; init; } = StepState.Applied;
 
     /// <summary>An upper bound on the step's encoded size.</summary>
-    public int Bytes => 48 + Encoding.UTF8.GetByteCount(Name) + Encoding.UTF8.GetByteCount(Data);
+    public int EstimatedSizeBytes => 48 + Encoding.UTF8.GetByteCount(Name) + Encoding.UTF8.GetByteCount(Data);
 
     /// <summary>Predicts the steps that a command will cause, given the job's current state.</summary>
     public static IReadOnlyList<RecordedStep> PredictSteps(JobCommand command, JobView? present)
     {
         var name = command.Job.Value;
-        var own = Holds.FromJob(present);
+        var own = PauseConversions.FromJob(present);
         return (command, present) switch
         {
             (JobCommand.Put put, null) => [ForCreation(put)],
@@ -72,17 +75,17 @@ public sealed record RecordedStep(StepTarget Target, string Name, StepAction Act
             (JobCommand.Put { Expected: { } seen }, _) when seen == JobVersion.Absent => [],
             (JobCommand.Put put, _) =>
             [
-                .. ForDocument(StepTarget.Job, name, present.Definition, put.Definition, JobDocument.ToJson),
-                .. ForHold(StepTarget.JobPause, name, null, present.Pause is null ? put.Paused : null),
+                .. ForDocumentChange(StepTarget.Job, name, present.Definition, put.Definition, JobDocument.ToJson),
+                .. ForPauseOrDrain(StepTarget.JobPause, name, null, present.Pause is null ? put.Paused : null),
             ],
             (JobCommand.Delete, _) => [ForDeletion(StepTarget.Job, name, JobDocument.ToJson(present.Definition), own)],
-            (JobCommand.Pause asked, _) => ForHold(
+            (JobCommand.Pause asked, _) => ForPauseOrDrain(
                 StepTarget.JobPause,
                 name,
                 own,
                 new Pause(default, asked.Reason) { By = asked.By, Until = asked.Until }
             ),
-            (JobCommand.Resume, _) => ForHold(StepTarget.JobPause, name, own, null),
+            (JobCommand.Resume, _) => ForPauseOrDrain(StepTarget.JobPause, name, own, null),
             _ => [],
         };
     }
@@ -123,14 +126,14 @@ public sealed record RecordedStep(StepTarget Target, string Name, StepAction Act
         CalendarId name,
         CalendarDefinition? before,
         CalendarDefinition? after
-    ) => ForDocument(StepTarget.Calendar, name.Value, before, after, CalendarDocument.ToJson);
+    ) => ForDocumentChange(StepTarget.Calendar, name.Value, before, after, CalendarDocument.ToJson);
 
     /// <param name="label">Null for the pause of all jobs.</param>
     public static IReadOnlyList<RecordedStep> ForLabelPause(JobLabel? label, Pause? before, Pause? after) =>
-        ForHold(StepTarget.LabelPause, label?.ToString() ?? "", before, after, label);
+        ForPauseOrDrain(StepTarget.LabelPause, label?.ToString() ?? "", before, after, label);
 
     public static IReadOnlyList<RecordedStep> ForDrain(string node, Pause? before, Pause? after) =>
-        ForHold(StepTarget.NodeDrain, node, before, after);
+        ForPauseOrDrain(StepTarget.NodeDrain, node, before, after);
 
     internal static string HashDocument(string document) => $"{StableHash.Compute(document):x16}";
 
@@ -175,7 +178,7 @@ public sealed record RecordedStep(StepTarget Target, string Name, StepAction Act
             new JsonObject { ["document"] = JsonNode.Parse(document), ["pause"] = WritePause(pause) }
         );
 
-    private static IReadOnlyList<RecordedStep> ForDocument<T>(
+    private static IReadOnlyList<RecordedStep> ForDocumentChange<T>(
         StepTarget target,
         string name,
         T? before,
@@ -190,14 +193,14 @@ public sealed record RecordedStep(StepTarget Target, string Name, StepAction Act
             return [new RecordedStep(target, name, StepAction.Created, HashDocument(write(after!)))];
         if (after is null)
             return [ForDeletion(target, name, write(before), pause: null)];
-        var patch = FieldPatch.Between(
+        var patch = FieldPatch.FromDifference(
             JsonNode.Parse(write(before))!.AsObject(),
             JsonNode.Parse(write(after))!.AsObject()
         );
         return [CreateWithinSizeLimit(target, name, StepAction.Edited, patch.ToJson())];
     }
 
-    private static IReadOnlyList<RecordedStep> ForHold(
+    private static IReadOnlyList<RecordedStep> ForPauseOrDrain(
         StepTarget target,
         string name,
         Pause? before,
@@ -219,7 +222,8 @@ public sealed record RecordedStep(StepTarget Target, string Name, StepAction Act
         StepAction action,
         JsonNode data
     ) =>
-        new RecordedStep(target, name, action, data.ToJsonString(Compact)) is { Bytes: <= MaxBytes } step
+        new RecordedStep(target, name, action, data.ToJsonString(CompactJsonOptions))
+            is { EstimatedSizeBytes: <= MaxBytes } step
             ? step
             : new(target, name, StepAction.Unknown, "");
 }

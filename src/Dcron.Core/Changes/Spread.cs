@@ -10,27 +10,27 @@ namespace Dcron.Core.Changes;
 /// Evens out a busy hour by moving its jobs, longest first, to the least loaded minutes. A job stays within its hour
 /// and never starts earlier, because its input may not be ready.
 /// </summary>
-/// <param name="Before">The number of running jobs in each minute of this hour and the next.</param>
+/// <param name="LoadPerMinuteBefore">The number of running jobs in each minute of this hour and the next.</param>
 /// <param name="JobsWithoutDuration">The number of jobs in the hour without a recent success. Each is assumed to take
 /// one minute.</param>
-/// <param name="UncountedJobs">The number of jobs omitted from both curves because there were too many due
+/// <param name="UncountedJobCount">The number of jobs omitted from both curves because there were too many due
 /// times.</param>
 public sealed record Spread(
-    DateTimeOffset From,
-    ImmutableArray<int> Before,
-    ImmutableArray<int> After,
+    DateTimeOffset HourStart,
+    ImmutableArray<int> LoadPerMinuteBefore,
+    ImmutableArray<int> LoadPerMinuteAfter,
     Proposal Proposal,
     int JobsWithoutDuration,
-    int UncountedJobs
+    int UncountedJobCount
 )
 {
     public const int MinutesPerHour = 60;
-    public const int CurveMinutes = 2 * MinutesPerHour;
+    public const int LoadCurveLengthMinutes = 2 * MinutesPerHour;
 
     /// <summary>The highest number of running jobs in any minute of the hour.</summary>
-    public int PeakBefore => Before[..MinutesPerHour].Max();
+    public int PeakLoadBefore => LoadPerMinuteBefore[..MinutesPerHour].Max();
 
-    public int PeakAfter => After[..MinutesPerHour].Max();
+    public int PeakLoadAfter => LoadPerMinuteAfter[..MinutesPerHour].Max();
 
     /// <param name="jobs">All jobs, because those that stay in place also add load.</param>
     /// <param name="mayMove">Selects the jobs that may be moved.</param>
@@ -45,10 +45,10 @@ public sealed record Spread(
         var outlook = new ForecastWindow(
             situation,
             from.AddMinutes(-MinutesPerHour).AddTicks(-1),
-            from.AddMinutes(CurveMinutes).AddTicks(-1),
+            from.AddMinutes(LoadCurveLengthMinutes).AddTicks(-1),
             DuePlan.MaxDueTimes
         );
-        var load = new Load();
+        var load = new LoadHistogram();
         var joined = FindJobsUpstreamOfJoins(situation);
         var movable = new List<(JobDefinition Job, int[] Busy, int Minute, int Room)>();
         var left = new List<Remark>();
@@ -57,7 +57,7 @@ public sealed record Spread(
         foreach (var view in jobs.Where(view => view.Definition.Schedule is not AfterSchedule))
         {
             var job = view.Definition;
-            var runs = outlook.GetRuns(outlook.FindEntry(view.Definition.Name));
+            var runs = outlook.GetDueTimes(outlook.FindEntry(view.Definition.Name));
             if (runs is null)
                 uncounted++;
             if (runs is null or [])
@@ -68,8 +68,8 @@ public sealed record Spread(
                 .Order()
                 .ToList();
             var takes = Math.Max(1, (int)Math.Ceiling(length?.TotalMinutes ?? 0));
-            var busy = Load.GetBusyMinutes(starts, takes);
-            load.Add(busy, 0, 1);
+            var busy = LoadHistogram.GetBusyMinutes(starts, takes);
+            load.AddToBusyMinutes(busy, 0, 1);
             if (starts.FindAll(start => start is >= 0 and < MinutesPerHour) is not [var first, ..])
                 continue;
             if (length is null)
@@ -84,10 +84,10 @@ public sealed record Spread(
                 movable.Add((job, busy, minute, MaxDelayMinutes(minute, first, takes)));
         }
 
-        var before = load.Curve;
+        var before = load.RunningJobsPerMinute;
         var steps = new List<ChangeStep>();
         foreach (var one in movable)
-            load.Add(one.Busy, 0, -1);
+            load.AddToBusyMinutes(one.Busy, 0, -1);
         foreach (
             var (job, busy, minute, room) in movable
                 .OrderByDescending(one => one.Busy.Length)
@@ -96,17 +96,18 @@ public sealed record Spread(
         )
         {
             var delay = load.FindBestDelay(busy, room);
-            if (delay > 0 && new JobEdit { Minute = $"{minute + delay}" }.TryApply(job, out var moved, out _))
+            if (delay > 0 && new JobEdit { CronMinuteField = $"{minute + delay}" }.TryApply(job, out var moved, out _))
                 steps.Add(new ChangeStep.Job(job.Name, job, moved));
             else
                 delay = 0;
-            load.Add(busy, delay, 1);
+            load.AddToBusyMinutes(busy, delay, 1);
         }
 
         var helps =
-            load.Curve[..MinutesPerHour].Max() < before[..MinutesPerHour].Max() && load.Curve.Max() <= before.Max();
-        var proposal = Proposal.ForJobs("Spread", helps ? steps : []) with { LeftOut = [.. left] };
-        return new Spread(from, before, helps ? load.Curve : before, proposal, unknown, uncounted);
+            load.RunningJobsPerMinute[..MinutesPerHour].Max() < before[..MinutesPerHour].Max()
+            && load.RunningJobsPerMinute.Max() <= before.Max();
+        var proposal = Proposal.ForJobs("Spread", helps ? steps : []) with { SkippedJobs = [.. left] };
+        return new Spread(from, before, helps ? load.RunningJobsPerMinute : before, proposal, unknown, uncounted);
     }
 
     /// <summary>Why the proposal is too stale to apply, or null if it is still valid.</summary>
@@ -126,7 +127,9 @@ public sealed record Spread(
     private static TimeSpan? MedianDuration(JobView job)
     {
         var durations = job
-            .Last.Where(last => last.Outcome == Outcome.Succeeded && !StoredReason.IsMark(last.Outcome, last.Reason))
+            .LastOutcomes.Where(last =>
+                last.Outcome == Outcome.Succeeded && !StoredReason.IsMarkedSucceeded(last.Outcome, last.Reason)
+            )
             .Select(last =>
                 last.At
                 - (
@@ -135,7 +138,7 @@ public sealed record Spread(
                         : last.Execution.Due
                 )
             )
-            .Where(duration => duration >= TimeSpan.Zero && duration < Forecast.Span)
+            .Where(duration => duration >= TimeSpan.Zero && duration < Forecast.Horizon)
             .Order()
             .ToList();
         if (durations.Count == 0)
@@ -194,11 +197,12 @@ public sealed record Spread(
     }
 
     /// <summary>The number of running jobs per minute, from an hour before the curve until an hour after it.</summary>
-    private sealed class Load
+    private sealed class LoadHistogram
     {
-        private readonly int[] jobs = new int[MinutesPerHour + CurveMinutes + MinutesPerHour];
+        private readonly int[] jobCountByMinute = new int[MinutesPerHour + LoadCurveLengthMinutes + MinutesPerHour];
 
-        public ImmutableArray<int> Curve => [.. jobs.AsSpan(MinutesPerHour, CurveMinutes)];
+        public ImmutableArray<int> RunningJobsPerMinute =>
+            [.. jobCountByMinute.AsSpan(MinutesPerHour, LoadCurveLengthMinutes)];
 
         /// <summary>The distinct minutes in which a job is running.</summary>
         public static int[] GetBusyMinutes(List<int> starts, int length)
@@ -206,15 +210,19 @@ public sealed record Spread(
             var busy = new List<int>();
             var minute = -MinutesPerHour;
             foreach (var start in starts)
-                for (minute = Math.Max(minute, start); minute < Math.Min(start + length, CurveMinutes); minute++)
+                for (
+                    minute = Math.Max(minute, start);
+                    minute < Math.Min(start + length, LoadCurveLengthMinutes);
+                    minute++
+                )
                     busy.Add(minute);
             return [.. busy];
         }
 
-        public void Add(int[] busy, int delay, int count)
+        public void AddToBusyMinutes(int[] busy, int delay, int count)
         {
             foreach (var minute in busy)
-                jobs[MinutesPerHour + minute + delay] += count;
+                jobCountByMinute[MinutesPerHour + minute + delay] += count;
         }
 
         /// <summary>The shortest delay that minimizes the overlap with other jobs.</summary>
@@ -225,7 +233,7 @@ public sealed record Spread(
         {
             var met = 0L;
             foreach (var minute in busy)
-                met += jobs[MinutesPerHour + minute + delay];
+                met += jobCountByMinute[MinutesPerHour + minute + delay];
             return met;
         }
     }

@@ -6,23 +6,23 @@ namespace Dcron.Core.Changes;
 /// </summary>
 internal sealed class StoredChange
 {
-    private const int MaxExamples = 3;
+    private const int MaxExampleSubjects = 3;
 
     private readonly List<RecordedStep> steps = [];
-    private readonly Dictionary<long, int> positions = [];
+    private readonly Dictionary<long, int> stepIndexById = [];
     private ChangeSummary summary;
-    private bool isCounted;
+    private bool areItemCountsCurrent;
     private int stepBytes;
-    private int liveSteps;
-    private DateTimeOffset reportedAt;
+    private int nonWithdrawnStepCount;
+    private DateTimeOffset progressReportedAt;
 
     public StoredChange(SavedChange saved)
     {
         summary = saved.Summary;
         LastStepAt = saved.LastStepAt;
-        reportedAt = saved.ReportedAt;
+        progressReportedAt = saved.ReportedAt;
         foreach (var step in saved.Steps)
-            Add(step);
+            AddStep(step);
     }
 
     public ChangeHeader Header => summary.Header;
@@ -33,23 +33,26 @@ internal sealed class StoredChange
     /// <summary>Withdrawn steps stay in the list, so that indexes remain valid between pages.</summary>
     public IReadOnlyList<RecordedStep> Steps => steps;
 
-    public int Bytes => 256 + stepBytes + (summary.Doing?.Bytes ?? 0) + (summary.Undoing?.Bytes ?? 0);
+    public int EstimatedSizeBytes =>
+        256 + stepBytes + (summary.Doing?.EstimatedBytes ?? 0) + (summary.Undoing?.EstimatedBytes ?? 0);
 
     /// <summary>Whether the change had no effect and has no result to show.</summary>
-    public bool IsEmpty => liveSteps == 0 && summary is { Doing: null, IsTooLarge: false };
+    public bool IsEmpty => nonWithdrawnStepCount == 0 && summary is { Doing: null, IsTooLarge: false };
 
-    public SavedChange Save() => new(summary, [.. steps], LastStepAt, reportedAt);
+    public SavedChange ToSavedChange() => new(summary, [.. steps], LastStepAt, progressReportedAt);
 
-    public void MarkGap() => summary = summary.PrecedesGap ? summary : summary with { PrecedesGap = true };
+    public void MarkAsPrecedingHistoryGap() =>
+        summary = summary.PrecedesGap ? summary : summary with { PrecedesGap = true };
 
     public ChangeSummary Summarize(DateTimeOffset now)
     {
-        if (!isCounted && !summary.IsTooLarge)
+        if (!areItemCountsCurrent && !summary.IsTooLarge)
             RecountItems();
         return summary with
         {
             IsRunning =
-                (summary.Undoing ?? summary.Doing) is { IsOver: false } && now - reportedAt < ChangeHistory.Lease,
+                (summary.Undoing ?? summary.Doing) is { IsOver: false }
+                && now - progressReportedAt < ChangeHistory.ProgressReportTimeout,
         };
     }
 
@@ -61,46 +64,48 @@ internal sealed class StoredChange
             summary = summary with { PrecedesGap = false };
         }
         foreach (var step in update.Steps)
-            Add(step);
+            AddStep(step);
         foreach (var id in update.Withdrawn)
-            CloseStep(id, StepState.Withdrawn);
+            MarkStepWithdrawnOrReverted(id, StepState.Withdrawn);
         foreach (var id in update.Reverted)
-            CloseStep(id, StepState.Reverted);
+            MarkStepWithdrawnOrReverted(id, StepState.Reverted);
         if (stepBytes > ChangeHistory.MaxChangeBytes)
             DiscardSteps();
         if (update.Doing is { } doing)
         {
             summary = summary with { Doing = doing };
-            reportedAt = now;
+            progressReportedAt = now;
         }
         if (update.Undoing is not { } undoing || (undoing.RunId != summary.Undoing?.RunId && !Summarize(now).CanUndo))
             return;
         var isPartly = summary.IsPartlyReverted || undoing.Refused.Any(remark => remark.IsPartial);
         summary = summary with { Undoing = undoing, IsPartlyReverted = isPartly };
-        reportedAt = now;
+        progressReportedAt = now;
     }
 
-    private void Add(RecordedStep step)
+    private void AddStep(RecordedStep step)
     {
-        if (summary.IsTooLarge || !positions.TryAdd(step.Id, steps.Count))
+        if (summary.IsTooLarge || !stepIndexById.TryAdd(step.Id, steps.Count))
             return;
         steps.Add(step);
-        stepBytes = stepBytes + step.Bytes;
-        isCounted = false;
+        stepBytes = stepBytes + step.EstimatedSizeBytes;
+        areItemCountsCurrent = false;
         if (step.State != StepState.Withdrawn)
-            liveSteps++;
+            nonWithdrawnStepCount++;
     }
 
     // Drop the data as soon as no undo needs it, because it may contain secrets.
-    private void CloseStep(long id, StepState state)
+    private void MarkStepWithdrawnOrReverted(long id, StepState state)
     {
-        if (!positions.TryGetValue(id, out var position) || steps[position] is not { State: StepState.Applied } step)
+        if (
+            !stepIndexById.TryGetValue(id, out var position) || steps[position] is not { State: StepState.Applied } step
+        )
             return;
         steps[position] = step with { State = state, Data = "" };
-        stepBytes = stepBytes - step.Bytes + steps[position].Bytes;
-        isCounted = false;
+        stepBytes = stepBytes - step.EstimatedSizeBytes + steps[position].EstimatedSizeBytes;
+        areItemCountsCurrent = false;
         if (state == StepState.Withdrawn)
-            liveSteps--;
+            nonWithdrawnStepCount--;
         else
             summary = summary.IsPartlyReverted ? summary : summary with { IsPartlyReverted = true };
     }
@@ -116,7 +121,7 @@ internal sealed class StoredChange
             Title = Header.Title.Length > 0 ? Header.Title : $"{summary.Title} or more",
         };
         steps.Clear();
-        positions.Clear();
+        stepIndexById.Clear();
         stepBytes = 0;
     }
 
@@ -128,9 +133,9 @@ internal sealed class StoredChange
             Title = Header.Title.Length > 0 ? Header.Title : ChangedItem.BuildTitle(items),
             Items = items.Length,
             PendingItems = items.Count(item => item.Steps.Any(step => step.State == StepState.Applied)),
-            Examples = [.. items.Select(item => item.Subject).Distinct().Take(MaxExamples)],
+            Examples = [.. items.Select(item => item.Subject).Distinct().Take(MaxExampleSubjects)],
             IsAboutJobs = items.All(item => item.IsJob),
         };
-        isCounted = true;
+        areItemCountsCurrent = true;
     }
 }

@@ -16,19 +16,19 @@ public enum ChannelFieldKind
 /// configuration file reader validates them.
 /// </summary>
 /// <param name="Name">The field's path in the API document, which is also its stored name.</param>
-/// <param name="Types">The channel types that have the field, or null for all types.</param>
+/// <param name="ChannelTypes">The channel types that have the field, or null for all types.</param>
 public sealed record ChannelField(
     string Name,
     ChannelFieldKind Kind = ChannelFieldKind.Text,
-    ImmutableArray<string>? Types = null,
+    ImmutableArray<string>? ChannelTypes = null,
     bool IsCredential = false
 )
 {
-    private static readonly ImmutableArray<string> Web = ["slack", "teams", "webhook", "http"],
-        Http = ["http"],
-        Email = ["email"];
+    private static readonly ImmutableArray<string> WebChannelTypes = ["slack", "teams", "webhook", "http"],
+        HttpChannelTypes = ["http"],
+        EmailChannelTypes = ["email"];
 
-    public static readonly ImmutableSortedDictionary<string, string> NoValues = ImmutableSortedDictionary.Create<
+    public static readonly ImmutableSortedDictionary<string, string> EmptyValues = ImmutableSortedDictionary.Create<
         string,
         string
     >(StringComparer.Ordinal);
@@ -37,13 +37,13 @@ public sealed record ChannelField(
     public static readonly ImmutableArray<ChannelField> All =
     [
         new("type"),
-        new("url", Types: Web, IsCredential: true),
-        new("headers", ChannelFieldKind.List, Web, IsCredential: true),
-        new("secret", Types: Web, IsCredential: true),
-        new("method", Types: Http),
-        new("body", ChannelFieldKind.MultilineText, Http, IsCredential: true),
-        new("maxSize", Types: Web),
-        new("to", ChannelFieldKind.List, Email),
+        new("url", ChannelTypes: WebChannelTypes, IsCredential: true),
+        new("headers", ChannelFieldKind.List, WebChannelTypes, IsCredential: true),
+        new("secret", ChannelTypes: WebChannelTypes, IsCredential: true),
+        new("method", ChannelTypes: HttpChannelTypes),
+        new("body", ChannelFieldKind.MultilineText, HttpChannelTypes, IsCredential: true),
+        new("maxSize", ChannelTypes: WebChannelTypes),
+        new("to", ChannelFieldKind.List, EmailChannelTypes),
         new("jobs", ChannelFieldKind.List),
         new("labels", ChannelFieldKind.List),
         new("exceptLabels", ChannelFieldKind.List),
@@ -54,22 +54,22 @@ public sealed record ChannelField(
         new("group", ChannelFieldKind.Flag),
         new("perHour", ChannelFieldKind.Number),
         new("repeat"),
-        new("smtp.host", Types: Email),
-        new("smtp.port", ChannelFieldKind.Number, Email),
-        new("smtp.security", Types: Email),
-        new("smtp.from", Types: Email),
-        new("smtp.user", Types: Email, IsCredential: true),
-        new("smtp.password", Types: Email, IsCredential: true),
+        new("smtp.host", ChannelTypes: EmailChannelTypes),
+        new("smtp.port", ChannelFieldKind.Number, EmailChannelTypes),
+        new("smtp.security", ChannelTypes: EmailChannelTypes),
+        new("smtp.from", ChannelTypes: EmailChannelTypes),
+        new("smtp.user", ChannelTypes: EmailChannelTypes, IsCredential: true),
+        new("smtp.password", ChannelTypes: EmailChannelTypes, IsCredential: true),
     ];
 
-    public string Key => JsonNamingPolicy.KebabCaseLower.ConvertName(Name);
+    public string ConfigurationKey => JsonNamingPolicy.KebabCaseLower.ConvertName(Name);
 
     /// <summary>Finds a field by its name or configuration key.</summary>
     public static ChannelField? Find(string name) =>
-        All.FirstOrDefault(field => field.Name == name || field.Key == name);
+        All.FirstOrDefault(field => field.Name == name || field.ConfigurationKey == name);
 
     public static ImmutableArray<string> SplitItems(string value) =>
         [.. value.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)];
 
-    public bool AppliesTo(string type) => Types?.Contains(type) != false;
+    public bool AppliesTo(string type) => ChannelTypes?.Contains(type) != false;
 }

@@ -16,39 +16,51 @@ public sealed record ChannelKey(string Text)
 
     // The ciphertext is bound to these settings, so that tampering with the store cannot move credentials to another
     // channel or mail server.
-    private static readonly string[] BoundSettings = ["type", "smtp.host", "smtp.port", "smtp.security"];
+    private static readonly string[] AssociatedDataSettings = ["type", "smtp.host", "smtp.port", "smtp.security"];
 
-    public string Id => Convert.ToHexStringLower(HMACSHA256.HashData(Bytes, "id"u8))[..16];
+    public string Id => Convert.ToHexStringLower(HMACSHA256.HashData(DerivedKeyBytes, "id"u8))[..16];
 
-    private byte[] Bytes => SHA256.HashData(Encoding.UTF8.GetBytes(Text));
+    private byte[] DerivedKeyBytes => SHA256.HashData(Encoding.UTF8.GetBytes(Text));
 
     public static ChannelKey Create() => new(RandomNumberGenerator.GetHexString(64, lowercase: true));
 
-    public ManagedChannel Seal(ManagedChannel channel, ImmutableSortedDictionary<string, string> credentials) =>
+    public ManagedChannel EncryptCredentials(
+        ManagedChannel channel,
+        ImmutableSortedDictionary<string, string> credentials
+    ) =>
         channel with
         {
             Credentials = [.. credentials.Keys],
             KeyId = Id,
             Ciphertext = Convert.ToBase64String(
-                Envelope.Seal(Bytes, GetEncryptionPurpose(channel), JsonSerializer.SerializeToUtf8Bytes(credentials))
+                Envelope.Encrypt(
+                    DerivedKeyBytes,
+                    GetEncryptionPurpose(channel),
+                    JsonSerializer.SerializeToUtf8Bytes(credentials)
+                )
             ),
         };
 
     /// <summary>Returns null if none of the keys can decrypt the credentials.</summary>
-    public static ImmutableSortedDictionary<string, string>? Open(ManagedChannel channel, IEnumerable<ChannelKey> keys)
+    public static ImmutableSortedDictionary<string, string>? DecryptCredentials(
+        ManagedChannel channel,
+        IEnumerable<ChannelKey> keys
+    )
     {
         if (channel.KeyId.Length == 0)
-            return ChannelField.NoValues;
+            return ChannelField.EmptyValues;
         if (keys.FirstOrDefault(key => key.Id == channel.KeyId) is not { } found)
             return null;
         try
         {
-            var plaintext = Envelope.Open(
-                found.Bytes,
+            var plaintext = Envelope.Decrypt(
+                found.DerivedKeyBytes,
                 GetEncryptionPurpose(channel),
                 Convert.FromBase64String(channel.Ciphertext)
             );
-            return ChannelField.NoValues.AddRange(JsonSerializer.Deserialize<Dictionary<string, string>>(plaintext)!);
+            return ChannelField.EmptyValues.AddRange(
+                JsonSerializer.Deserialize<Dictionary<string, string>>(plaintext)!
+            );
         }
         catch (Exception e) when (e is CryptographicException or FormatException)
         {
@@ -61,6 +73,10 @@ public sealed record ChannelKey(string Text)
     private static string GetEncryptionPurpose(ManagedChannel channel) =>
         string.Join(
             '\n',
-            ["channel", channel.Name, .. BoundSettings.Select(name => channel.Settings.GetValueOrDefault(name, ""))]
+            [
+                "channel",
+                channel.Name,
+                .. AssociatedDataSettings.Select(name => channel.Settings.GetValueOrDefault(name, "")),
+            ]
         );
 }

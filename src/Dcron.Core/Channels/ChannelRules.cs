@@ -8,9 +8,9 @@ public static class ChannelRules
 {
     // These limits keep all channels within one message, even after Base64 encoding.
     public const int MaxChannels = 200,
-        MaxBytes = 8192;
+        MaxBytesPerChannel = 8192;
 
-    public const string NameRule = "1 to 64 letters, digits, '_' and '-'";
+    public const string ValidNameDescription = "1 to 64 letters, digits, '_' and '-'";
 
     private static readonly string[] DestinationFields = ["url", "smtp.host", "smtp.port", "smtp.security"];
 
@@ -23,10 +23,15 @@ public static class ChannelRules
     /// <param name="credentials">The credentials of <paramref name="stored"/>, or null if they cannot be
     /// decrypted.</param>
     /// <param name="given">An empty value removes a credential.</param>
-    public static Values Merge(ManagedChannel? stored, Values? credentials, Values given, List<Problem> problems)
+    public static Values MergeWithStoredCredentials(
+        ManagedChannel? stored,
+        Values? credentials,
+        Values given,
+        List<Problem> problems
+    )
     {
         var type = given.GetValueOrDefault("type", "");
-        var before = (stored?.Settings ?? ChannelField.NoValues).SetItems(credentials ?? ChannelField.NoValues);
+        var before = (stored?.Settings ?? ChannelField.EmptyValues).SetItems(credentials ?? ChannelField.EmptyValues);
         var omitted = (stored?.Credentials ?? [])
             .Where(name => !given.ContainsKey(name) && ChannelField.Find(name)?.AppliesTo(type) == true)
             .ToList();
@@ -52,13 +57,13 @@ public static class ChannelRules
         var headers = ChannelField.SplitItems(after.GetValueOrDefault("headers", ""));
         if (headers.Any(line => line.Split(':')[0].Trim().Equals("Host", StringComparison.OrdinalIgnoreCase)))
             problems.Add(new Problem("headers", "must not set Host; put the host name in the URL"));
-        if (after.Values.Sum(Encoding.UTF8.GetByteCount) > MaxBytes)
-            problems.Add(new Problem("", $"A channel's values are limited to {MaxBytes} bytes in total"));
+        if (after.Values.Sum(Encoding.UTF8.GetByteCount) > MaxBytesPerChannel)
+            problems.Add(new Problem("", $"A channel's values are limited to {MaxBytesPerChannel} bytes in total"));
         return after;
     }
 
     /// <summary>Describes the change for the audit log, without credential values.</summary>
-    public static string Describe(Values before, Values after)
+    public static string DescribeChanges(Values before, Values after)
     {
         var changes = new List<string>();
         foreach (var field in ChannelField.All)
@@ -80,7 +85,7 @@ public static class ChannelRules
 
     /// <param name="version">The version that the list has after the change.</param>
     /// <returns>The entry is empty if nothing changes. The refusal is empty if the command is accepted.</returns>
-    public static (ChannelEntry Entry, string Refusal) Decide(
+    public static (ChannelEntry Entry, string Refusal) EvaluateCommand(
         ImmutableArray<ManagedChannel> channels,
         ChannelCommand command,
         long version
@@ -91,7 +96,8 @@ public static class ChannelRules
             return (none, $"Channel '{asked.Name}' was changed by another request. Check it, and try again.");
         var entry = command switch
         {
-            ChannelCommand.Put put when !IsSame(Find(put.Channel.Name), put.Channel) => CreateSaveEntry([put.Channel]),
+            ChannelCommand.Put put when !HasSameSettingsAndCredentials(Find(put.Channel.Name), put.Channel) =>
+                CreateSaveEntry([put.Channel]),
             ChannelCommand.Delete delete when Find(delete.Name) is not null => new ChannelEntry([], [delete.Name]),
             ChannelCommand.Restore restore => CreateSaveEntry(
                 restore.Channels.Where(channel => Find(channel.Name) is null)
@@ -108,6 +114,6 @@ public static class ChannelRules
             new([.. saved.Select(channel => channel with { Revision = version })], []);
     }
 
-    private static bool IsSame(ManagedChannel? stored, ManagedChannel asked) =>
+    private static bool HasSameSettingsAndCredentials(ManagedChannel? stored, ManagedChannel asked) =>
         stored?.Ciphertext == asked.Ciphertext && stored.Settings.SequenceEqual(asked.Settings);
 }

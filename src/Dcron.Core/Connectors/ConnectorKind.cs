@@ -9,15 +9,15 @@ public sealed record ConnectorKind(string Name, ImmutableArray<string> Schemes, 
         RabbitMq = "rabbitmq",
         Kafka = "kafka";
 
-    private static readonly ConnectorField Body = new("body")
+    private static readonly ConnectorField BodyField = new("body")
     {
         Most = 256 * 1024,
         Content = true,
         Confidential = true,
     };
-    private static readonly ConnectorField Base64 = Flag("base64"),
-        User = Credential("user"),
-        Password = Credential("password");
+    private static readonly ConnectorField Base64Field = CreateFlagField("base64"),
+        UserField = CreateCredentialField("user"),
+        PasswordField = CreateCredentialField("password");
 
     public static ImmutableArray<ConnectorKind> All { get; } =
     [
@@ -25,8 +25,8 @@ public sealed record ConnectorKind(string Name, ImmutableArray<string> Schemes, 
             Grpc,
             ["http", "https"],
             [
-                Url("http://billing:9000/billing.Payroll/Close"),
-                Body,
+                CreateUrlField("http://billing:9000/billing.Payroll/Close"),
+                BodyField,
                 new("expectedStatus")
                 {
                     Type = FieldType.Whole,
@@ -39,69 +39,69 @@ public sealed record ConnectorKind(string Name, ImmutableArray<string> Schemes, 
             Nats,
             ["nats", "tls", "ws", "wss"],
             [
-                Url("nats://bus:4222"),
-                User,
-                Password,
-                Credential("token"),
-                Credential("credentials") with
+                CreateUrlField("nats://bus:4222"),
+                UserField,
+                PasswordField,
+                CreateCredentialField("token"),
+                CreateCredentialField("credentials") with
                 {
                     Content = true,
                     Revision = 2,
                 },
-                Credential("nkeySeed") with
+                CreateCredentialField("nkeySeed") with
                 {
                     Revision = 2,
                 },
-                Flag("tlsHandshakeFirst") with
+                CreateFlagField("tlsHandshakeFirst") with
                 {
                     Revision = 2,
                 },
                 new("subject", "payroll.close") { Most = 2048 },
-                Flag("jetstream") with
+                CreateFlagField("jetstream") with
                 {
                     Revision = 2,
                 },
-                Body,
-                Base64,
+                BodyField,
+                Base64Field,
             ]
         ),
         new(
             RabbitMq,
             ["amqp", "amqps"],
             [
-                Url("amqp://bus:5672/vhost"),
-                User,
-                Password,
+                CreateUrlField("amqp://bus:5672/vhost"),
+                UserField,
+                PasswordField,
                 new("exchange"),
                 new("routingKey", "payroll") { Empty = true },
-                Flag("mandatory", "true"),
-                Flag("declareQueue"),
-                Flag("durable", "true"),
-                Flag("autoDelete"),
-                Flag("exclusive"),
+                CreateFlagField("mandatory", "true"),
+                CreateFlagField("declareQueue"),
+                CreateFlagField("durable", "true"),
+                CreateFlagField("autoDelete"),
+                CreateFlagField("exclusive"),
                 new("contentType") { Default = "text/plain" },
                 new("messageId"),
-                Flag("persistent", "true"),
-                Body,
-                Base64,
+                CreateFlagField("persistent", "true"),
+                BodyField,
+                Base64Field,
             ]
         ),
         new(
             Kafka,
             ["kafka", "kafkas"],
             [
-                Url("kafka://bus:9092"),
-                User,
-                Password,
-                Choice("mechanism", "scram-sha-512", "scram-sha-256", "plain"),
+                CreateUrlField("kafka://bus:9092"),
+                UserField,
+                PasswordField,
+                CreateChoiceField("mechanism", "scram-sha-512", "scram-sha-256", "plain"),
                 new("topic", "payroll") { Most = 249 },
-                Body with
+                BodyField with
                 {
                     Name = "key",
                 },
-                Choice("partitioner", "murmur2", "fnv1a"),
-                Body,
-                Base64,
+                CreateChoiceField("partitioner", "murmur2", "fnv1a"),
+                BodyField,
+                Base64Field,
             ]
         ),
     ];
@@ -112,14 +112,14 @@ public sealed record ConnectorKind(string Name, ImmutableArray<string> Schemes, 
 
     public ConnectorField? Field(string name) => Fields.FirstOrDefault(one => one.Name == name);
 
-    private static ConnectorField Url(string example) => new("url", example) { Most = 8192 };
+    private static ConnectorField CreateUrlField(string example) => new("url", example) { Most = 8192 };
 
-    private static ConnectorField Credential(string name) => new(name) { Most = 8192, Confidential = true };
+    private static ConnectorField CreateCredentialField(string name) => new(name) { Most = 8192, Confidential = true };
 
-    private static ConnectorField Flag(string name, string defaultValue = "false") =>
+    private static ConnectorField CreateFlagField(string name, string defaultValue = "false") =>
         new(name) { Type = FieldType.Flag, Default = defaultValue };
 
-    private static ConnectorField Choice(string name, params ImmutableArray<string> words) =>
+    private static ConnectorField CreateChoiceField(string name, params ImmutableArray<string> words) =>
         new(name) { Words = words, Default = words[0] };
 }
 

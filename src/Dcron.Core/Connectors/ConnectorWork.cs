@@ -21,11 +21,11 @@ public sealed record ConnectorWork : WorkSpec
     private const string FileContentSuffix = ":content";
 
     /// <summary>The name of one of <see cref="ConnectorKind.All"/>.</summary>
-    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
+    [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true)]
     public required string Connector { get; init; }
 
     /// <summary>Field values by document path, such as <c>tls.caFile</c>. Default values are omitted.</summary>
-    [JobField(Secrecy.Custom, OnEdit.Rearm, FastPath = true)]
+    [JobField(Secrecy.Custom, OnEdit.Rearm, SupportsFastPath = true)]
     public ImmutableSortedDictionary<string, string> Fields { get; init; } =
         ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
 
@@ -33,7 +33,7 @@ public sealed record ConnectorWork : WorkSpec
 
     private ConnectorKind KindDefinition => ConnectorKind.Find(Connector)!;
 
-    internal ConnectorField[] NewerFields =>
+    internal ConnectorField[] FieldsFromLaterRevisions =>
         [
             .. KindDefinition
                 .Fields.Where(one => one.Revision > 1 && Fields.ContainsKey(one.Name))
@@ -43,7 +43,7 @@ public sealed record ConnectorWork : WorkSpec
     // The name includes the revision, so that an older node fails the work as foreign instead of running it without a
     // field that it does not know.
     private string ExecutorName =>
-        ExecutorPrefix + Connector + (NewerFields is [var newest, ..] ? $"/{newest.Revision}" : "");
+        ExecutorPrefix + Connector + (FieldsFromLaterRevisions is [var newest, ..] ? $"/{newest.Revision}" : "");
 
     /// <summary>The field's value or default. Null if it has neither.</summary>
     public string? Text(string field) => Fields.GetValueOrDefault(field) ?? KindDefinition.Field(field)?.Default;
@@ -116,7 +116,7 @@ public sealed record ConnectorWork : WorkSpec
             Executor = ExecutorName,
             Config = Fields,
             Reason =
-                $"this node's release cannot run {Connector} work{(NewerFields is [var newer, ..] ? $" with {newer.Name}" : "")}: "
+                $"this node's release cannot run {Connector} work{(FieldsFromLaterRevisions is [var newer, ..] ? $" with {newer.Name}" : "")}: "
                 + "upgrade it, and install the connectors",
         };
 

@@ -35,7 +35,7 @@ public static class ServerUrls
             return $"must not hold a user or password; use {(kind.Name == ConnectorKind.Grpc ? "an authorization header" : "the fields user and password")}";
         if (urls.Any(c => char.IsWhiteSpace(c) || c is '?' or '#'))
             return "must not contain white space, '?' or '#'";
-        if (!urls.Split(',').All(text => IsAddress(text, kind)))
+        if (!urls.Split(',').All(text => IsValidServerUrl(text, kind)))
             return $"must be an address that begins with {string.Join(" or ", kind.Schemes.Select(scheme => scheme + "://"))}";
 
         var servers = Parse(urls);
@@ -51,6 +51,6 @@ public static class ServerUrls
         };
     }
 
-    private static bool IsAddress(string text, ConnectorKind kind) =>
+    private static bool IsValidServerUrl(string text, ConnectorKind kind) =>
         Uri.TryCreate(text, UriKind.Absolute, out var url) && kind.Schemes.Contains(url.Scheme) && url.Host.Length > 0;
 }

@@ -3,18 +3,18 @@ using Dcron.Core.Definitions;
 namespace Dcron.Core.Crontabs;
 
 /// <summary>Options for importing a crontab.</summary>
-/// <param name="System">Whether each line names a user before its command, as in <c>/etc/crontab</c> and
+/// <param name="IsSystemFormat">Whether each line names a user before its command, as in <c>/etc/crontab</c> and
 /// <c>/etc/cron.d</c>. Null to detect the format.</param>
-/// <param name="Prefix">A prefix for derived job names: at most 64 lower-case letters, digits, '_' and '-'.</param>
+/// <param name="JobNamePrefix">A prefix for derived job names: at most 64 lower-case letters, digits, '_' and '-'.</param>
 /// <param name="TimeZone">The IANA zone for lines without a preceding CRON_TZ or TZ. Null for the default zone.</param>
-/// <param name="User">The user that the lines of a user crontab run as. Null for the node's own user.</param>
+/// <param name="RunAsUser">The user that the lines of a user crontab run as. Null for the node's own user.</param>
 /// <param name="MachineZone">The zone of the crontab's machine, used unless the file or <paramref name="TimeZone"/>
 /// sets one. Dcron's own exports are in UTC.</param>
 public sealed record CrontabOptions(
-    bool? System = null,
-    string Prefix = "",
+    bool? IsSystemFormat = null,
+    string JobNamePrefix = "",
     string? TimeZone = null,
-    string? User = null,
+    string? RunAsUser = null,
     string? MachineZone = null
 )
 {
@@ -41,7 +41,7 @@ public enum CrontabFormat
     /// <summary>
     /// The lines fit both formats. Ambiguous lines are errors, and the rest are read as a user crontab.
     /// </summary>
-    Unclear = 2,
+    Ambiguous = 2,
 }
 
 /// <summary>An imported job with its line number.</summary>

@@ -18,7 +18,7 @@ internal static partial class CrontabCommand
         {
             var c = raw[i];
             if (c == '%' && !escaped)
-                return (command.ToString(), DecodeInput(raw[(i + 1)..]));
+                return (command.ToString(), DecodeStdin(raw[(i + 1)..]));
             if (c == '%' || (c == '\\' && escaped && unescapesBackslash))
                 command.Length--;
             command.Append(c);
@@ -29,7 +29,7 @@ internal static partial class CrontabCommand
     }
 
     /// <summary>A shell ignores trailing blanks, unless the first one is escaped.</summary>
-    public static string Trim(string command, string? stdin) =>
+    public static string TrimTrailingBlanks(string command, string? stdin) =>
         stdin is null && !command.TrimEnd(' ', '\t').EndsWith('\\') ? command.TrimEnd(' ', '\t') : command;
 
     /// <summary>Whether cron cuts the command at a percent sign that was probably meant literally: in quotes, brackets,
@@ -72,10 +72,10 @@ internal static partial class CrontabCommand
     /// <summary>Null if a crontab line cannot represent the command and its input.</summary>
     public static string? Encode(string command, string? stdin)
     {
-        var raw = Escape(command);
+        var raw = EscapePercentSigns(command);
         if (stdin is not null)
         {
-            var input = Escape(stdin).Replace('\n', '%');
+            var input = EscapePercentSigns(stdin).Replace('\n', '%');
             var implied = input.Length > 1 && input[^1] == '%' && input[^2] != '%';
             raw += "%" + (implied ? input[..^1] : input);
         }
@@ -83,7 +83,7 @@ internal static partial class CrontabCommand
         return raw.AsSpan().IndexOfAny('\n', '\r') < 0 && Decode(raw) == (command, stdin) ? raw : null;
     }
 
-    private static string? DecodeInput(string raw)
+    private static string? DecodeStdin(string raw)
     {
         if (raw.Length == 0)
             return null;
@@ -106,7 +106,7 @@ internal static partial class CrontabCommand
         return input.ToString();
     }
 
-    private static string Escape(string text) => text.Replace("%", "\\%", StringComparison.Ordinal);
+    private static string EscapePercentSigns(string text) => text.Replace("%", "\\%", StringComparison.Ordinal);
 
     // Matches URL escapes such as %20.
     [GeneratedRegex(@"\S%[0-9A-Fa-f]{2}", RegexOptions.CultureInvariant, Timeout.Infinite)]

@@ -8,9 +8,9 @@ namespace Dcron.Core.Crontabs;
 /// watched line.
 /// </summary>
 /// <param name="file">Null for an import, where an invalid directive is an error.</param>
-/// <param name="note">Receives each warning or error with its line number, which may be that of an earlier
+/// <param name="addNote">Receives each warning or error with its line number, which may be that of an earlier
 /// line.</param>
-internal sealed partial class CrontabComments(WatchedFile? file, Action<int, CrontabSeverity, string> note)
+internal sealed partial class CrontabComments(WatchedFile? file, Action<int, CrontabSeverity, string> addNote)
 {
     private const string AnsiblePrefix = "#Ansible:";
 
@@ -18,17 +18,17 @@ internal sealed partial class CrontabComments(WatchedFile? file, Action<int, Cro
     private string? ansibleName;
     private int lastCommentLine;
 
-    private int? pendingLine;
+    private int? pendingDirectiveLine;
 
     // A commented-out job that consumed directives. Set only while comments directly follow it.
-    private int? disabledLine;
+    private int? commentedOutJobLine;
 
     public static bool HasDirective(string command) => DirectivePattern().IsMatch(command);
 
-    public void Read(int line, string comment)
+    public void ReadComment(int line, string comment)
     {
         if (line != lastCommentLine + 1)
-            disabledLine = null;
+            commentedOutJobLine = null;
         lastCommentLine = line;
         var text = comment.TrimStart('#', ' ', '\t');
         var mark = DirectivePattern().Match(comment);
@@ -39,8 +39,8 @@ internal sealed partial class CrontabComments(WatchedFile? file, Action<int, Cro
         }
         else if (mark is { Success: true, Index: 0 })
         {
-            pendingLine = line;
-            disabledLine = null;
+            pendingDirectiveLine = line;
+            commentedOutJobLine = null;
             // Imports ignore other spellings for compatibility: reading a name from them would import existing jobs a
             // second time.
             if (file is null && !ExactDirectivePattern().IsMatch(comment))
@@ -48,20 +48,24 @@ internal sealed partial class CrontabComments(WatchedFile? file, Action<int, Cro
             else
                 ApplyDirectives(comment[mark.Length..]);
         }
-        else if (file is not null && (pendingLine is not null || ansibleName is not null) && IsDisabledLine(text))
+        else if (
+            file is not null
+            && (pendingDirectiveLine is not null || ansibleName is not null)
+            && IsCommentedOutJob(text)
+        )
         {
             // The name and "once" directive of a commented-out job must not apply to the next line.
-            if (pendingLine is not null)
-                disabledLine = line;
+            if (pendingDirectiveLine is not null)
+                commentedOutJobLine = line;
             directives = CrontabDirectives.None;
             ansibleName = null;
-            pendingLine = null;
+            pendingDirectiveLine = null;
         }
         else if (
             mark.Success
             && mark.Index > comment.Length - text.Length
             && char.IsWhiteSpace(comment[mark.Index - 1])
-            && !IsDisabledLine(text)
+            && !IsCommentedOutJob(text)
         )
         {
             Warn("a directive after a remark has no effect: put it on its own line");
@@ -71,9 +75,9 @@ internal sealed partial class CrontabComments(WatchedFile? file, Action<int, Cro
     /// <summary>Returns and clears the directives and name that apply to the job on this line.</summary>
     public (CrontabDirectives Directives, string? Name) ConsumeDirectives(int line)
     {
-        if (disabledLine is { } disabled && line == lastCommentLine + 1)
+        if (commentedOutJobLine is { } disabled && line == lastCommentLine + 1)
         {
-            note(
+            addNote(
                 disabled,
                 CrontabSeverity.Warning,
                 "this comment looks like a commented-out job, so it takes the directives above it. "
@@ -84,23 +88,23 @@ internal sealed partial class CrontabComments(WatchedFile? file, Action<int, Cro
         var taken = (directives, directives.Name ?? ansibleName);
         directives = CrontabDirectives.None;
         ansibleName = null;
-        pendingLine = null;
-        disabledLine = null;
+        pendingDirectiveLine = null;
+        commentedOutJobLine = null;
         return taken;
     }
 
     public void WarnAboutUnusedDirective()
     {
-        if (pendingLine is { } dangling)
-            note(dangling, CrontabSeverity.Warning, "the directive has no effect: put it above its line");
+        if (pendingDirectiveLine is { } dangling)
+            addNote(dangling, CrontabSeverity.Warning, "the directive has no effect: put it above its line");
     }
 
-    private static bool ResemblesOnce(string word) =>
+    private static bool IsMisspelledOnceDirective(string word) =>
         word is "ocne" or "onec" or "noce"
         || (
             word is not ("none" or "nice")
             && !word.Contains('=')
-            && NearestWord.Find(word, [CrontabDirectives.Once]) is not null
+            && NearestWord.Find(word, [CrontabDirectives.OnceKeyword]) is not null
         );
 
     private void ApplyDirectives(string text)
@@ -110,7 +114,7 @@ internal sealed partial class CrontabComments(WatchedFile? file, Action<int, Cro
         if (HasDirective(string.Join(' ', all[words.Count..])))
             Warn("a second '#' starts a remark, so the directives after it have no effect");
         if (words.Count == 0)
-            Reject($"no directive follows; {CrontabDirectives.SyntaxHint}");
+            RejectDirective($"no directive follows; {CrontabDirectives.SyntaxHint}");
 
         var unknown = new List<string>();
         for (var i = 0; i < words.Count; i++)
@@ -120,72 +124,77 @@ internal sealed partial class CrontabComments(WatchedFile? file, Action<int, Cro
                 CrontabDirectives.NeedsValue(word)
                 && i + 1 < words.Count
                 && !words[i + 1].Contains('=')
-                && words[i + 1] != CrontabDirectives.Once
+                && words[i + 1] != CrontabDirectives.OnceKeyword
             )
             {
-                Reject($"write {word}=VALUE, with an equals sign");
+                RejectDirective($"write {word}=VALUE, with an equals sign");
                 i++;
             }
-            else if (word == CrontabDirectives.Once && IsProse(unknown, words.ElementAtOrDefault(i + 1)))
+            else if (
+                word == CrontabDirectives.OnceKeyword
+                && IsOncePartOfSentence(unknown, words.ElementAtOrDefault(i + 1))
+            )
                 unknown.Add(word);
             else if (file is { IsOwnedByRoot: false } && word.StartsWith("label=", StringComparison.Ordinal))
                 Warn("the label is ignored: only root's crontabs can set labels");
-            else if (directives.With(word, out var wrong) is { } applied)
+            else if (directives.WithDirective(word, out var wrong) is { } applied)
                 directives = applied;
             else if (wrong is not null)
-                Reject(wrong);
+                RejectDirective(wrong);
             else
                 unknown.Add(word);
         }
 
-        ReportUnknown(unknown);
+        ReportUnknownDirectives(unknown);
     }
 
     // Whether "once" is part of a phrase such as "runs once" or "once a day".
-    private static bool IsProse(List<string> unknownBefore, string? next) =>
+    private static bool IsOncePartOfSentence(List<string> unknownBefore, string? next) =>
         unknownBefore.Exists(word => !word.Contains('='))
         || next is "a" or "an" or "per" or "each" or "every" or "daily" or "weekly" or "monthly";
 
-    private void ReportUnknown(List<string> unknown)
+    private void ReportUnknownDirectives(List<string> unknown)
     {
         // Treat a likely typo as "once", because running on every node would do more harm.
-        if (unknown is [var only] && only != CrontabDirectives.Once && ResemblesOnce(only))
+        if (unknown is [var only] && only != CrontabDirectives.OnceKeyword && IsMisspelledOnceDirective(only))
         {
-            directives = directives with { IsOnce = true };
+            directives = directives with { RunsOncePerCluster = true };
             Warn($"'{TextRule.ToPrintable(only)}' is read as 'once'; correct the spelling");
         }
-        else if (unknown.Contains(CrontabDirectives.Once))
+        else if (unknown.Contains(CrontabDirectives.OnceKeyword))
         {
-            Reject("'once' seems to be part of a remark; start a remark with '#', or put 'once' on its own line");
+            RejectDirective(
+                "'once' seems to be part of a remark; start a remark with '#', or put 'once' on its own line"
+            );
         }
         else if (unknown.Count > 0)
         {
-            Reject(
+            RejectDirective(
                 $"unknown directive '{TextRule.ToPrintable(unknown[0].Split('=')[0])}'; {CrontabDirectives.SyntaxHint}"
             );
         }
     }
 
-    private bool IsDisabledLine(string text)
+    private bool IsCommentedOutJob(string text)
     {
-        if (text.Length == 0 || CrontabEntry.Split(text, system: false) is not { Command: not "" } entry)
+        if (text.Length == 0 || CrontabEntry.SplitByPosition(text, system: false) is not { Command: not "" } entry)
             return false;
-        var any = JobId.Of("job");
-        return entry.Fields is null
+        var any = JobId.Parse("job");
+        return entry.TimeFields is null
             ? ScheduleParser.TryParse(entry.Schedule, null, any, out _, out _)
-            : WatchedCrontabTimes.Translate(entry.Fields, any, file is not { IsStandalone: true }, (_, _) => { })
+            : WatchedCrontabTimes.Translate(entry.TimeFields, any, file is not { IsStandalone: true }, (_, _) => { })
                 is not null;
     }
 
-    private void Reject(string why)
+    private void RejectDirective(string why)
     {
         if (file is null)
-            note(lastCommentLine, CrontabSeverity.Error, why);
+            addNote(lastCommentLine, CrontabSeverity.Error, why);
         else
             Warn($"the directive is ignored: {why}");
     }
 
-    private void Warn(string message) => note(lastCommentLine, CrontabSeverity.Warning, message);
+    private void Warn(string message) => addNote(lastCommentLine, CrontabSeverity.Warning, message);
 
     // Also matches "# Dcron: once" and "# dcron once", which would otherwise be ignored silently.
     [GeneratedRegex(

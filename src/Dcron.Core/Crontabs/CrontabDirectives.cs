@@ -9,7 +9,7 @@ namespace Dcron.Core.Crontabs;
 /// <summary>The settings from the <c># dcron:</c> comments above a line.</summary>
 internal sealed partial record CrontabDirectives
 {
-    public const string Once = "once";
+    public const string OnceKeyword = "once";
     public const string SyntaxHint =
         "expected name=NAME, timeout=DURATION, retries=COUNT, overlap=POLICY, label=NAME=VALUE, success=CODE or once";
 
@@ -17,7 +17,7 @@ internal sealed partial record CrontabDirectives
 
     public static readonly CrontabDirectives None = new();
 
-    private static readonly TextRule LabelText = new(128);
+    private static readonly TextRule LabelTextRule = new(128);
 
     public string? Name { get; init; }
 
@@ -32,35 +32,35 @@ internal sealed partial record CrontabDirectives
 
     public ImmutableArray<int> SuccessExitCodes { get; init; } = [];
 
-    public bool IsOnce { get; init; }
+    public bool RunsOncePerCluster { get; init; }
 
-    public bool IsBare { get; init; }
+    public bool OmitsCronEnvironment { get; init; }
 
     /// <summary>
     /// Splits the text after <c># dcron:</c> into single directives, without their quotes and with their keys in lower
     /// case.
     /// </summary>
     public static string[] Split(string text) =>
-        [.. WordPattern().Matches(text).Select(word => Normalize(word.Value)).Where(word => word.Length > 0)];
+        [.. WordPattern().Matches(text).Select(word => NormalizeDirective(word.Value)).Where(word => word.Length > 0)];
 
     public static bool NeedsValue(string word) =>
         word is "name" or "timeout" or "retries" or "overlap" or "label" or "success";
 
     /// <summary>Applies one directive. Returns null if it is unknown or has an invalid value.</summary>
     /// <param name="error">Why the value is invalid. Null if it is valid or the directive is unknown.</param>
-    public CrontabDirectives? With(string directive, out string? error)
+    public CrontabDirectives? WithDirective(string directive, out string? error)
     {
         (var result, error) = directive.Split('=', 2) switch
         {
-            [Once] => (this with { IsOnce = true }, null),
-            [Once, var text] => text.ToLowerInvariant() switch
+            [OnceKeyword] => (this with { RunsOncePerCluster = true }, null),
+            [OnceKeyword, var text] => text.ToLowerInvariant() switch
             {
-                "true" or "yes" or "on" or "1" => (this with { IsOnce = true }, null),
-                "false" or "no" or "off" or "0" => (this with { IsOnce = false }, null),
+                "true" or "yes" or "on" or "1" => (this with { RunsOncePerCluster = true }, null),
+                "false" or "no" or "off" or "0" => (this with { RunsOncePerCluster = false }, null),
                 _ => Invalid("once takes no value"),
             },
-            [CrontabLineEnvironment.BareDirective] => (this with { IsBare = true }, null),
-            ["name", var name] => JobId.TryOf(name, out _)
+            [CrontabLineEnvironment.NoCronEnvironmentDirective] => (this with { OmitsCronEnvironment = true }, null),
+            ["name", var name] => JobId.TryParse(name, out _)
                 ? (this with { Name = name }, null)
                 : Invalid($"'{TextRule.ToPrintable(name)}' is not a valid job name: expected {JobId.WhyInvalid(name)}"),
             ["timeout", var text] => DurationText.TryParse(text.ToLowerInvariant(), out var timeout)
@@ -80,11 +80,11 @@ internal sealed partial record CrontabDirectives
                 ? (this with { Overlap = overlap }, null)
                 : Invalid($"overlap must be one of {string.Join(", ", JobDocumentWords.Overlap.All)}"),
             ["label", var text] => JobLabel.TryParse(text, out var label)
-            && LabelText.Validate(text) is null
+            && LabelTextRule.Validate(text) is null
             && Labels.Count < MaxLabels
                 ? (this with { Labels = Labels.SetItem(label.Name, label.Value) }, null)
                 : Invalid(
-                    $"expected label=NAME=VALUE, with at most {LabelText.MaxBytes} bytes each and {MaxLabels} labels per job"
+                    $"expected label=NAME=VALUE, with at most {LabelTextRule.MaxBytes} bytes each and {MaxLabels} labels per job"
                 ),
             ["success", var text] => byte.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var code)
                 ? (this with { SuccessExitCodes = [.. SuccessExitCodes.Union([0, code])] }, null)
@@ -109,7 +109,7 @@ internal sealed partial record CrontabDirectives
     public OverlapPolicy GetOverlapPolicy(CrontabFlags flags) =>
         Overlap ?? (flags.HasFlag(CrontabFlags.SingleInstance) ? OverlapPolicy.Skip : OverlapPolicy.Allow);
 
-    private static string Normalize(string word)
+    private static string NormalizeDirective(string word)
     {
         var parts = SingleQuotedPattern()
             .Replace(word.TrimEnd(';'), "=${value}")

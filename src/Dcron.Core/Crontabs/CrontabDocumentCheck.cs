@@ -16,7 +16,7 @@ internal sealed class CrontabDocumentCheck
     private bool hasFoundProblem;
 
     /// <summary>Null if the job is valid, or if an earlier job has already been reported.</summary>
-    public Problem? FirstProblem(JobDefinition job)
+    public Problem? FindFirstProblem(JobDefinition job)
     {
         if (hasFoundProblem || job.Work is not ShellWork work)
             return null;

@@ -5,16 +5,16 @@ namespace Dcron.Core.Crontabs;
 
 /// <summary>A job line of a crontab, split into parts that are not interpreted yet.</summary>
 /// <param name="Schedule">The schedule as written, with single spaces.</param>
-/// <param name="Fields">The five time fields, or null for a macro such as <c>@daily</c>.</param>
+/// <param name="TimeFields">The five time fields, or null for a macro such as <c>@daily</c>.</param>
 /// <param name="Command">The command without flags, and with its percent signs not yet decoded.</param>
-internal sealed partial record CrontabEntry(string Schedule, string[]? Fields, string? User, string Command)
+internal sealed partial record CrontabEntry(string Schedule, string[]? TimeFields, string? User, string Command)
 {
     private static readonly string[] MacrosWithArgument = [EverySchedule.Keyword, OnceSchedule.Keyword];
 
     public CrontabFlags Flags { get; private init; }
 
     /// <summary>Everything after the schedule, as written: user, flags and command.</summary>
-    public string AfterSchedule { get; private init; } = "";
+    public string TextAfterSchedule { get; private init; } = "";
 
     /// <summary>
     /// Parses a line. Reports an error and returns null if it lacks a schedule, a command or a required user.
@@ -28,7 +28,7 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? Fields, s
     )
     {
         var rest = line;
-        if (IsUnlogged(line))
+        if (HasNoSyslogPrefix(line))
         {
             note(
                 CrontabSeverity.Warning,
@@ -37,7 +37,7 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? Fields, s
             rest = rest[1..];
         }
 
-        if (IsAnacron(rest))
+        if (IsAnacronLine(rest))
         {
             note(
                 CrontabSeverity.Error,
@@ -46,7 +46,7 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? Fields, s
             return null;
         }
 
-        var schedule = TakeSchedule(ref rest);
+        var schedule = ConsumeSchedule(ref rest);
         if (schedule is null)
         {
             note(
@@ -79,39 +79,39 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? Fields, s
     }
 
     /// <summary>Splits a line by position alone, as cron does. Missing parts are empty.</summary>
-    public static CrontabEntry Split(string line, bool system)
+    public static CrontabEntry SplitByPosition(string line, bool system)
     {
-        var start = IsUnlogged(line) ? line[1..] : line;
+        var start = HasNoSyslogPrefix(line) ? line[1..] : line;
         var rest = start;
-        var schedule = TakeSchedule(ref rest) ?? [.. CronFields.Split(start)];
+        var schedule = ConsumeSchedule(ref rest) ?? [.. CronFields.SplitOnWhitespace(start)];
         var written = string.Join(' ', schedule);
         string[]? fields = start[0] == '@' ? null : [.. schedule, .. Enumerable.Repeat("", 5 - schedule.Count)];
         var afterSchedule = rest;
-        var user = system ? TakeWord(ref rest) : null;
-        var flags = TakeFlags(ref rest);
+        var user = system ? ConsumeWord(ref rest) : null;
+        var flags = ConsumeFlags(ref rest);
         return new CrontabEntry(CrontabTimes.MacroAliases.GetValueOrDefault(written, written), fields, user, rest)
         {
             Flags = flags,
-            AfterSchedule = afterSchedule,
+            TextAfterSchedule = afterSchedule,
         };
     }
 
     public static string? FindTextAfterSchedule(string line)
     {
-        var rest = IsUnlogged(line) ? line[1..] : line;
+        var rest = HasNoSyslogPrefix(line) ? line[1..] : line;
         return
-            !IsAnacron(rest)
-            && TakeSchedule(ref rest) is { } schedule
+            !IsAnacronLine(rest)
+            && ConsumeSchedule(ref rest) is { } schedule
             && ScheduleStartPattern().IsMatch(schedule[0])
             && rest.Length > 0
             ? rest
             : null;
     }
 
-    public static bool IsTimeField(string word) =>
+    public static bool LooksLikeExtraTimeField(string word) =>
         SixthFieldPattern().IsMatch(word) && !(word.Length == 3 && word.All(char.IsAsciiLetterLower));
 
-    public static string TakeWord(ref string rest)
+    public static string ConsumeWord(ref string rest)
     {
         var end = rest.AsSpan().IndexOfAny(' ', '\t');
         var word = end < 0 ? rest : rest[..end];
@@ -120,12 +120,12 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? Fields, s
     }
 
     /// <summary>Removes leading flags. They may be separate or combined, as in <c>-n -s</c> and <c>-ns</c>.</summary>
-    public static CrontabFlags TakeFlags(ref string rest)
+    public static CrontabFlags ConsumeFlags(ref string rest)
     {
         var flags = CrontabFlags.None;
         for (
             var after = rest;
-            TakeWord(ref after) is ['-', _, ..] word && word.AsSpan(1).IndexOfAnyExcept("nqs") < 0;
+            ConsumeWord(ref after) is ['-', _, ..] word && word.AsSpan(1).IndexOfAnyExcept("nqs") < 0;
             rest = after
         )
         {
@@ -140,17 +140,17 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? Fields, s
         return flags;
     }
 
-    private static bool IsUnlogged(string line) =>
+    private static bool HasNoSyslogPrefix(string line) =>
         line.Length > 1 && line[0] == '-' && line[1] is '*' or '@' or (>= '0' and <= '9');
 
-    private static List<string>? TakeSchedule(ref string rest)
+    private static List<string>? ConsumeSchedule(ref string rest)
     {
         var words = rest[0] == '@' ? 1 : 5;
-        var schedule = new List<string> { TakeWord(ref rest) };
+        var schedule = new List<string> { ConsumeWord(ref rest) };
         if (MacrosWithArgument.Contains(schedule[0].ToLowerInvariant()))
             words = 2;
         while (schedule.Count < words && rest.Length > 0)
-            schedule.Add(TakeWord(ref rest));
+            schedule.Add(ConsumeWord(ref rest));
         if (schedule.Count < words)
             return null;
         if (
@@ -158,7 +158,7 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? Fields, s
             && StartDatePattern().Match(rest) is { Success: true } start
         )
         {
-            schedule[1] += ' ' + string.Join(' ', CronFields.Split(start.Value));
+            schedule[1] += ' ' + string.Join(' ', CronFields.SplitOnWhitespace(start.Value));
             rest = rest[start.Length..];
         }
 
@@ -192,7 +192,7 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? Fields, s
 
         if (
             rest.AsSpan().TrimEnd(" \t").IndexOfAny(' ', '\t') > 0
-            && CrontabFormats.FindMismatch(rest, format, isFormatSpecified) is var (severity, doubt)
+            && CrontabFormats.FindFormatMismatch(rest, format, isFormatSpecified) is var (severity, doubt)
         )
         {
             note(severity, doubt);
@@ -201,8 +201,8 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? Fields, s
         }
 
         var afterSchedule = rest;
-        var user = system && rest.Length > 0 ? ParseUser(TakeWord(ref rest), note) : null;
-        var flags = TakeFlags(ref rest);
+        var user = system && rest.Length > 0 ? ParseUser(ConsumeWord(ref rest), note) : null;
+        var flags = ConsumeFlags(ref rest);
         if (rest.Length == 0)
         {
             note(
@@ -225,7 +225,7 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? Fields, s
                     user,
                     rest
                 );
-        return entry with { Flags = flags, AfterSchedule = afterSchedule };
+        return entry with { Flags = flags, TextAfterSchedule = afterSchedule };
     }
 
     private static void WarnAboutFlags(CrontabFlags flags, string command, Action<CrontabSeverity, string> note)
@@ -243,7 +243,7 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? Fields, s
         if (command[0] == '-')
             note(
                 CrontabSeverity.Warning,
-                $"'{TakeWord(ref command)}' is not one of the flags -n, -q and -s, so it is passed to the shell, which will reject it"
+                $"'{ConsumeWord(ref command)}' is not one of the flags -n, -q and -s, so it is passed to the shell, which will reject it"
             );
     }
 
@@ -257,7 +257,7 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? Fields, s
         return word[..end];
     }
 
-    private static bool IsAnacron(string line) =>
+    private static bool IsAnacronLine(string line) =>
         AnacronPattern().Match(line) is { Success: true } shape
         && !DayOfMonthExtensionPattern().IsMatch(shape.Groups["name"].Value);
 

@@ -9,15 +9,15 @@ internal static partial class CrontabFormats
     private enum FormatEvidence
     {
         /// <summary>Weak evidence: probably a command with arguments, but the first word could be a user.</summary>
-        Little = 0,
-        Command = 1,
-        Account = 2,
+        Inconclusive = 0,
+        StartsWithCommand = 1,
+        StartsWithAccount = 2,
 
-        Either = 3,
+        AccountOrCommand = 3,
     }
 
     /// <summary>Standard system accounts that do not share a name with a common command.</summary>
-    private static readonly HashSet<string> Accounts =
+    private static readonly HashSet<string> WellKnownAccounts =
     [
         "root",
         "daemon",
@@ -61,7 +61,7 @@ internal static partial class CrontabFormats
     /// Accounts that indicate a user column even before a flag. Others may be daemons with options, as in <c>nginx -s
     /// reload</c>.
     /// </summary>
-    private static readonly HashSet<string> AccountsBeforeFlags =
+    private static readonly HashSet<string> AccountsRecognizedBeforeFlags =
     [
         "root",
         "nobody",
@@ -72,7 +72,7 @@ internal static partial class CrontabFormats
         "centos",
     ];
 
-    private static readonly HashSet<string> Programs =
+    private static readonly HashSet<string> WellKnownPrograms =
     [
         "sh",
         "bash",
@@ -215,64 +215,64 @@ internal static partial class CrontabFormats
                 headed ??= DetectFromHeader(line);
             else if (
                 line.Length > 0
-                && !CrontabVariables.TryRead(line, out _, out _, out _)
+                && !CrontabVariables.TryParseAssignment(line, out _, out _, out _)
                 && CrontabEntry.FindTextAfterSchedule(line) is { } rest
             )
                 count[
                     (int)(
                         readsFlags && IsAccountWithFlags(SkipSixthField(rest))
-                            ? FormatEvidence.Account
-                            : Classify(SkipSixthField(rest))
+                            ? FormatEvidence.StartsWithAccount
+                            : ClassifyTextAfterSchedule(SkipSixthField(rest))
                     )
                 ]++;
         }
 
-        var commands = count[(int)FormatEvidence.Command];
-        var accounts = count[(int)FormatEvidence.Account];
-        var either = count[(int)FormatEvidence.Either];
+        var commands = count[(int)FormatEvidence.StartsWithCommand];
+        var accounts = count[(int)FormatEvidence.StartsWithAccount];
+        var either = count[(int)FormatEvidence.AccountOrCommand];
         if (commands + accounts > 0)
             return accounts >= commands ? CrontabFormat.System : CrontabFormat.User;
-        return headed ?? (either > 0 ? CrontabFormat.Unclear : CrontabFormat.User);
+        return headed ?? (either > 0 ? CrontabFormat.Ambiguous : CrontabFormat.User);
     }
 
     /// <summary>A warning or error if the line does not fit the format. Null if it fits.</summary>
     /// <param name="rest">The text after the schedule, at least two words.</param>
     /// <param name="isFormatSpecified">Whether the format was specified. If it was detected from the other lines, a
     /// mismatch is an error.</param>
-    public static (CrontabSeverity Severity, string Message)? FindMismatch(
+    public static (CrontabSeverity Severity, string Message)? FindFormatMismatch(
         string rest,
         CrontabFormat format,
         bool isFormatSpecified
     )
     {
-        var says = IsAccountWithFlags(rest) ? FormatEvidence.Account : Classify(rest);
-        var word = CrontabEntry.TakeWord(ref rest);
-        var hasFlags = CrontabEntry.TakeFlags(ref rest) != CrontabFlags.None;
+        var says = IsAccountWithFlags(rest) ? FormatEvidence.StartsWithAccount : ClassifyTextAfterSchedule(rest);
+        var word = CrontabEntry.ConsumeWord(ref rest);
+        var hasFlags = CrontabEntry.ConsumeFlags(ref rest) != CrontabFlags.None;
         // The caller reports a system line that has flags but no command.
         if (hasFlags && rest.Length == 0)
             return null;
-        var withoutFlags = hasFlags ? Classify($"{word} {rest}") : says;
+        var withoutFlags = hasFlags ? ClassifyTextAfterSchedule($"{word} {rest}") : says;
         var severity = isFormatSpecified ? CrontabSeverity.Warning : CrontabSeverity.Error;
         return (format, format == CrontabFormat.System ? withoutFlags : says) switch
         {
-            (CrontabFormat.System, FormatEvidence.Command) when !CanBeAccount(word, rest) => (
+            (CrontabFormat.System, FormatEvidence.StartsWithCommand) when !CanBeAccount(word, rest) => (
                 CrontabSeverity.Error,
                 $"'{word}' is not a valid user name, which a system crontab requires before the command; is this a user crontab?"
             ),
-            (CrontabFormat.System, FormatEvidence.Command) => (
+            (CrontabFormat.System, FormatEvidence.StartsWithCommand) => (
                 severity,
                 $"'{word}' is in the user column of a system crontab but looks like a command; is this line from a user crontab?"
             ),
-            (CrontabFormat.User, FormatEvidence.Account) => (
+            (CrontabFormat.User, FormatEvidence.StartsWithAccount) => (
                 severity,
                 $"the command starts with the user name '{word}'; is this a system crontab, with a user on each line?"
             ),
-            (CrontabFormat.Unclear, FormatEvidence.Either) => (
+            (CrontabFormat.Ambiguous, FormatEvidence.AccountOrCommand) => (
                 CrontabSeverity.Error,
                 $"'{word}' could be a user name (system crontab) or the command (user crontab); specify the format"
             ),
-            (CrontabFormat.User, FormatEvidence.Command)
-                when !isFormatSpecified && withoutFlags == FormatEvidence.Either => (
+            (CrontabFormat.User, FormatEvidence.StartsWithCommand)
+                when !isFormatSpecified && withoutFlags == FormatEvidence.AccountOrCommand => (
                 CrontabSeverity.Warning,
                 $"'{word}' is read as the command; if it is a user name followed by a flag, import this as a system crontab"
             ),
@@ -281,40 +281,45 @@ internal static partial class CrontabFormats
     }
 
     /// <summary>Whether the words after a schedule begin with a well-known account and a command.</summary>
-    public static bool BeginsWithAccount(string rest) => Classify(rest) == FormatEvidence.Account;
+    public static bool BeginsWithAccount(string rest) =>
+        ClassifyTextAfterSchedule(rest) == FormatEvidence.StartsWithAccount;
 
     private static bool IsAccountWithFlags(string rest) =>
-        AccountsBeforeFlags.Contains(CrontabEntry.TakeWord(ref rest).Split(':')[0])
-        && CrontabEntry.TakeFlags(ref rest) != CrontabFlags.None
+        AccountsRecognizedBeforeFlags.Contains(CrontabEntry.ConsumeWord(ref rest).Split(':')[0])
+        && CrontabEntry.ConsumeFlags(ref rest) != CrontabFlags.None
         && rest.Length > 0;
 
     // The text after a sixth time field still shows whether the line names a user.
     private static string SkipSixthField(string rest)
     {
         var after = rest;
-        return CrontabEntry.IsTimeField(CrontabEntry.TakeWord(ref after)) && after.Length > 0 ? after : rest;
+        return CrontabEntry.LooksLikeExtraTimeField(CrontabEntry.ConsumeWord(ref after)) && after.Length > 0
+            ? after
+            : rest;
     }
 
-    private static FormatEvidence Classify(string rest)
+    private static FormatEvidence ClassifyTextAfterSchedule(string rest)
     {
-        var first = CrontabEntry.TakeWord(ref rest);
-        if (CrontabEntry.IsTimeField(first))
-            return FormatEvidence.Little;
+        var first = CrontabEntry.ConsumeWord(ref rest);
+        if (CrontabEntry.LooksLikeExtraTimeField(first))
+            return FormatEvidence.Inconclusive;
         if (rest.Length == 0 || !CanBeAccount(first, rest))
-            return FormatEvidence.Command;
-        if (Accounts.Contains(first.Split(':')[0].ToLowerInvariant()))
-            return FormatEvidence.Account;
+            return FormatEvidence.StartsWithCommand;
+        if (WellKnownAccounts.Contains(first.Split(':')[0].ToLowerInvariant()))
+            return FormatEvidence.StartsWithAccount;
         if (IsProgram(first) || first.Contains('/'))
-            return FormatEvidence.Command;
-        return BeginsCommand(CrontabEntry.TakeWord(ref rest)) ? FormatEvidence.Either : FormatEvidence.Little;
+            return FormatEvidence.StartsWithCommand;
+        return LooksLikeCommandStart(CrontabEntry.ConsumeWord(ref rest))
+            ? FormatEvidence.AccountOrCommand
+            : FormatEvidence.Inconclusive;
     }
 
     private static bool CanBeAccount(string word, string rest) =>
         AccountPattern().IsMatch(word) && rest[0] is not ('-' or '>' or '<' or '|' or '&' or ';' or '=');
 
-    private static bool IsProgram(string word) => Programs.Contains(word) || ScriptPattern().IsMatch(word);
+    private static bool IsProgram(string word) => WellKnownPrograms.Contains(word) || ScriptPattern().IsMatch(word);
 
-    private static bool BeginsCommand(string word) =>
+    private static bool LooksLikeCommandStart(string word) =>
         word[0] is '/' or '(' or '{' || IsProgram(word) || CommandStartPattern().IsMatch(word);
 
     // Debian's header is "m h dom mon dow user command". Other systems use "* * * * * user-name command".

@@ -12,7 +12,7 @@ public static class CrontabMerge
 {
     private const string VariableFieldPrefix = "work.environment.";
     private const string StdinField = "work.stdin";
-    private const string SuccessField = "work.successExitCodes";
+    private const string SuccessExitCodesField = "work.successExitCodes";
     private const string OverlapField = "overlap";
     private const string TimeoutField = "timeout";
     private const string AttemptsField = "retry.attempts";
@@ -21,32 +21,34 @@ public static class CrontabMerge
     /// job's.</param>
     /// <param name="existing">The job with the same name and unmasked values, or null if there is none.</param>
     /// <param name="source">The source to record, or null to keep the job's current source.</param>
-    public static JobDefinition Apply(CrontabJob line, JobDefinition? existing, string? source = null)
+    public static JobDefinition MergeImportedLine(CrontabJob line, JobDefinition? existing, string? source = null)
     {
         var imported = line.Definition;
         var fields = GetWorkFields(imported)
             .Concat(imported.Overlap == OverlapPolicy.Allow ? [] : [OverlapField])
             .Concat(imported.Timeout is null ? [] : [TimeoutField])
             .Concat(imported.Retry.Attempts == 1 ? [] : [AttemptsField])
-            .Concat(imported.Work is ShellWork { SuccessExitCodes.IsEmpty: false } ? [SuccessField] : []);
+            .Concat(imported.Work is ShellWork { SuccessExitCodes.IsEmpty: false } ? [SuccessExitCodesField] : []);
         if (existing is null)
-            return ImportRecord.Write(imported, fields, source);
+            return ImportRecord.AddToJob(imported, fields, source);
 
         // Release 0.2.0 wrote no import record. Without one, assume the crontab set all variables.
         var recorded = ImportRecord.FindImportedFields(existing);
-        var merged = Merge(line, existing, [.. recorded ?? GetWorkFields(existing)]);
+        var merged = MergeFields(line, existing, [.. recorded ?? GetWorkFields(existing)]);
         var isUntouched = recorded is null && source is null && merged.Equals(existing);
-        return isUntouched ? existing : ImportRecord.Write(merged, fields, source ?? ImportRecord.FindSource(existing));
+        return isUntouched
+            ? existing
+            : ImportRecord.AddToJob(merged, fields, source ?? ImportRecord.FindSource(existing));
     }
 
-    private static JobDefinition Merge(CrontabJob line, JobDefinition existing, HashSet<string> previous)
+    private static JobDefinition MergeFields(CrontabJob line, JobDefinition existing, HashSet<string> previous)
     {
         var imported = line.Definition;
         var work = (ShellWork)imported.Work;
         var old = existing.Work as ShellWork ?? work;
         var removed = old.Environment.Keys.Where(WasSet);
         var setsZone =
-            line.HasTimeZone || WasSet(CrontabLineEnvironment.ZoneVariable) || existing.Schedule is AfterSchedule;
+            line.HasTimeZone || WasSet(CrontabLineEnvironment.TimeZoneVariable) || existing.Schedule is AfterSchedule;
         // Keep the overlap policy from -s if the job has a cooldown, which requires it.
         var resetsOverlap = previous.Contains(OverlapField) && existing.Cooldown == TimeSpan.Zero;
         var setsAttempts = imported.Retry.Attempts > 1 || previous.Contains(AttemptsField);
@@ -54,7 +56,7 @@ public static class CrontabMerge
         {
             Schedule = setsZone ? imported.Schedule : GetScheduleInZone(imported, existing.Schedule.TimeZone),
             Owner =
-                imported.Owner.Email.Length > 0 || WasSet(CrontabLineEnvironment.MailVariable)
+                imported.Owner.Email.Length > 0 || WasSet(CrontabLineEnvironment.MailToVariable)
                     ? existing.Owner with
                     {
                         Email = imported.Owner.Email,
@@ -77,7 +79,7 @@ public static class CrontabMerge
                 Arguments = [],
                 Stdin = work.Stdin is not null || previous.Contains(StdinField) ? work.Stdin : old.Stdin,
                 SuccessExitCodes =
-                    !work.SuccessExitCodes.IsEmpty || previous.Contains(SuccessField)
+                    !work.SuccessExitCodes.IsEmpty || previous.Contains(SuccessExitCodesField)
                         ? work.SuccessExitCodes
                         : old.SuccessExitCodes,
                 Shell = work.Shell is not null || WasSet(CrontabLineEnvironment.ShellVariable) ? work.Shell : old.Shell,

@@ -14,7 +14,7 @@ internal static partial class CrontabMistakes
         if (ExpansionPattern().IsMatch(value))
             yield return "neither cron nor Dcron expands '$' in a value, so commands get the literal text; write the value out";
         if (
-            name is CrontabLineEnvironment.ShellVariable or "HOME" or "PATH" or CrontabLineEnvironment.MailVariable
+            name is CrontabLineEnvironment.ShellVariable or "HOME" or "PATH" or CrontabLineEnvironment.MailToVariable
             && value.Contains(" #", StringComparison.Ordinal)
         )
             yield return $"inline comments are not supported, so the comment is part of {name}; move it to its own line";
@@ -43,14 +43,14 @@ internal static partial class CrontabMistakes
     /// <param name="rest">The text after the first five fields.</param>
     public static string? CheckExtraFields(IReadOnlyList<string> five, string rest)
     {
-        var sixth = CrontabEntry.TakeWord(ref rest);
+        var sixth = CrontabEntry.ConsumeWord(ref rest);
         var afterSeventh = rest;
-        var seventh = CrontabEntry.TakeWord(ref afterSeventh);
+        var seventh = CrontabEntry.ConsumeWord(ref afterSeventh);
         var hasSeven =
             afterSeventh.Length > 0
             && YearPattern().IsMatch(seventh)
-            && CrontabEntry.IsTimeField(sixth.ToUpperInvariant());
-        if (!hasSeven && (rest.Length == 0 || !CrontabEntry.IsTimeField(sixth)))
+            && CrontabEntry.LooksLikeExtraTimeField(sixth.ToUpperInvariant());
+        if (!hasSeven && (rest.Length == 0 || !CrontabEntry.LooksLikeExtraTimeField(sixth)))
             return null;
         string[] fields = hasSeven ? [.. five, sixth, seventh] : [.. five, sixth];
         return $"a crontab line has five time fields, but this one seems to have {(hasSeven ? "seven" : "six")}; {SuggestCronEquivalent(fields)}";
@@ -62,13 +62,13 @@ internal static partial class CrontabMistakes
     {
         if (fields.Any(field => field is [',', ..] or [.., ',']))
             return "remove the space beside the comma";
-        var (dialect, translation) = QuartzCron.FromAws(fields) is { } aws
+        var (dialect, translation) = QuartzCron.TranslateAwsFields(fields) is { } aws
             ? ("an AWS", aws)
-            : ("a Quartz", QuartzCron.FromQuartz(fields));
+            : ("a Quartz", QuartzCron.TranslateQuartzFields(fields));
         // Weekday 0 cannot be translated: it implies cron's numbering, which Spring also uses.
         if (translation?.Text is { } text)
         {
-            return translation.Years == "*" && CronFields.Split(text).Length == 5
+            return translation.YearField == "*" && CronFields.SplitOnWhitespace(text).Length == 5
                 ? $"if this is {dialect} cron expression, write '{text}'"
                 : $"if this is {dialect} cron expression, a crontab cannot hold its seconds or years; create the job with 'dcron job create'";
         }

@@ -12,7 +12,7 @@ internal static class CrontabNames
     private const int MaxSlugLength = 40;
 
     // These words start many commands without identifying them.
-    private static readonly HashSet<string> ShellWords =
+    private static readonly HashSet<string> IgnoredShellCommands =
     [
         "if",
         "while",
@@ -34,7 +34,12 @@ internal static class CrontabNames
 
     /// <returns>The name, and the one that release 0.2.0 gave. That release named <c>bash -c 'rake db:clean'</c> after
     /// the shell.</returns>
-    public static (string Name, string Former) Derive(string prefix, string schedule, string user, string command)
+    public static (string Name, string Former) DeriveJobName(
+        string prefix,
+        string schedule,
+        string user,
+        string command
+    )
     {
         var hash = StableHash.Compute($"{schedule.ToLowerInvariant()}\n{user}\n{command.Trim()}") >> 32;
         var slug = GetProgramSlug(command);
@@ -73,7 +78,7 @@ internal static class CrontabNames
         {
             if (word is "then" or "do" or "else" or "exec" or "!")
                 continue;
-            if (ShellWords.Contains(word))
+            if (IgnoredShellCommands.Contains(word))
                 return "";
             if (!IsAssignment(word))
                 return word[(word.LastIndexOf('/') + 1)..];

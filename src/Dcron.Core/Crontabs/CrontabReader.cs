@@ -20,13 +20,13 @@ public static class CrontabReader
     public static Crontab Read(string text, CrontabOptions options)
     {
         CheckOptions(options);
-        var lines = FileText.WithLineFeeds(text.TrimStart('\uFEFF')).Split('\n');
+        var lines = FileText.NormalizeLineEndings(text.TrimStart('\uFEFF')).Split('\n');
         var format =
-            options.System == true ? CrontabFormat.System
-            : options.System == false || options.User is not null ? CrontabFormat.User
+            options.IsSystemFormat == true ? CrontabFormat.System
+            : options.IsSystemFormat == false || options.RunAsUser is not null ? CrontabFormat.User
             : CrontabFormats.Detect(lines);
         var isSystemByFlags =
-            options.System is null
+            options.IsSystemFormat is null
             && format == CrontabFormat.System
             && CrontabFormats.Detect(lines, readsFlags: false) != format;
         var reading = new CrontabImportPass(lines, options, format, isSystemByFlags);
@@ -41,12 +41,15 @@ public static class CrontabReader
         WatchedFile file,
         WatchedFileState memory,
         Func<string, bool> accountExists
-    ) => new WatchedCrontabParser(file, memory, accountExists).Read(file.IsStandalone ? Normalize(content) : content);
+    ) =>
+        new WatchedCrontabParser(file, memory, accountExists).Read(
+            file.IsStandalone ? NormalizeEncodingAndLineEndings(content) : content
+        );
 
     /// <summary>The notes that a node would report for this crontab. If cron reports the same error, the message up to
     /// the first colon is cron's.</summary>
     /// <param name="isStandalone">As in <see cref="WatchedFile.IsStandalone"/>.</param>
-    public static ImmutableArray<CrontabNote> Check(
+    public static ImmutableArray<CrontabNote> Validate(
         ReadOnlySpan<byte> content,
         bool isRoots,
         bool isSystem = false,
@@ -63,8 +66,8 @@ public static class CrontabReader
         return [.. reading.Notes.Concat(reading.Hints).OrderBy(note => note.Line)];
     }
 
-    public static bool LooksLikeSystem(string text) =>
-        CrontabFormats.Detect(FileText.WithLineFeeds(text).Split('\n')) == CrontabFormat.System;
+    public static bool LooksLikeSystemCrontab(string text) =>
+        CrontabFormats.Detect(FileText.NormalizeLineEndings(text).Split('\n')) == CrontabFormat.System;
 
     /// <summary>Whether Debian's cron reads a file of this name in <c>/etc/cron.d</c>.</summary>
     public static bool IsCronFileName(string name) =>
@@ -76,7 +79,7 @@ public static class CrontabReader
                 && Path.GetExtension(name) is not (".rpmsave" or ".rpmorig" or ".rpmnew")
             : IsCronFileName(name);
 
-    private static byte[] Normalize(ReadOnlySpan<byte> content)
+    private static byte[] NormalizeEncodingAndLineEndings(ReadOnlySpan<byte> content)
     {
         try
         {
@@ -85,18 +88,18 @@ public static class CrontabReader
         catch (UnreadableTextException)
         {
             // Latin-1 keeps every byte, so the invalid ones are reported with their line, unless they are in a comment.
-            return Encoding.Latin1.GetBytes(FileText.WithLineFeeds(Encoding.Latin1.GetString(content)));
+            return Encoding.Latin1.GetBytes(FileText.NormalizeLineEndings(Encoding.Latin1.GetString(content)));
         }
     }
 
     private static void CheckOptions(CrontabOptions options)
     {
         if (
-            options.Prefix.Length > CrontabNames.MaxPrefixLength
-            || (options.Prefix.Length > 0 && !JobId.TryOf(options.Prefix, out _))
+            options.JobNamePrefix.Length > CrontabNames.MaxPrefixLength
+            || (options.JobNamePrefix.Length > 0 && !JobId.TryParse(options.JobNamePrefix, out _))
         )
             throw new ArgumentException(
-                $"'{options.Prefix}' is not a valid job name prefix: "
+                $"'{options.JobNamePrefix}' is not a valid job name prefix: "
                     + $"expected at most {CrontabNames.MaxPrefixLength} lower-case letters, digits, '_' or '-'.",
                 nameof(options)
             );
@@ -109,20 +112,20 @@ public static class CrontabReader
 }
 
 /// <summary>The state of one crontab import: the variables, jobs and notes so far.</summary>
-/// <param name="isSystemByFlags">Only lines such as <c>root -n command</c> show that it is a system crontab.</param>
+/// <param name="isSystemFormatInferredFromFlags">Only lines such as <c>root -n command</c> show that it is a system crontab.</param>
 internal sealed class CrontabImportPass(
     string[] lines,
     CrontabOptions options,
     CrontabFormat format,
-    bool isSystemByFlags
+    bool isSystemFormatInferredFromFlags
 )
 {
     private readonly ImmutableArray<CrontabJob>.Builder jobs = ImmutableArray.CreateBuilder<CrontabJob>();
     private readonly ImmutableArray<CrontabNote>.Builder notes = ImmutableArray.CreateBuilder<CrontabNote>();
     private readonly CrontabVariables variables = new();
-    private readonly HashSet<string> names = [];
-    private readonly Dictionary<string, int> nextNumbers = [];
-    private readonly CrontabDocumentCheck documents = new();
+    private readonly HashSet<string> usedJobNames = [];
+    private readonly Dictionary<string, int> nextSuffixByJobName = [];
+    private readonly CrontabDocumentCheck documentCheck = new();
     private bool isDcronExport;
 
     // Null means UTC, which is the default for jobs and is omitted from exports.
@@ -136,13 +139,13 @@ internal sealed class CrontabImportPass(
     }
 
     // "once" needs no handling: every imported job runs on one node.
-    private CrontabComments Comments => field ??= new(file: null, AddNote);
+    private CrontabComments CommentReader => field ??= new(file: null, AddNote);
 
     public Crontab Read()
     {
         for (var i = 0; i < lines.Length; i++)
             ReadLine(i + 1, lines[i]);
-        Comments.WarnAboutUnusedDirective();
+        CommentReader.WarnAboutUnusedDirective();
         return new(jobs.ToImmutable(), notes.ToImmutable(), format);
     }
 
@@ -158,8 +161,8 @@ internal sealed class CrontabImportPass(
         if (text.Length == 0)
             return;
         if (text[0] == '#')
-            Comments.Read(number, text);
-        else if (!CrontabVariables.TryRead(text, out var name, out var value, out var wrong))
+            CommentReader.ReadComment(number, text);
+        else if (!CrontabVariables.TryParseAssignment(text, out var name, out var value, out var wrong))
             ReadEntry(number, line.TrimStart(' ', '\t'), Note);
         else if (wrong is not null)
             Note(CrontabSeverity.Error, wrong);
@@ -169,13 +172,13 @@ internal sealed class CrontabImportPass(
 
     private void ReadEntry(int number, string line, Action<CrontabSeverity, string> note)
     {
-        var directives = Comments.ConsumeDirectives(number).Directives;
+        var directives = CommentReader.ConsumeDirectives(number).Directives;
         var pinned = directives.Name;
         if (
             CrontabEntry.Read(
                 line,
                 format,
-                isFormatSpecified: options.System is not null || options.User is not null,
+                isFormatSpecified: options.IsSystemFormat is not null || options.RunAsUser is not null,
                 note
             )
             is not { } entry
@@ -187,25 +190,27 @@ internal sealed class CrontabImportPass(
             return;
         }
 
-        var user = entry.User ?? options.User;
+        var user = entry.User ?? options.RunAsUser;
         var (name, former) = pinned is null ? DeriveUniqueName(entry) : (pinned, pinned);
-        if (pinned is not null && names.Contains(pinned))
+        if (pinned is not null && usedJobNames.Contains(pinned))
         {
             note(CrontabSeverity.Error, $"the name {pinned} is already used by an earlier line");
             return;
         }
 
-        if (BuildDefinition(JobId.Of(name), entry, user, directives.IsBare, note) is not { } definition)
+        if (
+            BuildDefinition(JobId.Parse(name), entry, user, directives.OmitsCronEnvironment, note) is not { } definition
+        )
             return;
         definition = directives.ApplyTo(definition, entry.Flags);
-        if (documents.FirstProblem(definition) is { } problem)
+        if (documentCheck.FindFirstProblem(definition) is { } problem)
             note(
                 CrontabSeverity.Warning,
                 $"the API rejects this job, so it cannot be edited or restored; later lines may have the same problem: {problem}"
             );
-        names.UnionWith([name, former]);
+        usedJobNames.UnionWith([name, former]);
         var hasZone = isDcronExport || (variables.TimeZone ?? options.TimeZone) is not null;
-        JobId? formerName = former == name ? null : JobId.Of(former);
+        JobId? formerName = former == name ? null : JobId.Parse(former);
         jobs.Add(
             new CrontabJob(number, definition)
             {
@@ -219,10 +224,10 @@ internal sealed class CrontabImportPass(
     private (string Name, string Former) DeriveUniqueName(CrontabEntry entry)
     {
         var (name, former) = DeriveName(entry);
-        var unused = MakeUnique(former);
-        return name == former || options.JobExists?.Invoke(JobId.Of(unused)) == true
+        var unused = MakeNameUnique(former);
+        return name == former || options.JobExists?.Invoke(JobId.Parse(unused)) == true
             ? (unused, unused)
-            : (MakeUnique(name + unused[former.Length..]), unused);
+            : (MakeNameUnique(name + unused[former.Length..]), unused);
     }
 
     // Names must stay stable. Release 0.2.0 treated flags, and a user name before them, as part of the command.
@@ -230,10 +235,15 @@ internal sealed class CrontabImportPass(
     {
         var wasOneCommand =
             entry.Flags != CrontabFlags.None
-            || (isSystemByFlags && !CrontabFormats.BeginsWithAccount(entry.AfterSchedule));
+            || (isSystemFormatInferredFromFlags && !CrontabFormats.BeginsWithAccount(entry.TextAfterSchedule));
         return entry.User is { } user && !wasOneCommand
-            ? CrontabNames.Derive(options.Prefix, entry.Schedule, user, entry.Command)
-            : CrontabNames.Derive(options.Prefix, entry.Schedule, options.User ?? "", entry.AfterSchedule);
+            ? CrontabNames.DeriveJobName(options.JobNamePrefix, entry.Schedule, user, entry.Command)
+            : CrontabNames.DeriveJobName(
+                options.JobNamePrefix,
+                entry.Schedule,
+                options.RunAsUser ?? "",
+                entry.TextAfterSchedule
+            );
     }
 
     private JobDefinition? BuildDefinition(
@@ -244,7 +254,7 @@ internal sealed class CrontabImportPass(
         Action<CrontabSeverity, string> note
     )
     {
-        var text = entry.Fields is null ? entry.Schedule : CrontabTimes.Translate(entry.Fields, name, note);
+        var text = entry.TimeFields is null ? entry.Schedule : CrontabTimes.Translate(entry.TimeFields, name, note);
         if (text is null)
             return null;
         if (
@@ -278,7 +288,7 @@ internal sealed class CrontabImportPass(
             Owner = variables.Owner,
             Work = new ShellWork
             {
-                Command = CrontabCommand.Trim(command, stdin),
+                Command = CrontabCommand.TrimTrailingBlanks(command, stdin),
                 Stdin = stdin,
                 Shell = variables.Shell,
                 WorkingDirectory = isBare
@@ -295,14 +305,14 @@ internal sealed class CrontabImportPass(
     }
 
     // A duplicate line is a separate job, as in cron.
-    private string MakeUnique(string name)
+    private string MakeNameUnique(string name)
     {
-        if (!names.Contains(name))
+        if (!usedJobNames.Contains(name))
             return name;
-        var number = nextNumbers.GetValueOrDefault(name, 2);
-        while (names.Contains($"{name}-{number}"))
+        var number = nextSuffixByJobName.GetValueOrDefault(name, 2);
+        while (usedJobNames.Contains($"{name}-{number}"))
             number++;
-        nextNumbers[name] = number;
+        nextSuffixByJobName[name] = number;
         return $"{name}-{number}";
     }
 }

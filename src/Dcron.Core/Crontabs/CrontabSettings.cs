@@ -10,16 +10,17 @@ public sealed record CrontabSettings
     public string? SpoolDirectory { get; init; }
 
     /// <summary>The user crontab of <c>dcrond --crontab</c>.</summary>
-    public string? File { get; init; }
+    public string? StandaloneCrontabPath { get; init; }
 
     public CronFlavor Flavor { get; init; } = CronFlavor.Debian;
 
     /// <summary>The detected flavor of the machine's cron, if none is configured and it is not Debian's.</summary>
     public CronFlavor? SuggestedFlavor { get; init; }
 
-    public string Group { get; init; } = "";
+    public string OnceGroupName { get; init; } = "";
 
-    public string? Sendmail { get; init; }
+    public string? SendmailPath { get; init; }
 
-    public bool WatchesAny => !SystemPaths.IsEmpty || SpoolDirectory is not null || File is not null;
+    public bool WatchesAnyCrontab =>
+        !SystemPaths.IsEmpty || SpoolDirectory is not null || StandaloneCrontabPath is not null;
 }

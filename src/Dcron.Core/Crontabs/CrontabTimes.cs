@@ -84,8 +84,8 @@ internal static partial class CrontabTimes
         fields[2][0] is not ('*' or '?') && fields[4][0] is not ('*' or '?');
 
     public static bool DayOccursInMonth(string day, string month) =>
-        !CronValues.TryRead(day, 1, 31, out var days)
-        || !CronValues.TryRead(month, 1, 12, out var months)
+        !CronValues.TryExpandField(day, 1, 31, out var days)
+        || !CronValues.TryExpandField(month, 1, 12, out var months)
         || months.Any(m => m is < 1 or > 12)
         || days[0] <= months.Max(m => DateTime.DaysInMonth(2000, m));
 

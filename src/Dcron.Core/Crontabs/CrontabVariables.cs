@@ -8,8 +8,8 @@ namespace Dcron.Core.Crontabs;
 /// <summary>Tracks a crontab's <c>NAME=value</c> lines and the job settings that they imply.</summary>
 internal sealed partial class CrontabVariables
 {
-    private const string MailVariable = CrontabLineEnvironment.MailVariable;
-    private const string ZoneVariable = CrontabLineEnvironment.ZoneVariable;
+    private const string MailToVariable = CrontabLineEnvironment.MailToVariable;
+    private const string TimeZoneVariable = CrontabLineEnvironment.TimeZoneVariable;
 
     /// <summary>Cron settings that Dcron does not support, each with advice for the warning.</summary>
     private static readonly Dictionary<string, string> UnsupportedVariables = new()
@@ -32,10 +32,10 @@ internal sealed partial class CrontabVariables
 
     public string? Home => GetNonEmpty("HOME");
 
-    public Owner Owner => GetNonEmpty(MailVariable) is { } email ? new Owner("", email) : Owner.None;
+    public Owner Owner => GetNonEmpty(MailToVariable) is { } email ? new Owner("", email) : Owner.None;
 
     /// <summary>CRON_TZ, or else TZ. Null if neither is set.</summary>
-    public string? TimeZone => GetNonEmpty(ZoneVariable) ?? GetNonEmpty("TZ")?.TrimStart(':');
+    public string? TimeZone => GetNonEmpty(TimeZoneVariable) ?? GetNonEmpty("TZ")?.TrimStart(':');
 
     /// <summary>The line that set the current time zone, if that zone is invalid.</summary>
     public int? InvalidZoneLine => invalidZoneLine;
@@ -45,7 +45,7 @@ internal sealed partial class CrontabVariables
     /// <summary>Parses an assignment. Returns false if the line is not one.</summary>
     /// <param name="error">The error, if the assignment is malformed.</param>
     /// <param name="acceptsAnyName">As in cron, the name may be empty, or contain quotes and <c>#</c>.</param>
-    public static bool TryRead(
+    public static bool TryParseAssignment(
         string line,
         out string name,
         out string value,
@@ -80,7 +80,7 @@ internal sealed partial class CrontabVariables
     }
 
     /// <summary>Returns null if a crontab line cannot represent the assignment.</summary>
-    public static string? Write(string name, string value)
+    public static string? FormatAssignment(string name, string value)
     {
         foreach (var quote in new[] { "", "\"", "'" })
         {
@@ -88,7 +88,7 @@ internal sealed partial class CrontabVariables
             var readable = (value.Length > 0 || quote.Length > 0) && line.AsSpan().IndexOfAny('\n', '\r') < 0;
             if (
                 readable
-                && TryRead(line, out var readName, out var readValue, out var wrong)
+                && TryParseAssignment(line, out var readName, out var readValue, out var wrong)
                 && (readName, readValue, wrong) == (name, value, null)
             )
                 return line;
@@ -103,20 +103,22 @@ internal sealed partial class CrontabVariables
             notes(CrontabSeverity.Warning, $"{name} is passed to commands but has no other effect: {instead}");
         foreach (var mistake in CrontabMistakes.CheckVariable(name, value))
             notes(CrontabSeverity.Warning, mistake);
-        if (name is MailVariable && value.Length > 0)
-            notes(CrontabSeverity.Warning, MailWarning(value));
+        if (name is MailToVariable && value.Length > 0)
+            notes(CrontabSeverity.Warning, BuildMailToWarning(value));
         values[name] = value;
-        if (name is ZoneVariable or "TZ")
+        if (name is TimeZoneVariable or "TZ")
             CheckZone(name, line, notes);
         Environment =
             value.Length == 0 && CrontabLineEnvironment.IsControlVariable(name)
                 ? Environment.Remove(name)
                 : Environment.SetItem(name, value);
         // TZ sets the schedule's zone when CRON_TZ is absent, so an equivalent crontab needs both.
-        Environment = TimeZone is { } zone ? Environment.SetItem(ZoneVariable, zone) : Environment.Remove(ZoneVariable);
+        Environment = TimeZone is { } zone
+            ? Environment.SetItem(TimeZoneVariable, zone)
+            : Environment.Remove(TimeZoneVariable);
     }
 
-    private static string MailWarning(string recipients) =>
+    private static string BuildMailToWarning(string recipients) =>
         "job output will not be mailed; Dcron keeps it in the history. "
         + (
             recipients
@@ -134,7 +136,7 @@ internal sealed partial class CrontabVariables
         foreach (var problem in problems)
             notes(CrontabSeverity.Error, problem.Message + "; the following lines are not imported");
         invalidZoneLine = problems.Count > 0 ? line : null;
-        if (name == "TZ" && problems.Count == 0 && GetNonEmpty(ZoneVariable) is null && TimeZone is not null)
+        if (name == "TZ" && problems.Count == 0 && GetNonEmpty(TimeZoneVariable) is null && TimeZone is not null)
             notes(
                 CrontabSeverity.Warning,
                 $"the following lines are scheduled in {TimeZone}; cron itself uses the machine's time zone and only passes TZ to commands"

@@ -31,7 +31,7 @@ public static class CrontabWriter
 }
 
 /// <summary>The state of one crontab export: the lines so far, and the variables that they set.</summary>
-internal sealed class CrontabExportPass(bool system, IReadOnlySet<JobId>? paused)
+internal sealed class CrontabExportPass(bool isSystemFormat, IReadOnlySet<JobId>? pausedJobs)
 {
     /// <summary>The text that every exported crontab starts with.</summary>
     public const string HeaderPrefix = "# Written by Dcron,";
@@ -40,7 +40,7 @@ internal sealed class CrontabExportPass(bool system, IReadOnlySet<JobId>? paused
     [
         $"{HeaderPrefix} which reads the names from the comments before the lines.",
         "# Times without CRON_TZ are in UTC. Crons other than cronie do not know CRON_TZ.",
-        system ? "# m h dom mon dow user command" : "# m h dom mon dow command",
+        isSystemFormat ? "# m h dom mon dow user command" : "# m h dom mon dow command",
     ];
 
     private readonly Dictionary<string, string> currentVariables = [];
@@ -50,7 +50,7 @@ internal sealed class CrontabExportPass(bool system, IReadOnlySet<JobId>? paused
 
     /// <summary>Cron cannot pause jobs, and would pass a masked value to the command literally.</summary>
     public bool IsCommentedOut(JobDefinition job) =>
-        paused?.Contains(job.Name) == true || CrontabLimits.HasMaskedValues(job);
+        pausedJobs?.Contains(job.Name) == true || CrontabExportRules.HasMaskedValues(job);
 
     /// <summary>The variables that must be set above a job's line.</summary>
     public static SortedDictionary<string, string> GetRequiredVariables(JobDefinition job)
@@ -60,7 +60,7 @@ internal sealed class CrontabExportPass(bool system, IReadOnlySet<JobId>? paused
         {
             foreach (var (name, value) in shell.Environment)
                 variables[name] = value;
-            if (shell.WorkingDirectory is not (null or ShellWork.HomeDirectory))
+            if (shell.WorkingDirectory is not (null or ShellWork.HomeDirectoryAlias))
                 variables["HOME"] = shell.WorkingDirectory;
         }
 
@@ -74,24 +74,27 @@ internal sealed class CrontabExportPass(bool system, IReadOnlySet<JobId>? paused
     public void WriteJob(JobDefinition job, SortedDictionary<string, string> variables)
     {
         lines.Add("");
-        if (CrontabLimits.WhyNotExportable(job, system) is { } reason)
+        if (CrontabExportRules.WhyNotExportable(job, isSystemFormat) is { } reason)
         {
             lines.Add(ToSingleLine($"# {job.Name} was not exported: {reason}"));
             AddNote(CrontabSeverity.Error, $"{job.Name} appears only as a comment: {reason}", job);
             return;
         }
 
-        foreach (var left in CrontabLimits.GetExportWarnings(job, system))
+        foreach (var left in CrontabExportRules.GetExportWarnings(job, isSystemFormat))
             WriteWarning(left, job);
         var commentPrefix = IsCommentedOut(job) ? "#" : "";
-        if (paused?.Contains(job.Name) == true)
+        if (pausedJobs?.Contains(job.Name) == true)
             WriteWarning("it is paused, so its line is commented out to keep cron from running it", job);
-        if (CrontabLimits.HasMaskedValues(job))
+        if (CrontabExportRules.HasMaskedValues(job))
             WriteWarning("its values are masked, so its line is commented out; export it with the editor role", job);
         WriteVariables(job, variables, commentPrefix);
         var work = (ShellWork)job.Work;
-        if (!CrontabLineEnvironment.IsFullyPresent(job, work) && CrontabLineEnvironment.IsAbsent(work))
-            lines.Add($"{commentPrefix}# dcron: {CrontabLineEnvironment.BareDirective}");
+        if (
+            !CrontabLineEnvironment.HasFullCronEnvironment(job, work)
+            && CrontabLineEnvironment.HasNoCronEnvironment(work)
+        )
+            lines.Add($"{commentPrefix}# dcron: {CrontabLineEnvironment.NoCronEnvironmentDirective}");
         lines.Add($"{commentPrefix}# dcron: name={job.Name}");
         lines.Add(commentPrefix + FormatLine(job));
     }
@@ -99,8 +102,8 @@ internal sealed class CrontabExportPass(bool system, IReadOnlySet<JobId>? paused
     private string FormatLine(JobDefinition job)
     {
         var work = (ShellWork)job.Work;
-        var line = new StringBuilder(CrontabLimits.FormatSchedule(job.Schedule)).Append(' ');
-        if (system)
+        var line = new StringBuilder(CrontabExportRules.FormatSchedule(job.Schedule)).Append(' ');
+        if (isSystemFormat)
             line.Append(work.User ?? "root").Append(' ');
         return line.Append(CrontabCommand.Encode(work.Command!, work.Stdin)).ToString();
     }
@@ -133,7 +136,7 @@ internal sealed class CrontabExportPass(bool system, IReadOnlySet<JobId>? paused
     {
         if (currentVariables.TryGetValue(name, out var current) && current == value)
             return;
-        lines.Add(commentPrefix + CrontabVariables.Write(name, value));
+        lines.Add(commentPrefix + CrontabVariables.FormatAssignment(name, value));
         currentVariables[name] = value;
     }
 

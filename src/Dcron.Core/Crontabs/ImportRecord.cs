@@ -13,7 +13,7 @@ public static class ImportRecord
 {
     public const string SourceLabel = "crontab-source";
 
-    private const string Key = "crontab";
+    private const string ForeignFieldKey = "crontab";
 
     /// <summary>The import source that may prune the job, or null if there is none.</summary>
     public static string? FindSource(JobDefinition job) =>
@@ -24,13 +24,14 @@ public static class ImportRecord
             : null;
 
     /// <summary>Whether the import record is masked, as it is for viewers and operators.</summary>
-    public static bool IsMasked(JobDefinition job) => job.Foreign.GetValueOrDefault(Key) == SecretNames.Mask;
+    public static bool IsMasked(JobDefinition job) =>
+        job.Foreign.GetValueOrDefault(ForeignFieldKey) == SecretNames.Mask;
 
-    internal static JobDefinition Remove(JobDefinition job) =>
+    internal static JobDefinition RemoveFromJob(JobDefinition job) =>
         job with
         {
             Labels = job.Labels.Remove(SourceLabel),
-            Foreign = job.Foreign.Remove(Key),
+            Foreign = job.Foreign.Remove(ForeignFieldKey),
         };
 
     /// <summary>The fields that the previous import set, or null if the job has no readable record.</summary>
@@ -39,7 +40,7 @@ public static class ImportRecord
             ? fields.EnumerateArray().Select(field => field.ToString())
             : null;
 
-    internal static JobDefinition Write(JobDefinition job, IEnumerable<string> fields, string? source)
+    internal static JobDefinition AddToJob(JobDefinition job, IEnumerable<string> fields, string? source)
     {
         var record = new JsonObject
         {
@@ -49,14 +50,14 @@ public static class ImportRecord
         return job with
         {
             Labels = source is null ? job.Labels.Remove(SourceLabel) : job.Labels.SetItem(SourceLabel, source),
-            Foreign = job.Foreign.SetItem(Key, record.ToJsonString()),
+            Foreign = job.Foreign.SetItem(ForeignFieldKey, record.ToJsonString()),
         };
     }
 
     // The record is untrusted: any editor of the job can change it.
     private static JsonElement? ReadProperty(JobDefinition job, string name)
     {
-        if (!job.Foreign.TryGetValue(Key, out var text))
+        if (!job.Foreign.TryGetValue(ForeignFieldKey, out var text))
             return null;
         try
         {

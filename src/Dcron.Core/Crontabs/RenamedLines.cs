@@ -11,7 +11,10 @@ public static class RenamedLines
         (((ShellWork)line.Work).User, ((ShellWork)line.Work).Command);
 
     /// <summary>Maps each renamed line to its previous job. Unchanged lines are paired first, in file order.</summary>
-    public static Dictionary<JobId, JobId> Match(IEnumerable<JobDefinition> removed, IEnumerable<JobDefinition> added)
+    public static Dictionary<JobId, JobId> MapToPreviousJobs(
+        IEnumerable<JobDefinition> removed,
+        IEnumerable<JobDefinition> added
+    )
     {
         var earlier = new Dictionary<JobId, JobId>();
         var before = removed.OrderBy(line => line.Crontab!.Line).ToList();

@@ -12,7 +12,11 @@ namespace Dcron.Core.Crontabs;
 /// Parses a watched crontab once. It shares the import's parsers, but never guesses: each line is interpreted as
 /// Debian's cron would.
 /// </summary>
-internal sealed class WatchedCrontabParser(WatchedFile file, WatchedFileState memory, Func<string, bool> accountExists)
+internal sealed class WatchedCrontabParser(
+    WatchedFile file,
+    WatchedFileState previousState,
+    Func<string, bool> accountExists
+)
 {
     // Debian's limits. The line limit includes the header that the crontab command writes.
     private const int MaxCommandBytes = 998;
@@ -20,7 +24,7 @@ internal sealed class WatchedCrontabParser(WatchedFile file, WatchedFileState me
 
     private const int MaxLineBytes = 32 * 1024;
 
-    private static readonly JobId AnyName = JobId.Of("job");
+    private static readonly JobId PlaceholderJobName = JobId.Parse("job");
 
     private readonly List<WatchedEntry> entries = [];
     private readonly List<CrontabNote> notes = [];
@@ -28,18 +32,18 @@ internal sealed class WatchedCrontabParser(WatchedFile file, WatchedFileState me
     private readonly List<CrontabNote> hints = [];
     private ImmutableSortedDictionary<string, string> variables = ImmutableSortedDictionary<string, string>.Empty;
     private string? zone = file.TimeZone;
-    private bool cronRejects;
+    private bool wouldCronRejectFile;
     private int lineNumber;
-    private int? zoneVariableLine;
+    private int? tzVariableLineNumber;
 
     // Set if the current line has extra time fields, to explain the error that they cause.
     private string? extraFieldsHint;
 
-    private CrontabComments Comments => field ??= new(file, AddNote);
+    private CrontabComments CommentReader => field ??= new(file, AddNote);
 
-    private bool IsStrict => !file.IsStandalone;
+    private bool EnforcesCronSyntax => !file.IsStandalone;
 
-    private int MaxJobs => file.IsOwnedByRoot ? WatchedCrontabs.MaxLines : WatchedFile.MaxJobsPerUser;
+    private int MaxJobs => file.IsOwnedByRoot ? WatchedCrontabs.MaxLinesPerNode : WatchedFile.MaxJobsPerUser;
 
     public WatchedParseResult Read(ReadOnlySpan<byte> content)
     {
@@ -52,7 +56,7 @@ internal sealed class WatchedCrontabParser(WatchedFile file, WatchedFileState me
                 continue;
             if (lineNumber > MaxFileLines)
             {
-                Reject("too many lines: a crontab can have at most 10000");
+                ReportCronSyntaxError("too many lines: a crontab can have at most 10000");
                 break;
             }
 
@@ -60,27 +64,29 @@ internal sealed class WatchedCrontabParser(WatchedFile file, WatchedFileState me
             if (line[0] == '#' && line.TrimEnd().Contains('\r'))
                 Warn("a carriage return does not end this comment; convert the file with mac2unix");
             if (line[0] == '#')
-                Comments.Read(lineNumber, line);
+                CommentReader.ReadComment(lineNumber, line);
             else if (!ReadLine(line, bytes, isTerminated: range.End.Value < content.Length))
                 brokenLines.Add(line);
         }
 
-        Comments.WarnAboutUnusedDirective();
+        CommentReader.WarnAboutUnusedDirective();
         return BuildResult();
     }
 
     private bool ReadLine(string line, ReadOnlySpan<byte> bytes, bool isTerminated)
     {
-        if (IsStrict && !isTerminated)
-            return Reject("missing newline before EOF: end the last line with a line break");
+        if (EnforcesCronSyntax && !isTerminated)
+            return ReportCronSyntaxError("missing newline before EOF: end the last line with a line break");
         if (line[0] == '\uFEFF')
-            return Reject("bad minute: the line starts with a byte order mark; save the file as UTF-8 without one");
+            return ReportCronSyntaxError(
+                "bad minute: the line starts with a byte order mark; save the file as UTF-8 without one"
+            );
         if (line == "\r")
-            return Reject("bad minute: the file has Windows line endings; convert it with dos2unix");
+            return ReportCronSyntaxError("bad minute: the file has Windows line endings; convert it with dos2unix");
         if (bytes.Contains((byte)0))
-            return Reject("bad minute: the line contains NUL characters; save the file as UTF-8");
+            return ReportCronSyntaxError("bad minute: the line contains NUL characters; save the file as UTF-8");
         if (
-            CrontabVariables.TryRead(
+            CrontabVariables.TryParseAssignment(
                 line.TrimEnd(' ', '\t', '\r'),
                 out var variable,
                 out var value,
@@ -99,26 +105,31 @@ internal sealed class WatchedCrontabParser(WatchedFile file, WatchedFileState me
             return true;
         }
 
-        var (directives, name) = Comments.ConsumeDirectives(lineNumber);
+        var (directives, name) = CommentReader.ConsumeDirectives(lineNumber);
         if (bytes.Length > MaxLineBytes)
-            return Reject($"command too long: a line can have at most {MaxLineBytes} bytes; move it to a script");
-        var entry = CrontabEntry.Split(line, system: file.Account is null);
-        if (entry.Fields is { } five)
-            extraFieldsHint = CrontabMistakes.CheckExtraFields(five, entry.AfterSchedule);
+            return ReportCronSyntaxError(
+                $"command too long: a line can have at most {MaxLineBytes} bytes; move it to a script"
+            );
+        var entry = CrontabEntry.SplitByPosition(line, system: file.Account is null);
+        if (entry.TimeFields is { } five)
+            extraFieldsHint = CrontabMistakes.CheckExtraFields(five, entry.TextAfterSchedule);
         if (!CheckSchedule(entry) || !CheckCommand(entry, line))
             return false;
         if (!Utf8.IsValid(bytes))
-            return Skip("the command is not valid UTF-8; convert the file with iconv, or move the command to a script");
+            return ReportUnsupportedLine(
+                "the command is not valid UTF-8; convert the file with iconv, or move the command to a script"
+            );
         if (entries.Count >= MaxJobs)
-            return Skip($"this crontab can have at most {MaxJobs} jobs");
+            return ReportUnsupportedLine($"this crontab can have at most {MaxJobs} jobs");
         if (
-            directives.IsOnce && entry.Schedule.Equals(ClusterStartSchedule.Keyword, StringComparison.OrdinalIgnoreCase)
+            directives.RunsOncePerCluster
+            && entry.Schedule.Equals(ClusterStartSchedule.Keyword, StringComparison.OrdinalIgnoreCase)
         )
         {
             Warn(
                 "'once' cannot be used with @reboot, so the line runs on every machine that has it; remove the directive"
             );
-            directives = directives with { IsOnce = false };
+            directives = directives with { RunsOncePerCluster = false };
         }
 
         entries.Add(new WatchedEntry(lineNumber, [entry], BuildWork(entry), zone, directives, name));
@@ -128,12 +139,12 @@ internal sealed class WatchedCrontabParser(WatchedFile file, WatchedFileState me
     private void SetVariable(string name, string value, string written, string? wrong)
     {
         if (wrong is not null)
-            Reject($"bad minute: invalid variable: {wrong}");
-        else if (IsStrict && written.Length == 0)
-            Reject("bad minute: an empty value needs quotes, as in MAILTO=\"\"");
+            ReportCronSyntaxError($"bad minute: invalid variable: {wrong}");
+        else if (EnforcesCronSyntax && written.Length == 0)
+            ReportCronSyntaxError("bad minute: an empty value needs quotes, as in MAILTO=\"\"");
         if (name.Contains('='))
         {
-            Reject("bad minute: a variable name cannot contain '='");
+            ReportCronSyntaxError("bad minute: a variable name cannot contain '='");
             return;
         }
 
@@ -159,11 +170,11 @@ internal sealed class WatchedCrontabParser(WatchedFile file, WatchedFileState me
                 "MAILFROM must be a plain address without a name or brackets, so mail is sent from root"
             );
         if (name == "TZ")
-            zoneVariableLine = lineNumber;
-        if (name != CrontabLineEnvironment.ZoneVariable)
+            tzVariableLineNumber = lineNumber;
+        if (name != CrontabLineEnvironment.TimeZoneVariable)
             return;
 
-        var isKnown = ZoneNames.IsIana(value) && TimeZones.OffsetsOf(value) is not null;
+        var isKnown = ZoneNames.IsIana(value) && TimeZones.GetOffsetLookup(value) is not null;
         if (!isKnown && value.Length > 0)
             Warn(
                 "CRON_TZ is not an IANA time zone such as Europe/Berlin, so the following lines use the machine's zone"
@@ -176,14 +187,24 @@ internal sealed class WatchedCrontabParser(WatchedFile file, WatchedFileState me
 
     private bool CheckSchedule(CrontabEntry entry)
     {
-        if (entry.Schedule.Length > ScheduleParser.MaxLength)
-            return Skip($"the schedule is longer than {ScheduleParser.MaxLength} characters");
-        if (entry.Fields is { } fields)
-            return WatchedCrontabTimes.Translate(fields, AnyName, IsStrict, Report, AddScheduleHint) is not null;
+        if (entry.Schedule.Length > ScheduleParser.MaxTextLength)
+            return ReportUnsupportedLine($"the schedule is longer than {ScheduleParser.MaxTextLength} characters");
+        if (entry.TimeFields is { } fields)
+            return WatchedCrontabTimes.Translate(
+                fields,
+                PlaceholderJobName,
+                EnforcesCronSyntax,
+                Report,
+                AddScheduleHint
+            )
+                is not null;
         var word = entry.Schedule.Split(' ')[0];
         var isCronSpelling = !word.Any(char.IsAsciiLetterUpper) && !word.Contains(UnionSchedule.Separator);
-        return ((isCronSpelling || !IsStrict) && ScheduleParser.TryParse(entry.Schedule, zone, AnyName, out _, out _))
-            || Reject(
+        return (
+                (isCronSpelling || !EnforcesCronSyntax)
+                && ScheduleParser.TryParse(entry.Schedule, zone, PlaceholderJobName, out _, out _)
+            )
+            || ReportCronSyntaxError(
                 "bad time specifier: expected @reboot, @hourly, @daily, @weekly, @monthly, @yearly, or an interval such as @every 30s"
             );
 
@@ -198,7 +219,7 @@ internal sealed class WatchedCrontabParser(WatchedFile file, WatchedFileState me
         void Report(CrontabSeverity severity, string message)
         {
             if (severity == CrontabSeverity.Error)
-                Reject(message);
+                ReportCronSyntaxError(message);
             else
                 Warn(message);
         }
@@ -207,17 +228,17 @@ internal sealed class WatchedCrontabParser(WatchedFile file, WatchedFileState me
     private bool CheckCommand(CrontabEntry entry, string line)
     {
         if (entry.User is "" || (entry is { User: not null, Command: "" } && line[^1] is not (' ' or '\t')))
-            return Reject("bad command: a system crontab needs a user and a command after the schedule");
+            return ReportCronSyntaxError("bad command: a system crontab needs a user and a command after the schedule");
         if (entry is { User: null, Command: ['*', ..] })
-            return Reject("bad command: a command cannot start with *");
-        if (IsStrict && Encoding.UTF8.GetByteCount(entry.Command) > MaxCommandBytes)
-            return Reject($"command too long: cron allows {MaxCommandBytes} bytes; move it to a script");
+            return ReportCronSyntaxError("bad command: a command cannot start with *");
+        if (EnforcesCronSyntax && Encoding.UTF8.GetByteCount(entry.Command) > MaxCommandBytes)
+            return ReportCronSyntaxError($"command too long: cron allows {MaxCommandBytes} bytes; move it to a script");
         if (entry.User is { } user && !accountExists(user))
         {
-            Reject("bad username: the user after the schedule does not exist, or the lookup failed");
+            ReportCronSyntaxError("bad username: the user after the schedule does not exist, or the lookup failed");
             // The lookup also fails if the directory server is down, so keep lines of known users. Each launch looks
             // the user up again.
-            if (!memory.Lines.Any(known => known.Account == user))
+            if (!previousState.Lines.Any(known => known.Account == user))
                 return false;
         }
 
@@ -233,11 +254,11 @@ internal sealed class WatchedCrontabParser(WatchedFile file, WatchedFileState me
             );
         if (CrontabComments.HasDirective(entry.Command))
             Warn("a directive after the command has no effect: put it on its own line above");
-        HintAtMistakes(entry);
+        AddMistakeHints(entry);
         return true;
     }
 
-    private void HintAtMistakes(CrontabEntry entry)
+    private void AddMistakeHints(CrontabEntry entry)
     {
         foreach (
             var mistake in CrontabMistakes.CheckCommand(
@@ -254,8 +275,8 @@ internal sealed class WatchedCrontabParser(WatchedFile file, WatchedFileState me
         if (extraFieldsHint is not null)
             AddHint(lineNumber, extraFieldsHint);
         if (
-            zoneVariableLine is { } line
-            && GetVariable(CrontabLineEnvironment.ZoneVariable) is null
+            tzVariableLineNumber is { } line
+            && GetVariable(CrontabLineEnvironment.TimeZoneVariable) is null
             && GetVariable("TZ") is { } given
             && given != (zone ?? "UTC")
         )
@@ -273,34 +294,47 @@ internal sealed class WatchedCrontabParser(WatchedFile file, WatchedFileState me
         var (command, stdin) = CrontabCommand.Decode(entry.Command, unescapesBackslash: true);
         return new ShellWork
         {
-            Command = CrontabCommand.Trim(command, stdin),
+            Command = CrontabCommand.TrimTrailingBlanks(command, stdin),
             Stdin = stdin,
             Shell = GetVariable(CrontabLineEnvironment.ShellVariable),
             WorkingDirectory = GetVariable("HOME"),
             Environment = variables,
             User = entry.User ?? file.Account,
-            Pam = file.Pam && !file.IsStandalone && (entry.User != "root" || file.Flavor.UsesPamForSystemRoot),
+            Pam =
+                file.UsesPam
+                && !file.IsStandalone
+                && (entry.User != "root" || file.Flavor.UsesPamForRootInSystemCrontabs),
         };
     }
 
     private WatchedParseResult BuildResult()
     {
-        if (cronRejects && IsStrict && file.Flavor.IgnoresBrokenFile && !memory.WasValid)
-            return new WatchedParseResult([], [.. notes], memory, IsIgnored: true) { Hints = [.. hints.Distinct()] };
+        if (
+            wouldCronRejectFile
+            && EnforcesCronSyntax
+            && file.Flavor.IgnoresWholeFileOnSyntaxError
+            && !previousState.WasValid
+        )
+            return new WatchedParseResult([], [.. notes], previousState, IsFileIgnored: true)
+            {
+                Hints = [.. hints.Distinct()],
+            };
 
         var joined = WatchedIdentity.MergeOnceLines(entries);
         var lines = new List<WatchedLine>();
         var known = new List<KnownLine>();
         var names = new HashSet<(string, string)>();
-        foreach (var (entry, identity) in joined.Zip(WatchedIdentity.Assign(joined, file, memory.Lines)))
+        foreach (
+            var (entry, identity) in joined.Zip(WatchedIdentity.AssignIdentities(joined, file, previousState.Lines))
+        )
         {
             lineNumber = entry.Line;
             if (entry.Directives.Name is { } name && !names.Add((entry.Account, name)))
                 Warn($"an earlier line is also named {name}, so their order decides which job is which; rename one");
             var line = entry.BuildLine(file, identity);
-            if ((line is null ? "schedule" : FindInvalidField(line.DeclaredJob)) is { } field)
+            if ((line is null ? "schedule" : FindInvalidField(line.SanitizedJob)) is { } field)
             {
-                Skip($"the job's {field} is too long or has invalid characters");
+                ReportUnsupportedLine($"the job's {field} is too long or has invalid characters");
                 brokenLines.Add(entry.Command);
                 continue;
             }
@@ -310,20 +344,20 @@ internal sealed class WatchedCrontabParser(WatchedFile file, WatchedFileState me
         }
 
         // If an edit both breaks a line and removes a job, that job is probably the broken line.
-        var broken = brokenLines.Count == 0 ? "" : WatchedEntry.Hash([.. brokenLines]);
+        var broken = brokenLines.Count == 0 ? "" : WatchedEntry.ComputeHash([.. brokenLines]);
         var present = known.Select(line => (line.Account, line.Key)).ToHashSet();
-        var kept = memory.Lines.Where(old =>
+        var kept = previousState.Lines.Where(old =>
             broken.Length > 0
-            && (old.IsBroken || broken != memory.BrokenLines)
+            && (old.IsBroken || broken != previousState.BrokenLines)
             && !present.Contains((old.Account, old.Key))
         );
         known.AddRange(kept.Take(MaxJobs - known.Count).Select(old => old with { IsBroken = true }));
-        var next = new WatchedFileState(memory.WasValid || lines.Count > 0, broken, known);
+        var next = new WatchedFileState(previousState.WasValid || lines.Count > 0, broken, known);
         return new WatchedParseResult(
             [.. lines],
             [.. notes.Distinct().OrderBy(note => note.Line)],
             next,
-            IsIgnored: false
+            IsFileIgnored: false
         )
         {
             Hints = [.. hints.Distinct()],
@@ -337,9 +371,9 @@ internal sealed class WatchedCrontabParser(WatchedFile file, WatchedFileState me
             : problems[0].Field;
 
     /// <summary>Reports an error for which cron ignores the whole file.</summary>
-    private bool Reject(string message)
+    private bool ReportCronSyntaxError(string message)
     {
-        cronRejects = true;
+        wouldCronRejectFile = true;
         AddNote(
             lineNumber,
             CrontabSeverity.Error,
@@ -349,7 +383,7 @@ internal sealed class WatchedCrontabParser(WatchedFile file, WatchedFileState me
     }
 
     /// <summary>Reports a line that cron would run, but Dcron cannot.</summary>
-    private bool Skip(string message)
+    private bool ReportUnsupportedLine(string message)
     {
         AddNote(lineNumber, CrontabSeverity.Error, $"the line does not run: {message}");
         return false;

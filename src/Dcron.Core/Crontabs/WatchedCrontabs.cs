@@ -10,11 +10,11 @@ namespace Dcron.Core.Crontabs;
 /// known.</param>
 public sealed record WatchedCrontabs(ImmutableArray<WatchedLine> Lines, ImmutableArray<string> Problems)
 {
-    /// <summary>With <see cref="MaxBytes"/>, this keeps a node's line list within one message.</summary>
-    public const int MaxLines = 2000;
+    /// <summary>With <see cref="MaxBytesPerNode"/>, this keeps a node's line list within one message.</summary>
+    public const int MaxLinesPerNode = 2000;
 
     /// <summary>The limit per node for the total UTF-8 size of paths, schedules, commands and labels.</summary>
-    public const int MaxBytes = 1024 * 1024;
+    public const int MaxBytesPerNode = 1024 * 1024;
 
     public static readonly WatchedCrontabs None = new([], []);
 
@@ -24,28 +24,28 @@ public sealed record WatchedCrontabs(ImmutableArray<WatchedLine> Lines, Immutabl
     /// <summary>The files that are skipped because of their names, except backups and other leftovers.</summary>
     public ImmutableArray<string> MisnamedFiles { get; init; } = [];
 
-    public ImmutableArray<InactiveLine> Inactive { get; init; } = [];
+    public ImmutableArray<InactiveLine> InactiveLines { get; init; } = [];
 
     /// <summary>
     /// The <c>@reboot</c> lines to start now. The boot marker is already written, so later scans omit them.
     /// </summary>
-    public ImmutableArray<JobId> RebootLines { get; init; } = [];
+    public ImmutableArray<JobId> RebootJobsToStart { get; init; } = [];
 
     /// <summary>
     /// A cron daemon has run since this node last held cron's lock, so it may have started recent due times.
     /// </summary>
-    public bool CronHasRun { get; init; }
+    public bool HasCronDaemonRunSinceLastLock { get; init; }
 }
 
 /// <summary>One line of a watched crontab.</summary>
 /// <param name="Job">A shell job with a user and a <see cref="JobDefinition.Crontab"/> that names only this
 /// node.</param>
-public sealed record WatchedLine(JobDefinition Job, CronLaunch Launch)
+public sealed record WatchedLine(JobDefinition Job, CronLaunch LaunchOptions)
 {
     /// <summary>
     /// The job as it is stored and sent. Variables and standard input may hold passwords, so they stay in the file.
     /// </summary>
-    public JobDefinition DeclaredJob => Job with { Work = SanitizeWork((ShellWork)Job.Work) };
+    public JobDefinition SanitizedJob => Job with { Work = SanitizeWork((ShellWork)Job.Work) };
 
     // cron runs commands with control characters, which a job document cannot hold.
     private static ShellWork SanitizeWork(ShellWork work)

@@ -7,19 +7,19 @@ using Dcron.Core.Work;
 namespace Dcron.Core.Crontabs;
 
 /// <summary>A valid line of a watched crontab, before it has a job name.</summary>
-/// <param name="Entries">The source lines. There are several if <c>once</c> lines differ only in their
+/// <param name="SourceEntries">The source lines. There are several if <c>once</c> lines differ only in their
 /// schedule.</param>
 /// <param name="Name">The name from <c># dcron: name=</c>, or else from <c>#Ansible:</c>.</param>
 internal sealed record WatchedEntry(
     int Line,
-    ImmutableArray<CrontabEntry> Entries,
+    ImmutableArray<CrontabEntry> SourceEntries,
     ShellWork Work,
     string? TimeZone,
     CrontabDirectives Directives,
     string? Name
 )
 {
-    private static readonly MisfirePolicy SkipMisfires = MisfirePolicy.Default with { Policy = CatchUp.Skip };
+    private static readonly MisfirePolicy SkipMisfirePolicy = MisfirePolicy.Default with { Policy = CatchUp.Skip };
 
     public string Account => Work.User!;
 
@@ -29,7 +29,7 @@ internal sealed record WatchedEntry(
 
     /// <summary>A hash of everything that the digest covers, except the schedule.</summary>
     public string OptionsHash =>
-        Hash([
+        ComputeHash([
             TimeZone,
             Account,
             Command,
@@ -41,17 +41,17 @@ internal sealed record WatchedEntry(
             .. Directives.SuccessExitCodes.Select(code => $"{code}"),
         ]);
 
-    private CrontabFlags Flags => Entries[0].Flags;
+    private CrontabFlags Flags => SourceEntries[0].Flags;
 
     private bool MailsOnlyFailures => Flags.HasFlag(CrontabFlags.MailOnlyOnFailure);
 
     private IEnumerable<CrontabEntry> OrderedEntries =>
-        Entries.DistinctBy(entry => entry.Schedule).OrderBy(entry => entry.Schedule, StringComparer.Ordinal);
+        SourceEntries.DistinctBy(entry => entry.Schedule).OrderBy(entry => entry.Schedule, StringComparer.Ordinal);
 
     /// <summary>
     /// Keys and digests are compared between releases, so neither this hash nor its inputs may change.
     /// </summary>
-    public static string Hash(params string?[] parts) =>
+    public static string ComputeHash(params string?[] parts) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\0', parts))).AsSpan(0, 16));
 
     /// <summary>Builds the line's job. Null if the joined schedule is too long.</summary>
@@ -61,9 +61,9 @@ internal sealed record WatchedEntry(
         var name = identity.GetJobName(file);
         var parts = OrderedEntries
             .Select(entry =>
-                entry.Fields is null
+                entry.TimeFields is null
                     ? entry.Schedule
-                    : WatchedCrontabTimes.Translate(entry.Fields, name, !file.IsStandalone, (_, _) => { })
+                    : WatchedCrontabTimes.Translate(entry.TimeFields, name, !file.IsStandalone, (_, _) => { })
             )
             .Where(part => part != ManualSchedule.Keyword)
             .DefaultIfEmpty(ManualSchedule.Keyword);
@@ -83,16 +83,16 @@ internal sealed record WatchedEntry(
             Name = name,
             Schedule = schedule.WithCronDaylightSaving(),
             Work = Work,
-            Misfire = SkipMisfires,
+            Misfire = SkipMisfirePolicy,
             CopyOutput = file.IsStandalone ? [new OutputCopy(OutputPlace.Log)] : [],
             Crontab = new CrontabSource
             {
                 File = file.Path,
                 Line = Line,
                 Key = identity.Key,
-                Digest = Hash(Schedule, OptionsHash),
+                Digest = ComputeHash(Schedule, OptionsHash),
                 Nodes = [file.Node],
-                IsLocal = !Directives.IsOnce,
+                IsLocal = !Directives.RunsOncePerCluster,
             },
         };
         return new WatchedLine(
@@ -100,8 +100,8 @@ internal sealed record WatchedEntry(
             new CronLaunch
             {
                 Flavor = file.Flavor,
-                LogLocation = file.IsStandalone ? (file.Path, Line) : null,
-                Sendmail = file.IsStandalone ? null : file.Sendmail,
+                CrontabLocationForLog = file.IsStandalone ? (file.Path, Line) : null,
+                SendmailProgram = file.IsStandalone ? null : file.SendmailPath,
                 MailsOnlyFailures = MailsOnlyFailures,
                 MayUseSecrets = file.IsOwnedByRoot,
                 InheritsEnvironment = file.IsStandalone,

@@ -5,7 +5,7 @@ namespace Dcron.Core.Crontabs;
 /// <summary>A watched crontab, with the settings that determine how its lines are interpreted.</summary>
 public sealed record WatchedFile(string Path, string Node)
 {
-    public const int MaxBytes = 1024 * 1024;
+    public const int MaxFileBytes = 1024 * 1024;
 
     /// <summary>The job limit for the crontab of a non-root user.</summary>
     public const int MaxJobsPerUser = 1000;
@@ -27,24 +27,24 @@ public sealed record WatchedFile(string Path, string Node)
 
     public CronFlavor Flavor { get; init; } = CronFlavor.Debian;
 
-    public string Group { get; init; } = "";
+    public string OnceGroupName { get; init; } = "";
 
-    public string? Sendmail { get; init; }
+    public string? SendmailPath { get; init; }
 
-    public bool Pam { get; init; }
+    public bool UsesPam { get; init; }
 }
 
 /// <summary>The result of parsing a watched crontab.</summary>
 /// <param name="Notes">Errors and warnings. Viewers see them, so they quote no variables or commands, and their
 /// <c>Text</c> is empty.</param>
-/// <param name="Memory">The state to pass to the next read of the same file.</param>
-/// <param name="IsIgnored">Whether the result has no lines because cron would ignore the file and it was never
+/// <param name="NextFileState">The state to pass to the next read of the same file.</param>
+/// <param name="IsFileIgnored">Whether the result has no lines because cron would ignore the file and it was never
 /// valid.</param>
 public sealed record WatchedParseResult(
     ImmutableArray<WatchedLine> Lines,
     ImmutableArray<CrontabNote> Notes,
-    WatchedFileState Memory,
-    bool IsIgnored
+    WatchedFileState NextFileState,
+    bool IsFileIgnored
 )
 {
     /// <summary>

@@ -10,15 +10,24 @@ internal static class WatchedIdentity
         [
             .. entries
                 .GroupBy(entry =>
-                    entry.Directives.IsOnce
+                    entry.Directives.RunsOncePerCluster
                         ? (0, entry.Name, entry.OptionsHash, entry.Work)
                         : (entry.Line, null, "", entry.Work)
                 )
-                .Select(equal => equal.First() with { Entries = [.. equal.SelectMany(entry => entry.Entries)] }),
+                .Select(equal =>
+                    equal.First() with
+                    {
+                        SourceEntries = [.. equal.SelectMany(entry => entry.SourceEntries)],
+                    }
+                ),
         ];
 
     /// <summary>One identity for each entry, with distinct keys within an account.</summary>
-    public static KnownLine[] Assign(List<WatchedEntry> entries, WatchedFile file, IReadOnlyList<KnownLine> before)
+    public static KnownLine[] AssignIdentities(
+        List<WatchedEntry> entries,
+        WatchedFile file,
+        IReadOnlyList<KnownLine> before
+    )
     {
         var lines = entries.Select(ToKnownLine).ToArray();
         var free = before.Where(line => line.Command.Length > 0).ToList();
@@ -33,12 +42,12 @@ internal static class WatchedIdentity
             if (lines[i].Key.Length > 0)
                 continue;
             var account = entries[i].Account;
-            var basis = GetKeyBasis(entries[i], file);
+            var basis = ComputeBaseKeyHash(entries[i], file);
             var counter = counters.GetValueOrDefault((account, basis));
-            while (!taken.Add((account, Hash(basis, $"{counter}"))))
+            while (!taken.Add((account, ComputeHash(basis, $"{counter}"))))
                 counter++;
             counters[(account, basis)] = counter;
-            lines[i] = lines[i] with { Key = Hash(basis, $"{counter}") };
+            lines[i] = lines[i] with { Key = ComputeHash(basis, $"{counter}") };
         }
 
         return lines;
@@ -46,21 +55,35 @@ internal static class WatchedIdentity
 
     // The owner is part of the key. Otherwise alice's own crontab could join a once line that root wrote for her in
     // /etc/cron.d/alice.
-    private static string GetKeyBasis(WatchedEntry entry, WatchedFile file)
+    private static string ComputeBaseKeyHash(WatchedEntry entry, WatchedFile file)
     {
         var owner = file.IsOwnedByRoot ? "root" : "user";
-        var scope = entry.Directives.IsOnce ? $"once {owner} {file.Group}" : "plain";
+        var scope = entry.Directives.RunsOncePerCluster ? $"once {owner} {file.OnceGroupName}" : "plain";
         var identity = entry.Name is { } name ? $"name {name}" : $"command {entry.Command}";
-        return Hash(scope, identity);
+        return ComputeHash(scope, identity);
     }
 
     private static KnownLine ToKnownLine(WatchedEntry entry)
     {
         var slug = entry.Name is { } name ? WatchedSlugs.FromName(name) : WatchedSlugs.FromCommand(entry.Command);
-        var line = new KnownLine(entry.Account, "", slug, entry.Directives.IsOnce, "", "", "", IsBroken: false);
+        var line = new KnownLine(
+            entry.Account,
+            "",
+            slug,
+            entry.Directives.RunsOncePerCluster,
+            "",
+            "",
+            "",
+            IsBroken: false
+        );
         if (line.IsOnce || entry.Name is not null)
             return line;
-        return line with { Schedule = Hash(entry.Schedule), Command = Hash(entry.Command), Program = Hash(slug) };
+        return line with
+        {
+            Schedule = ComputeHash(entry.Schedule),
+            Command = ComputeHash(entry.Command),
+            Program = ComputeHash(slug),
+        };
     }
 
     // Equal lines are paired in file order.

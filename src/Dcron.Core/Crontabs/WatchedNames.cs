@@ -13,18 +13,18 @@ public static class WatchedNames
 {
     public const int MaxSlugLength = JobId.MaxLength - SuffixLength - 1;
 
-    private const string Alphabet = "0123456789abcdefghjkmnpqrstvwxyz";
+    private const string SuffixAlphabet = "0123456789abcdefghjkmnpqrstvwxyz";
     private const int SuffixLength = 12;
 
     /// <param name="slug">A valid job name of at most <see cref="MaxSlugLength"/> characters.</param>
     public static JobId Create(string slug, CrontabSource source, string account) =>
-        JobId.Of($"{slug}-{ComputeSuffix(source, account)}");
+        JobId.Parse($"{slug}-{ComputeSuffix(source, account)}");
 
     /// <summary>The name of a watched job without its hash. Users may type it instead.</summary>
     public static string GetShortName(string name) => name[..Math.Max(0, name.Length - SuffixLength - 1)];
 
     /// <summary>Whether the job's name suffix matches its source and account.</summary>
-    public static bool IsValid(JobDefinition job) =>
+    public static bool HasValidNameSuffix(JobDefinition job) =>
         job is { Crontab: { Nodes.IsEmpty: false } source, Work: ShellWork { User: { } account } }
         && job.Name.Value.EndsWith($"-{ComputeSuffix(source, account)}", StringComparison.Ordinal);
 
@@ -35,6 +35,6 @@ public static class WatchedNames
             ? $"{source.Nodes[0]}\0{source.File}"
             : $"\0{source.File[(source.File.LastIndexOf('/') + 1)..]}";
         var hash = SHA256.HashData(Encoding.UTF8.GetBytes($"{place}\0{account}\0{source.Key}"));
-        return string.Concat(hash.Take(SuffixLength).Select(value => Alphabet[value % Alphabet.Length]));
+        return string.Concat(hash.Take(SuffixLength).Select(value => SuffixAlphabet[value % SuffixAlphabet.Length]));
     }
 }

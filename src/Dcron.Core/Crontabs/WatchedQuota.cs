@@ -10,7 +10,7 @@ public static class WatchedQuota
     /// Root's files come first. The users share the rest evenly, so the largest crontab is the first to lose its last
     /// lines.
     /// </summary>
-    public static ImmutableArray<WatchedLine> Admit(
+    public static ImmutableArray<WatchedLine> SelectLinesWithinQuota(
         IEnumerable<(WatchedFile File, ImmutableArray<WatchedLine> Lines)> files,
         List<string> problems
     )
@@ -26,12 +26,12 @@ public static class WatchedQuota
                 if (byName.TryAdd(line.Job.Name, line))
                 {
                     count = count + 1;
-                    size = size + SizeOf(line);
+                    size = size + GetSizeInBytes(line);
                     ranked.Add(
                         (
                             line,
                             !file.IsOwnedByRoot,
-                            Math.Max(count / WatchedCrontabs.MaxLines, size / WatchedCrontabs.MaxBytes)
+                            Math.Max(count / WatchedCrontabs.MaxLinesPerNode, size / WatchedCrontabs.MaxBytesPerNode)
                         )
                     );
                 }
@@ -50,22 +50,22 @@ public static class WatchedQuota
         foreach (var (line, _, _) in ranked.OrderBy(each => each.IsUsers).ThenBy(each => each.Share))
         {
             var source = line.Job.Crontab!;
-            bytes += SizeOf(line);
-            if (admitted.Count < WatchedCrontabs.MaxLines && bytes <= WatchedCrontabs.MaxBytes)
+            bytes += GetSizeInBytes(line);
+            if (admitted.Count < WatchedCrontabs.MaxLinesPerNode && bytes <= WatchedCrontabs.MaxBytesPerNode)
                 admitted.Add(line.Job.Name);
             else if (cut.Add(source.File))
                 problems.Add(
                     $"{source.File}:{source.Line}: this line and the following ones do not run: a node's crontabs can have at most "
-                        + $"{WatchedCrontabs.MaxLines} jobs with {WatchedCrontabs.MaxBytes / 1024} KiB of text; remove lines, or import them"
+                        + $"{WatchedCrontabs.MaxLinesPerNode} jobs with {WatchedCrontabs.MaxBytesPerNode / 1024} KiB of text; remove lines, or import them"
                 );
         }
 
         return [.. ranked.Select(each => each.Line).Where(line => admitted.Contains(line.Job.Name))];
     }
 
-    private static int SizeOf(WatchedLine line)
+    private static int GetSizeInBytes(WatchedLine line)
     {
-        var job = line.DeclaredJob;
+        var job = line.SanitizedJob;
         var work = (ShellWork)job.Work;
         string?[] texts =
         [

@@ -32,7 +32,7 @@ internal static partial class WatchedSlugs
         "done",
     ];
 
-    private static readonly HashSet<string> Keywords =
+    private static readonly HashSet<string> ShellKeywords =
     [
         "if",
         "then",
@@ -47,7 +47,7 @@ internal static partial class WatchedSlugs
     ];
 
     // Programs that run another one, with their options that take a separate value.
-    private static readonly Dictionary<string, string> Wrappers = new()
+    private static readonly Dictionary<string, string> ValueOptionsByWrapperProgram = new()
     {
         ["sh"] = "o",
         ["bash"] = "o",
@@ -90,7 +90,7 @@ internal static partial class WatchedSlugs
     ];
 
     public static string FromName(string name) =>
-        JobId.TryOf(name, out _)
+        JobId.TryParse(name, out _)
             ? name[..Math.Min(name.Length, WatchedNames.MaxSlugLength)]
             : CrontabNames.ToSlug(name);
 
@@ -113,13 +113,23 @@ internal static partial class WatchedSlugs
             var name = word.TrimEnd('/').Split('/')[^1];
             if (word is ['-', var option] && valued.Contains(option))
                 i++;
-            else if (word[0] == '-' || word.Contains('=') || Keywords.Contains(word) || NumberPattern().IsMatch(word))
+            else if (
+                word[0] == '-'
+                || word.Contains('=')
+                || ShellKeywords.Contains(word)
+                || NumberPattern().IsMatch(word)
+            )
                 continue;
             else if (awaitsLockFile)
                 awaitsLockFile = false;
             else if (SetupCommands.Contains(name))
                 return null;
-            else if (Wrappers.TryGetValue(name.AsSpan().TrimEnd("0123456789.").ToString(), out var options))
+            else if (
+                ValueOptionsByWrapperProgram.TryGetValue(
+                    name.AsSpan().TrimEnd("0123456789.").ToString(),
+                    out var options
+                )
+            )
             {
                 valued = options;
                 awaitsLockFile = name == "flock";

@@ -8,7 +8,7 @@ public sealed class CalendarCatalogue
     public const int MaxCalendars = 300;
 
     /// <summary>Dates are limited across all calendars, because every partition holds all of them.</summary>
-    public const int MaxDates = 50_000;
+    public const int MaxTotalDates = 50_000;
 
     public static readonly CalendarCatalogue Empty = new(
         0,
@@ -34,8 +34,11 @@ public sealed class CalendarCatalogue
 
     public CalendarDefinition? Find(CalendarId name) => All.GetValueOrDefault(name);
 
-    public CalendarCatalogue With(long version, IEnumerable<CalendarDefinition> put, IEnumerable<CalendarId> deleted) =>
-        new(version, All.RemoveRange(deleted).SetItems(put.Select(c => KeyValuePair.Create(c.Name, c))));
+    public CalendarCatalogue WithChanges(
+        long version,
+        IEnumerable<CalendarDefinition> put,
+        IEnumerable<CalendarId> deleted
+    ) => new(version, All.RemoveRange(deleted).SetItems(put.Select(c => KeyValuePair.Create(c.Name, c))));
 
     /// <summary>
     /// The calendars that apply to a job: those that it names, then blackouts. Unknown names are ignored.
@@ -59,6 +62,6 @@ public sealed class CalendarCatalogue
     }
 
     /// <summary>The calendars that a job names but that do not exist.</summary>
-    public IEnumerable<CalendarId> FindMissing(JobDefinition job) =>
+    public IEnumerable<CalendarId> FindMissingCalendars(JobDefinition job) =>
         job.Calendars.Where(name => !All.ContainsKey(name));
 }

@@ -3,37 +3,34 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Definitions;
 
-/// <summary>
-/// Computes the times that a job's calendars exclude, and where its due times move. It has no side effects. Days are in
-/// the job's time zone. Windows, and the days of a calendar in another zone, count as partial days.
-/// </summary>
-/// <remarks>
-/// With <see cref="OnExcluded.Next"/>, the due times of an excluded day move to the same time on the next allowed day.
-/// If there is none within <see cref="MaxMoveDays"/> days, they are skipped. As with cron expressions, a time in a
-/// daylight saving gap becomes the first instant after it, and a repeated time uses its first occurrence. Due times in
-/// partial days are skipped, never moved.
-/// </remarks>
+/// <summary>Computes the times that a job's calendars exclude, and where its due times move. It has no side effects.
+/// Days are in the job's time zone. Windows, and the days of a calendar in another zone, count as partial
+/// days.</summary>
+/// <remarks>With <see cref="OnExcluded.Next"/>, the due times of an excluded day move to the same time on the next
+/// allowed day. If there is none within <see cref="MaxPostponementDays"/> days, they are skipped. As with cron
+/// expressions, a time in a daylight saving gap becomes the first instant after it, and a repeated time uses its first
+/// occurrence. Due times in partial days are skipped, never moved.</remarks>
 public sealed class Exclusions
 {
-    public const int MaxMoveDays = 366;
+    public const int MaxPostponementDays = 366;
 
     // Earlier times are not needed, and later ones could overflow date arithmetic.
-    private static readonly DateTimeOffset Earliest = DateTimeOffset.UnixEpoch;
-    private static readonly DateTimeOffset Latest = new(9990, 1, 1, 0, 0, 0, TimeSpan.Zero);
+    private static readonly DateTimeOffset MinSupportedTime = DateTimeOffset.UnixEpoch;
+    private static readonly DateTimeOffset MaxSupportedTime = new(9990, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
-    private readonly string? jobZone;
-    private readonly ZoneClock zone;
-    private readonly bool movesDueTimes;
+    private readonly string? jobTimeZoneId;
+    private readonly ZoneClock jobZoneClock;
+    private readonly bool postponesExcludedDueTimes;
     private readonly ImmutableArray<CalendarDefinition> sameZoneCalendars;
     private readonly ImmutableArray<(CalendarDefinition Calendar, ZoneClock Zone)> otherZoneCalendars;
 
     /// <param name="calendars">The calendars that apply to the job, starting with those that it names.</param>
     internal Exclusions(JobDefinition job, ImmutableArray<CalendarDefinition> calendars)
     {
-        jobZone = job.Schedule.TimeZone;
-        movesDueTimes = job.OnExcluded == OnExcluded.Next;
+        jobTimeZoneId = job.Schedule.TimeZone;
+        postponesExcludedDueTimes = job.OnExcluded == OnExcluded.Next;
         Calendars = calendars;
-        zone = GetZoneClock(jobZone);
+        jobZoneClock = GetZoneClock(jobTimeZoneId);
         sameZoneCalendars = [.. calendars.Where(UsesJobZone)];
         otherZoneCalendars = [.. calendars.Where(c => !UsesJobZone(c)).Select(c => (c, GetZoneClock(c.TimeZone)))];
     }
@@ -41,9 +38,9 @@ public sealed class Exclusions
     public ImmutableArray<CalendarDefinition> Calendars { get; }
 
     /// <summary>Whether this instance was built for the same job settings and calendars.</summary>
-    internal bool Matches(JobDefinition job, ImmutableArray<CalendarDefinition> calendars) =>
-        jobZone == job.Schedule.TimeZone
-        && movesDueTimes == (job.OnExcluded == OnExcluded.Next)
+    internal bool WasBuiltFor(JobDefinition job, ImmutableArray<CalendarDefinition> calendars) =>
+        jobTimeZoneId == job.Schedule.TimeZone
+        && postponesExcludedDueTimes == (job.OnExcluded == OnExcluded.Next)
         && Calendars.SequenceEqual(calendars);
 
     /// <summary>
@@ -55,14 +52,14 @@ public sealed class Exclusions
         var until = DateTimeOffset.MaxValue;
         if (!sameZoneCalendars.IsEmpty)
         {
-            reason = WhyDayExcluded(DayAt(zone, instant));
-            until = EndOfDay(zone, instant);
+            reason = WhyDayExcluded(GetLocalDate(jobZoneClock, instant));
+            until = EndOfDay(jobZoneClock, instant);
         }
 
         foreach (var (calendar, itsZone) in otherZoneCalendars)
         {
-            if (calendar.WhyExcluded(DayAt(itsZone, instant)) is { } why)
-                reason ??= $"{calendar.Title}: {why} in {calendar.TimeZone}";
+            if (calendar.GetExclusionReason(GetLocalDate(itsZone, instant)) is { } why)
+                reason ??= $"{calendar.DisplayName}: {why} in {calendar.TimeZone}";
             until = Instants.Earlier(until, EndOfDay(itsZone, instant));
         }
 
@@ -70,13 +67,13 @@ public sealed class Exclusions
         {
             foreach (var window in calendar.Windows)
             {
-                var start = window.FindStartContaining(instant);
+                var start = window.FindStartOfContainingWindow(instant);
                 if (start is { } from)
                     reason ??=
-                        $"{calendar.Title}: its window from {Instants.Text(from)}, {DurationText.Format(window.Duration)} long";
+                        $"{calendar.DisplayName}: its window from {Instants.Format(from)}, {DurationText.Format(window.Duration)} long";
                 until = Instants.Earlier(
                     until,
-                    start + window.Duration ?? window.Start.Next(instant) ?? DateTimeOffset.MaxValue
+                    start + window.Duration ?? window.Start.GetNextDueTime(instant) ?? DateTimeOffset.MaxValue
                 );
             }
         }
@@ -105,43 +102,43 @@ public sealed class Exclusions
     /// <summary>The schedule's first due time after an instant, taking moved due times into account.</summary>
     internal DateTimeOffset? NextDue(Schedule schedule, DateTimeOffset after)
     {
-        if (!movesDueTimes || sameZoneCalendars.IsEmpty || after >= Latest)
-            return schedule.Next(after);
-        after = Instants.Later(after, Earliest);
-        var day = DayAt(zone, after);
+        if (!postponesExcludedDueTimes || sameZoneCalendars.IsEmpty || after >= MaxSupportedTime)
+            return schedule.GetNextDueTime(after);
+        after = Instants.Later(after, MinSupportedTime);
+        var day = GetLocalDate(jobZoneClock, after);
         while (true)
         {
             var on = WhyDayExcluded(day) is null ? day : FindNextAllowedDay(day) ?? day;
-            if (FirstDueOn(on, schedule, after) is { } due)
+            if (FindFirstDueTimeOnDay(on, schedule, after) is { } due)
                 return due;
-            if (schedule.Next(StartOfDay(on.AddDays(1)).AddTicks(-1)) is not { } next)
+            if (schedule.GetNextDueTime(StartOfDay(on.AddDays(1)).AddTicks(-1)) is not { } next)
                 return null;
-            if (next >= Latest)
+            if (next >= MaxSupportedTime)
                 return next;
-            var following = DayAt(zone, next);
+            var following = GetLocalDate(jobZoneClock, next);
             day = following > on ? following : on.AddDays(1);
         }
     }
 
     // The first due time on a day, including those moved from the excluded days before it.
-    private DateTimeOffset? FirstDueOn(DateOnly day, Schedule schedule, DateTimeOffset after)
+    private DateTimeOffset? FindFirstDueTimeOnDay(DateOnly day, Schedule schedule, DateTimeOffset after)
     {
         var start = StartOfDay(day);
         var end = StartOfDay(day.AddDays(1));
-        var own = schedule.Next(after < start ? start.AddTicks(-1) : after);
+        var own = schedule.GetNextDueTime(after < start ? start.AddTicks(-1) : after);
         var first = own < end ? own : null;
         if (WhyDayExcluded(day) is not null)
             return first;
         var least = after < start ? 0 : EarliestTimeOfDayAfter(day, after);
         for (
             var excluded = day.AddDays(-1);
-            day.DayNumber - excluded.DayNumber <= MaxMoveDays && IsExcludedOrSkipped(excluded);
+            day.DayNumber - excluded.DayNumber <= MaxPostponementDays && IsExcludedOrSkipped(excluded);
             excluded = excluded.AddDays(-1)
         )
         {
-            foreach (var time in FirstDueTimesOfDay(excluded, schedule, least))
+            foreach (var time in GetFirstDueTimeOfDayPerOffset(excluded, schedule, least))
             {
-                var moved = FromUtcTicks(zone.ToUtcTicks(MidnightTicks(day) + time));
+                var moved = FromUtcTicks(jobZoneClock.ToUtcTicks(MidnightTicks(day) + time));
                 if (first is null || moved < first)
                     first = moved;
             }
@@ -151,38 +148,38 @@ public sealed class Exclusions
     }
 
     // For each part of the day with a constant UTC offset, yields the first due time of day that is not before `least`.
-    private IEnumerable<long> FirstDueTimesOfDay(DateOnly day, Schedule schedule, long least)
+    private IEnumerable<long> GetFirstDueTimeOfDayPerOffset(DateOnly day, Schedule schedule, long least)
     {
         var midnight = MidnightTicks(day);
         var next = MidnightTicks(day.AddDays(1));
-        var stretch = zone.GetPeriodAt(zone.ToUtcTicks(midnight));
+        var stretch = jobZoneClock.GetPeriodAt(jobZoneClock.ToUtcTicks(midnight));
         while (true)
         {
             var from = Math.Max(stretch.Start + stretch.Offset, midnight + least);
             var end = Math.Min(stretch.End + stretch.Offset, next);
             if (
                 from < end
-                && schedule.Next(FromUtcTicks(from - stretch.Offset - 1)) is { } due
+                && schedule.GetNextDueTime(FromUtcTicks(from - stretch.Offset - 1)) is { } due
                 && due.UtcTicks + stretch.Offset < end
             )
                 yield return due.UtcTicks + stretch.Offset - midnight;
             if (stretch.End + stretch.Offset >= next)
                 yield break;
-            stretch = zone.GetPeriodAt(stretch.End);
+            stretch = jobZoneClock.GetPeriodAt(stretch.End);
         }
     }
 
     // Moved times use the first pass of a repeated hour. If `after` is in the second pass, that whole hour is over.
     private long EarliestTimeOfDayAfter(DateOnly day, DateTimeOffset after)
     {
-        var stretch = zone.GetPeriodAt(after.UtcTicks);
+        var stretch = jobZoneClock.GetPeriodAt(after.UtcTicks);
         var local = after.UtcTicks + stretch.Offset;
-        return (local < stretch.RepeatsUntil ? stretch.RepeatsUntil : local + 1) - MidnightTicks(day);
+        return (local < stretch.RepeatedLocalTimeEnd ? stretch.RepeatedLocalTimeEnd : local + 1) - MidnightTicks(day);
     }
 
     private DateOnly? FindNextAllowedDay(DateOnly day)
     {
-        for (var later = 1; later <= MaxMoveDays; later++)
+        for (var later = 1; later <= MaxPostponementDays; later++)
             if (!IsExcludedOrSkipped(day.AddDays(later)))
                 return day.AddDays(later);
         return null;
@@ -190,17 +187,17 @@ public sealed class Exclusions
 
     // Due times cannot move to an excluded day, or to one that the zone skipped by crossing the date line.
     private bool IsExcludedOrSkipped(DateOnly day) =>
-        WhyDayExcluded(day) is not null || DayAt(zone, StartOfDay(day)) != day;
+        WhyDayExcluded(day) is not null || GetLocalDate(jobZoneClock, StartOfDay(day)) != day;
 
     private string? WhyDayExcluded(DateOnly day)
     {
         foreach (var calendar in sameZoneCalendars)
-            if (calendar.WhyExcluded(day) is { } why)
-                return $"{calendar.Title}: {why}";
+            if (calendar.GetExclusionReason(day) is { } why)
+                return $"{calendar.DisplayName}: {why}";
         return null;
     }
 
-    private DateTimeOffset StartOfDay(DateOnly day) => FromUtcTicks(zone.ToUtcTicks(MidnightTicks(day)));
+    private DateTimeOffset StartOfDay(DateOnly day) => FromUtcTicks(jobZoneClock.ToUtcTicks(MidnightTicks(day)));
 
     private static DateTimeOffset EndOfDay(ZoneClock zone, DateTimeOffset instant)
     {
@@ -210,7 +207,7 @@ public sealed class Exclusions
         return end > instant.UtcTicks ? FromUtcTicks(end) : DateTimeOffset.MaxValue;
     }
 
-    private static DateOnly DayAt(ZoneClock zone, DateTimeOffset instant) =>
+    private static DateOnly GetLocalDate(ZoneClock zone, DateTimeOffset instant) =>
         DateOnly.FromDayNumber(
             (int)(
                 Math.Clamp(instant.UtcTicks + zone.GetPeriodAt(instant.UtcTicks).Offset, 0, DateTime.MaxValue.Ticks)
@@ -223,7 +220,7 @@ public sealed class Exclusions
     private static DateTimeOffset FromUtcTicks(long ticks) => new(ticks, TimeSpan.Zero);
 
     private bool UsesJobZone(CalendarDefinition calendar) =>
-        calendar.TimeZone is null || calendar.TimeZone == (jobZone ?? "UTC");
+        calendar.TimeZone is null || calendar.TimeZone == (jobTimeZoneId ?? "UTC");
 
     private static ZoneClock GetZoneClock(string? id) =>
         ZoneClock.Resolve(id, [])

@@ -10,20 +10,20 @@ public sealed record Expectations
     public static readonly Expectations None = new();
 
     /// <summary>The time of day by which the most recent due time must have succeeded.</summary>
-    [JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)]
+    [JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true)]
     public TimeOnly? DoneBy { get; init; }
 
     /// <summary>The time zone of <see cref="DoneBy"/>, or null for the schedule's zone.</summary>
-    [JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)]
+    [JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true)]
     public string? TimeZone { get; init; }
 
-    [JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)]
+    [JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true)]
     public TimeSpan? StartsWithin { get; init; }
 
-    [JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)]
+    [JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true)]
     public RunLength? RunsAtMost { get; init; }
 
-    [JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)]
+    [JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true)]
     public RunLength? RunsAtLeast { get; init; }
 }
 
@@ -31,11 +31,11 @@ public sealed record Expectations
 /// <param name="Fixed">Null to derive the limit from the job's recent successful runs.</param>
 public sealed record RunLength(TimeSpan? Fixed)
 {
-    public const string UsualWord = "usual";
+    public const string HistoryBasedKeyword = "usual";
 
-    public static readonly RunLength Usual = new(Fixed: null);
+    public static readonly RunLength HistoryBased = new(Fixed: null);
 
-    public override string ToString() => Fixed is { } length ? DurationText.Format(length) : UsualWord;
+    public override string ToString() => Fixed is { } length ? DurationText.Format(length) : HistoryBasedKeyword;
 }
 
 /// <summary>A time of day, written <c>06:00</c>.</summary>

@@ -12,7 +12,7 @@ public static class InputRules
     )
     {
         var unknown = variables
-            .Keys.Where(JobInput.IsVariable)
+            .Keys.Where(JobInput.IsInputVariableName)
             .Except(inputs.Select(input => input.Variable))
             .Select(JobInput.ToInputName);
         List<string> problems =

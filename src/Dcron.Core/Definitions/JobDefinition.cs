@@ -16,48 +16,48 @@ public sealed record JobDefinition
     public static readonly TimeSpan DefaultKillGrace = TimeSpan.FromSeconds(10);
 
     /// <summary>The distinct calendars whose days and windows the job must not run in.</summary>
-    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true, AltersRuns = false)]
+    [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true, AltersRuns = false)]
     public ImmutableArray<CalendarId> Calendars { get; init; } = [];
 
-    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true, AltersRuns = false)]
+    [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true, AltersRuns = false)]
     public OnExcluded OnExcluded { get; init; } = OnExcluded.Skip;
 
     /// <summary>Exempts the job from blackout calendars that it does not name.</summary>
-    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true, AltersRuns = false)]
+    [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true, AltersRuns = false)]
     public bool IgnoreBlackouts { get; init; }
 
     /// <summary>
     /// The maximum start delay after a due time, in whole seconds. The actual delay is derived from the execution ID.
     /// Zero disables it.
     /// </summary>
-    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true, AltersRuns = false)]
+    [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true, AltersRuns = false)]
     public TimeSpan Jitter { get; init; } = TimeSpan.Zero;
 
     /// <summary>
     /// Each node has its own offset within <see cref="Jitter"/>. It has no effect on a job for one node, so such a job
     /// keeps the fast path.
     /// </summary>
-    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true, AltersRuns = false, Format = 3)]
+    [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true, AltersRuns = false, MinStorageFormat = 3)]
     public bool JitterPerNode { get; init; }
 
-    [JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)]
+    [JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true)]
     public required JobId Name { get; init; }
 
-    [JobField(Secrecy.Public, OnEdit.Keep, FastPath = true, AltersRuns = false)]
+    [JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true, AltersRuns = false)]
     public string Description { get; init; } = "";
 
-    [JobField(Secrecy.Public, OnEdit.Keep, FastPath = true, AltersRuns = false)]
+    [JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true, AltersRuns = false)]
     public ImmutableSortedDictionary<string, string> Labels { get; init; } =
         ImmutableSortedDictionary<string, string>.Empty;
 
     public Owner Owner { get; init; } = Owner.None;
 
     /// <summary>The HTTP or HTTPS URL of the instructions for responding to an alert. Empty if there is none.</summary>
-    [JobField(Secrecy.Public, OnEdit.Keep, FastPath = true, AltersRuns = false, Format = 3)]
+    [JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true, AltersRuns = false, MinStorageFormat = 3)]
     public string Runbook { get; init; } = "";
 
     /// <summary>When the job is due, including its time zone.</summary>
-    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true, AltersRuns = false)]
+    [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true, AltersRuns = false)]
     public required Schedule Schedule { get; init; }
 
     public required WorkSpec Work { get; init; }
@@ -93,40 +93,40 @@ public sealed record JobDefinition
 
     public Target Target { get; init; } = Target.AnyOneNode;
 
-    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
+    [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true)]
     public OverlapPolicy Overlap { get; init; } = OverlapPolicy.Allow;
 
     /// <summary>
     /// Due times within this period after the previous run ends are skipped. Zero disables it. It requires the overlap
     /// policy <c>skip</c>.
     /// </summary>
-    [JobField(Secrecy.Public, OnEdit.Rearm, Format = 3)]
+    [JobField(Secrecy.Public, OnEdit.Rearm, MinStorageFormat = 3)]
     public TimeSpan Cooldown { get; init; }
 
     public MisfirePolicy Misfire { get; init; } = MisfirePolicy.Default;
     public RetryPolicy Retry { get; init; } = RetryPolicy.None;
 
     /// <summary>How long one attempt may run before it is stopped. Null for no limit.</summary>
-    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
+    [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true)]
     public TimeSpan? Timeout { get; init; }
 
     /// <summary>The delay between SIGTERM and SIGKILL when an attempt is stopped.</summary>
-    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
+    [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true)]
     public TimeSpan KillGrace { get; init; } = DefaultKillGrace;
 
-    [JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)]
+    [JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true)]
     public OnLost OnLost { get; init; } = OnLost.Mark;
 
     /// <summary>The job is paused after this many consecutive failed executions. Zero disables it.</summary>
-    [JobField(Secrecy.Public, OnEdit.Rearm, AltersRuns = false, Format = 3)]
+    [JobField(Secrecy.Public, OnEdit.Rearm, AltersRuns = false, MinStorageFormat = 3)]
     public int PauseAfterFailures { get; init; }
 
     /// <summary>Due times before this instant are ignored.</summary>
-    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true, AltersRuns = false)]
+    [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true, AltersRuns = false)]
     public DateTimeOffset? StartsAt { get; init; }
 
     /// <summary>Due times at or after this instant are ignored.</summary>
-    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true, AltersRuns = false)]
+    [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true, AltersRuns = false)]
     public DateTimeOffset? ExpiresAt { get; init; }
 
     /// <summary>Whether the job is deleted after its first successful execution.</summary>
@@ -141,7 +141,7 @@ public sealed record JobDefinition
     /// <summary>
     /// From -100 to 100. Under a concurrency limit, the job with the higher priority gets a slot first.
     /// </summary>
-    [JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)]
+    [JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true)]
     public int Priority { get; init; }
 
     public Expectations Expect { get; init; } = Expectations.None;
@@ -152,7 +152,7 @@ public sealed record JobDefinition
     /// Data from other schedulers that Dcron has no field for, keyed by scheduler name. Their clients can read it back,
     /// and it does not affect runs.
     /// </summary>
-    [JobField(Secrecy.Secret, OnEdit.Keep, FastPath = true)]
+    [JobField(Secrecy.Secret, OnEdit.Keep, SupportsFastPath = true)]
     public ImmutableSortedDictionary<string, string> Foreign { get; init; } =
         ImmutableSortedDictionary<string, string>.Empty;
 
@@ -169,7 +169,7 @@ public sealed record JobDefinition
     public JobDefinition BindCalendars(CalendarCatalogue known)
     {
         var applied = known.GetApplicable(this);
-        if (Exclusions is null ? applied.IsEmpty : Exclusions.Matches(this, applied))
+        if (Exclusions is null ? applied.IsEmpty : Exclusions.WasBuiltFor(this, applied))
             return this;
         return this with { Exclusions = applied.IsEmpty ? null : new Exclusions(this, applied) };
     }
@@ -222,7 +222,7 @@ public sealed record JobDefinition
     {
         if (StartsAt is { } starts && after < starts)
             after = starts.AddTicks(-1);
-        var next = Exclusions is null ? Schedule.Next(after) : Exclusions.NextDue(Schedule, after);
+        var next = Exclusions is null ? Schedule.GetNextDueTime(after) : Exclusions.NextDue(Schedule, after);
         return next is { } due && ExpiresAt is { } expires && due >= expires ? null : next;
     }
 
@@ -231,7 +231,7 @@ public sealed record JobDefinition
     /// </summary>
     /// <remarks>Inputs reach a launch only through <see cref="WorkToRun"/>.</remarks>
     public bool HasSameLaunches(JobDefinition other) =>
-        JobFields.Rearming.AreEqual(this with { Work = WorkToRun }, other with { Work = other.WorkToRun });
+        JobFields.RearmingOnEdit.AreEqual(this with { Work = WorkToRun }, other with { Work = other.WorkToRun });
 
     public bool Equals(JobDefinition? other) => JobFields.All.AreEqual(this, other);
 
@@ -241,8 +241,8 @@ public sealed record JobDefinition
 /// <summary>The person or team responsible for a job.</summary>
 [JobPart]
 public sealed record Owner(
-    [property: JobField(Secrecy.Public, OnEdit.Keep, FastPath = true, AltersRuns = false)] string Name,
-    [property: JobField(Secrecy.Public, OnEdit.Keep, FastPath = true, AltersRuns = false)] string Email
+    [property: JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true, AltersRuns = false)] string Name,
+    [property: JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true, AltersRuns = false)] string Email
 )
 {
     public static readonly Owner None = new("", "");
@@ -304,8 +304,8 @@ public enum CatchUp
 /// </summary>
 [JobPart]
 public sealed record MisfirePolicy(
-    [property: JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)] CatchUp Policy,
-    [property: JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)] TimeSpan Window
+    [property: JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true)] CatchUp Policy,
+    [property: JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true)] TimeSpan Window
 )
 {
     /// <summary>A due time that is missed by more than this is a misfire.</summary>
@@ -326,10 +326,10 @@ public sealed record MisfirePolicy(
 /// <param name="MaxDelay">The upper limit for any delay.</param>
 [JobPart]
 public sealed record RetryPolicy(
-    [property: JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)] int Attempts,
-    [property: JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)] TimeSpan Delay,
-    [property: JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)] double Backoff,
-    [property: JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)] TimeSpan MaxDelay
+    [property: JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true)] int Attempts,
+    [property: JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true)] TimeSpan Delay,
+    [property: JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true)] double Backoff,
+    [property: JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true)] TimeSpan MaxDelay
 )
 {
     public static readonly RetryPolicy None = new(1, TimeSpan.FromSeconds(10), 2.0, TimeSpan.FromHours(1));
@@ -337,11 +337,11 @@ public sealed record RetryPolicy(
     /// <summary>
     /// The fraction (0 to 1) by which each delay may vary, so that jobs that fail together do not retry together.
     /// </summary>
-    [JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)]
+    [JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true)]
     public double Jitter { get; init; }
 
     /// <summary>Whether to retry on another node if possible.</summary>
-    [JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)]
+    [JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true)]
     public bool OtherNode { get; init; }
 
     /// <summary>
@@ -373,8 +373,8 @@ public sealed record RetryPolicy(
 /// <param name="MaxAge">The maximum age of an execution, or null for no limit.</param>
 [JobPart]
 public sealed record HistoryPolicy(
-    [property: JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)] int Keep,
-    [property: JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)] TimeSpan? MaxAge
+    [property: JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true)] int Keep,
+    [property: JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true)] TimeSpan? MaxAge
 )
 {
     public static readonly HistoryPolicy Default = new(1000, TimeSpan.FromDays(30));

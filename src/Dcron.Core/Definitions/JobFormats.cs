@@ -11,30 +11,30 @@ public static class JobFormats
     /// Names a feature of this job that release 0.2.0 cannot read, or returns null. The trash and earlier revisions
     /// store job documents, so a field counts even if the job's protobuf form is readable.
     /// </summary>
-    public static string? FindFormat3Feature(JobDefinition job) =>
+    public static string? FindFeatureRequiringFormat3(JobDefinition job) =>
         job.Work switch
         {
-            ConnectorWork { NewerFields: [var field, ..] } => $"work.{field.Name}",
+            ConnectorWork { FieldsFromLaterRevisions: [var field, ..] } => $"work.{field.Name}",
             ConnectorWork { Connector: ConnectorKind.RabbitMq } work when work.Text("routingKey") is "" =>
                 "an empty work.routingKey",
             _ when job.Inputs.Any(input => input.Kind == InputKind.Secret) => "a secret input",
-            _ when FindFormat3Syntax(job.Schedule) is { } syntax => syntax,
-            _ => JobFields.Format3.FindFirstSetField(job),
+            _ when FindSyntaxRequiringFormat3(job.Schedule) is { } syntax => syntax,
+            _ => JobFields.RequiringStorageFormat3.FindFirstSetField(job),
         };
 
     /// <summary>The same check for a calendar, which stores the schedules of its windows as text.</summary>
-    public static string? FindFormat3Feature(CalendarDefinition calendar) =>
-        FindFormat3Syntax(calendar.Windows.Select(window => window.Start));
+    public static string? FindFeatureRequiringFormat3(CalendarDefinition calendar) =>
+        FindSyntaxRequiringFormat3(calendar.Windows.Select(window => window.Start));
 
-    private static string? FindFormat3Syntax(IEnumerable<Schedule> schedules) =>
-        schedules.Select(FindFormat3Syntax).FirstOrDefault(syntax => syntax is not null);
+    private static string? FindSyntaxRequiringFormat3(IEnumerable<Schedule> schedules) =>
+        schedules.Select(FindSyntaxRequiringFormat3).FirstOrDefault(syntax => syntax is not null);
 
-    private static string? FindFormat3Syntax(Schedule schedule) =>
+    private static string? FindSyntaxRequiringFormat3(Schedule schedule) =>
         schedule switch
         {
-            UnionSchedule union => FindFormat3Syntax(union.Parts),
+            UnionSchedule union => FindSyntaxRequiringFormat3(union.Parts),
             AnchoredSchedule => "a schedule with '@every ... from'",
-            CronSchedule when HashRanges.OccurIn(schedule.Text) => "a schedule with 'H(a-b)'",
+            CronSchedule when HashRanges.ContainsHashRange(schedule.Text) => "a schedule with 'H(a-b)'",
             _ => null,
         };
 }

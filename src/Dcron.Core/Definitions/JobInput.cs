@@ -7,8 +7,8 @@ namespace Dcron.Core.Definitions;
 /// </summary>
 [JobPart]
 public sealed record JobInput(
-    [property: JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)] string Name,
-    [property: JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)] InputKind Kind
+    [property: JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true)] string Name,
+    [property: JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true)] InputKind Kind
 )
 {
     /// <summary>
@@ -17,24 +17,25 @@ public sealed record JobInput(
     /// </summary>
     public const string VariablePrefix = "DCRON_INPUT_";
 
-    internal static readonly TextRule ValueRule = new(1024, "eu", Empty: true);
+    internal static readonly TextRule ValueTextRule = new(1024, "eu", AllowsEmpty: true);
 
-    [JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)]
+    [JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true)]
     public string Description { get; init; } = "";
 
     /// <summary>The allowed values of an <see cref="InputKind.Choice"/> input.</summary>
-    [JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)]
+    [JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true)]
     public ImmutableArray<string> Choices { get; init; } = [];
 
     /// <summary>Null if the input is required.</summary>
-    [JobField(Secrecy.Custom, OnEdit.Keep, FastPath = true)]
+    [JobField(Secrecy.Custom, OnEdit.Keep, SupportsFastPath = true)]
     public string? Default { get; init; }
 
     public string Variable => ToVariableName(Name);
 
     public static string ToVariableName(string name) => VariablePrefix + name.ToUpperInvariant();
 
-    public static bool IsVariable(string variable) => variable.StartsWith(VariablePrefix, StringComparison.Ordinal);
+    public static bool IsInputVariableName(string variable) =>
+        variable.StartsWith(VariablePrefix, StringComparison.Ordinal);
 
     public static string ToInputName(string variable) => variable[VariablePrefix.Length..].ToLowerInvariant();
 
@@ -46,7 +47,7 @@ public sealed record JobInput(
 
     /// <summary>Why a value is invalid, or null. The message never quotes the value, which may be a password.</summary>
     public string? WhyInvalid(string value) =>
-        ValueRule.Validate(value)
+        ValueTextRule.Validate(value)
         ?? Kind switch
         {
             // The executor would resolve the reference, exposing the secret to users who may only run the job.

@@ -5,7 +5,12 @@ namespace Dcron.Core.Definitions;
 /// <summary>A label with its value.</summary>
 public readonly record struct JobLabel(string Name, string Value)
 {
-    internal static readonly TextRule ValueRule = new(16 * 1024, "billing", Lines: true, Empty: true);
+    internal static readonly TextRule ValueTextRule = new(
+        16 * 1024,
+        "billing",
+        AllowsLineBreaks: true,
+        AllowsEmpty: true
+    );
 
     /// <summary>Reads <c>name=value</c>; the name ends at the first <c>=</c>.</summary>
     public static bool TryParse(string text, out JobLabel label)
@@ -15,7 +20,7 @@ public readonly record struct JobLabel(string Name, string Value)
         return equals > 0;
     }
 
-    public static string? WhyInvalidValue(string value) => ValueRule.Validate(value);
+    public static string? WhyInvalidValue(string value) => ValueTextRule.Validate(value);
 
     public bool IsSetOn(JobDefinition job) => job.Labels.TryGetValue(Name, out var value) && value == Value;
 

@@ -4,19 +4,19 @@ namespace Dcron.Core.Definitions;
 /// The optional reason, author and pause expiry that an operator gives with a command. Omitted values are empty or
 /// null.
 /// </summary>
-public sealed record OperatorNote(string Reason, string By, DateTimeOffset? Until = null)
+public sealed record OperatorNote(string Reason, string Author, DateTimeOffset? PauseExpiresAt = null)
 {
     public const int MaxReasonLength = 500;
     public const int MaxAuthorLength = 100;
 
     /// <summary>The reason and author, formatted for a log.</summary>
     public string LogText =>
-        (By, Reason) switch
+        (Author, Reason) switch
         {
             ("", "") => "requested by an operator",
             ("", _) => Reason,
-            (_, "") => $"requested by {By}",
-            _ => $"{Reason} ({By})",
+            (_, "") => $"requested by {Author}",
+            _ => $"{Reason} ({Author})",
         };
 
     /// <summary>
@@ -24,24 +24,24 @@ public sealed record OperatorNote(string Reason, string By, DateTimeOffset? Unti
     /// </summary>
     public static string Sanitize(string text, int longest)
     {
-        var truncated = text.Length > longest ? Excerpt.Head(text, longest - 1) : text;
-        return string.Concat(truncated.Select(c => IsForbidden(c) ? ' ' : c));
+        var truncated = text.Length > longest ? Excerpt.TakeAndAppendEllipsis(text, longest - 1) : text;
+        return string.Concat(truncated.Select(c => IsForbiddenCharacter(c) ? ' ' : c));
     }
 
     public static IEnumerable<Problem> ValidateLine(string field, string text, int longest, string example) =>
-        text.Length > longest || text.Any(IsForbidden)
+        text.Length > longest || text.Any(IsForbiddenCharacter)
             ? [new Problem(field, $"must be one line of at most {longest} characters", example)]
             : [];
 
     public IEnumerable<Problem> Validate(DateTimeOffset now) =>
         ValidateLine("reason", Reason, MaxReasonLength, "disk replacement")
-            .Concat(ValidateLine("by", By, MaxAuthorLength, "ada@example.org"))
+            .Concat(ValidateLine("by", Author, MaxAuthorLength, "ada@example.org"))
             .Concat(
-                Until <= now
-                    ? [new Problem("until", $"must be in the future; the current time is {Instants.Text(now)}")]
+                PauseExpiresAt <= now
+                    ? [new Problem("until", $"must be in the future; the current time is {Instants.Format(now)}")]
                     : []
             );
 
     // Tabs are allowed, as in job documents, because they neither break the line nor control a terminal.
-    private static bool IsForbidden(char c) => char.IsControl(c) && c != '\t';
+    private static bool IsForbiddenCharacter(char c) => char.IsControl(c) && c != '\t';
 }

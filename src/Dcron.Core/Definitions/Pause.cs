@@ -4,8 +4,8 @@ namespace Dcron.Core.Definitions;
 public sealed record Pause(DateTimeOffset At, string Reason)
 {
     /// <summary>The authors of the pauses that the scheduler sets. They are stored, so they never change.</summary>
-    public const string ByRunawayGuard = "runaway guard",
-        ByFailureGuard = "failure guard";
+    public const string RunawayGuardAuthor = "runaway guard",
+        FailureGuardAuthor = "failure guard";
 
     /// <summary>The self-reported name of the author, or empty if none was given.</summary>
     public string By { get; init; } = "";
@@ -23,11 +23,11 @@ public sealed record Pause(DateTimeOffset At, string Reason)
     /// Whether the scheduler set the pause because of a fault. Such a pause is unintended, so the job counts as
     /// unhealthy.
     /// </summary>
-    public bool IsAutomatic => Rule is null && By is ByRunawayGuard or ByFailureGuard;
+    public bool IsAutomatic => Rule is null && By is RunawayGuardAuthor or FailureGuardAuthor;
 
     /// <summary>
     /// Whether this is the job's own pause and lasts at least until <paramref name="until"/>, where null means
     /// indefinitely.
     /// </summary>
-    public bool Outlasts(DateTimeOffset? until) => Rule is null && (Until is null || Until >= until);
+    public bool LastsAtLeastUntil(DateTimeOffset? until) => Rule is null && (Until is null || Until >= until);
 }

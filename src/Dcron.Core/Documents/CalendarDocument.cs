@@ -66,7 +66,7 @@ public static class CalendarDocument
 
     /// <summary>The weekday names as used in documents, Monday first.</summary>
     public static IEnumerable<string> FormatWeekdays(IEnumerable<DayOfWeek> days) =>
-        days.OrderBy(day => ((int)day + 6) % 7).Select(CalendarDocumentReader.Weekdays.Format);
+        days.OrderBy(day => ((int)day + 6) % 7).Select(CalendarDocumentReader.WeekdayNames.Format);
 
     /// <summary>The whole document, on one line.</summary>
     public static string ToJson(CalendarDefinition calendar)

@@ -9,7 +9,7 @@ namespace Dcron.Core.Documents;
 /// </summary>
 internal static class CalendarDocumentReader
 {
-    public static readonly JobDocumentWords<DayOfWeek> Weekdays = new(
+    public static readonly JobDocumentWords<DayOfWeek> WeekdayNames = new(
         ("mon", DayOfWeek.Monday),
         ("tue", DayOfWeek.Tuesday),
         ("wed", DayOfWeek.Wednesday),
@@ -21,12 +21,12 @@ internal static class CalendarDocumentReader
 
     private const string DateFormat = "yyyy-MM-dd";
 
-    private static readonly TextRule DescriptionRule = new(4096, Lines: true, Empty: true);
+    private static readonly TextRule DescriptionRule = new(4096, AllowsLineBreaks: true, AllowsEmpty: true);
     private static readonly TextRule ZoneRule = new(128, "Europe/Berlin");
     private static readonly TextRule DateRule = new(32, "2026-12-25");
-    private static readonly TextRule DayRule = new(16, "sat");
-    private static readonly TextRule StartRule = new(1024, "0 22 * * FRI");
-    private static readonly TextRule LabelValueRule = new(1024, "billing", Empty: true);
+    private static readonly TextRule WeekdayRule = new(16, "sat");
+    private static readonly TextRule WindowStartRule = new(1024, "0 22 * * FRI");
+    private static readonly TextRule LabelValueRule = new(1024, "billing", AllowsEmpty: true);
 
     public static string FormatDate(DateOnly day) => day.ToString(DateFormat, CultureInfo.InvariantCulture);
 
@@ -43,11 +43,11 @@ internal static class CalendarDocumentReader
             TimeZone = zone,
             Dates = dates,
             Yearly = yearly,
-            Weekly = ReadWeekly(document),
+            Weekly = ReadWeekdays(document),
             Windows = ReadWindows(document, name, zone),
             Blackout = ReadBlackout(document),
         };
-        document.ReportUnknownMembers(HintForReadOnlyField);
+        document.ReportUnknownMembers(GetReadOnlyFieldHint);
         return name is null ? null : definition;
     }
 
@@ -62,10 +62,10 @@ internal static class CalendarDocumentReader
 
         if (document.ReadString("name", new TextRule(4 * CalendarId.MaxLength, "holidays")) is not { } text)
             return null;
-        if (!CalendarId.TryOf(text, out var name))
+        if (!CalendarId.TryParse(text, out var name))
             document.AddProblem(
                 "name",
-                $"is not a valid calendar name: expected {CalendarId.WhyNot(text)}",
+                $"is not a valid calendar name: expected {CalendarId.DescribeNameError(text)}",
                 "holidays"
             );
         else if (nameFromUrl is { } url && url != name)
@@ -134,15 +134,15 @@ internal static class CalendarDocumentReader
         return (dates.ToImmutable(), yearly.ToImmutable());
     }
 
-    private static ImmutableSortedSet<DayOfWeek> ReadWeekly(JsonObjectReader document)
+    private static ImmutableSortedSet<DayOfWeek> ReadWeekdays(JsonObjectReader document)
     {
         var days = ImmutableSortedSet.CreateBuilder<DayOfWeek>();
-        foreach (var text in document.ReadStrings("weekly", 7, DayRule, """["sat", "sun"]""") ?? [])
+        foreach (var text in document.ReadStrings("weekly", 7, WeekdayRule, """["sat", "sun"]""") ?? [])
         {
-            if (Weekdays.Parse(text) is not { } day)
+            if (WeekdayNames.Parse(text) is not { } day)
                 document.AddProblem(
                     "weekly",
-                    $"must contain only {string.Join(", ", Weekdays.All)}, not '{TextRule.ToPrintable(text)}'",
+                    $"must contain only {string.Join(", ", WeekdayNames.All)}, not '{TextRule.ToPrintable(text)}'",
                     "sat"
                 );
             else if (!days.Add(day))
@@ -157,7 +157,7 @@ internal static class CalendarDocumentReader
         var windows = ImmutableArray.CreateBuilder<CalendarWindow>();
         // 'H' in a window's start is derived from the calendar's name, as it is from the job's name in a job's
         // schedule.
-        var hashSeed = JobId.Of(name?.Value ?? "calendar");
+        var hashSeed = JobId.Parse(name?.Value ?? "calendar");
         foreach (
             var item in document.ReadObjects(
                 "windows",
@@ -172,7 +172,7 @@ internal static class CalendarDocumentReader
 
     private static CalendarWindow? ReadWindow(JsonObjectReader item, JobId hashSeed, string? zone)
     {
-        item.ReportIfMissing("start", StartRule.Example);
+        item.ReportIfMissing("start", WindowStartRule.Example);
         item.ReportIfMissing("duration", "8h");
         var own = ReadZone(item);
         var duration = item.ReadDuration(
@@ -183,14 +183,14 @@ internal static class CalendarDocumentReader
         );
         if (duration?.Ticks % TimeSpan.TicksPerSecond > 0)
             item.AddProblem("duration", "must be a whole number of seconds", "8h");
-        var start = item.ReadString("start", StartRule) is { } text
-            ? ReadStart(item, text, own ?? zone, hashSeed)
+        var start = item.ReadString("start", WindowStartRule) is { } text
+            ? ReadWindowStart(item, text, own ?? zone, hashSeed)
             : null;
         item.ReportUnknownMembers();
         return start is null || duration is null ? null : new CalendarWindow(start, duration.Value);
     }
 
-    private static Schedule? ReadStart(JsonObjectReader item, string text, string? zone, JobId hashSeed)
+    private static Schedule? ReadWindowStart(JsonObjectReader item, string text, string? zone, JobId hashSeed)
     {
         if (ScheduleParser.TryParse(text, zone, hashSeed, out var start, out var wrong))
         {
@@ -199,7 +199,7 @@ internal static class CalendarDocumentReader
             item.AddProblem(
                 "start",
                 $"{start.Text} is not a time-based schedule, so no window would ever start",
-                StartRule.Example
+                WindowStartRule.Example
             );
         }
 
@@ -231,7 +231,7 @@ internal static class CalendarDocumentReader
         return new Blackout(labels ?? ImmutableSortedDictionary<string, string>.Empty);
     }
 
-    private static string? HintForReadOnlyField(string name) =>
+    private static string? GetReadOnlyFieldHint(string name) =>
         name switch
         {
             "version" or "jobs" or "change" or "unreached" => "it is read-only and set by the server, so omit it",

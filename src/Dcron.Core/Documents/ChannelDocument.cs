@@ -12,23 +12,23 @@ public static class ChannelDocument
 {
     private const string Example = """{"type": "slack", "url": "https://hooks.slack.com/services/SECRET"}""";
     private const string SmtpPrefix = "smtp.";
-    private const int MaxItems = 100;
+    private const int MaxListItems = 100;
 
-    private static readonly TextRule SingleLineRule = new(ChannelRules.MaxBytes, Empty: true),
-        MultilineRule = SingleLineRule with { Lines = true };
+    private static readonly TextRule SingleLineRule = new(ChannelRules.MaxBytesPerChannel, AllowsEmpty: true),
+        MultilineRule = SingleLineRule with { AllowsLineBreaks = true };
 
     /// <summary>The values by <see cref="ChannelField.Name"/>. An empty string or array gives an empty value.</summary>
     public static ImmutableSortedDictionary<string, string> Read(
         JsonElement json,
         out IReadOnlyList<Problem> problems
-    ) => JsonObjectReader.ReadDocument(json, Example, ReadValues, out problems) ?? ChannelField.NoValues;
+    ) => JsonObjectReader.ReadDocument(json, Example, ReadValues, out problems) ?? ChannelField.EmptyValues;
 
     private static ImmutableSortedDictionary<string, string> ReadValues(JsonObjectReader root)
     {
-        var values = ChannelField.NoValues;
+        var values = ChannelField.EmptyValues;
         var smtp = root.ReadObject("smtp", """{"host": "smtp.example.org", "from": "dcron@example.org"}""");
         foreach (var field in ChannelField.All)
-            if ((IsSmtp(field) ? smtp : root) is { } parent && ReadValue(parent, field) is { } value)
+            if ((IsSmtpField(field) ? smtp : root) is { } parent && ReadValue(parent, field) is { } value)
                 values = values.Add(field.Name, value);
         smtp?.ReportUnknownMembers();
         root.ReportUnknownMembers();
@@ -41,7 +41,7 @@ public static class ChannelDocument
     public static JsonElement Write(ImmutableSortedDictionary<string, string> values)
     {
         var buffer = new ArrayBufferWriter<byte>();
-        var fields = ChannelField.All.Where(field => values.ContainsKey(field.Name)).ToLookup(IsSmtp);
+        var fields = ChannelField.All.Where(field => values.ContainsKey(field.Name)).ToLookup(IsSmtpField);
         using (var json = new Utf8JsonWriter(buffer))
         {
             json.WriteStartObject();
@@ -61,10 +61,10 @@ public static class ChannelDocument
         return JsonElement.Parse(buffer.WrittenSpan);
     }
 
-    private static bool IsSmtp(ChannelField field) => field.Name.StartsWith(SmtpPrefix, StringComparison.Ordinal);
+    private static bool IsSmtpField(ChannelField field) => field.Name.StartsWith(SmtpPrefix, StringComparison.Ordinal);
 
     private static string GetMemberName(ChannelField field) =>
-        IsSmtp(field) ? field.Name[SmtpPrefix.Length..] : field.Name;
+        IsSmtpField(field) ? field.Name[SmtpPrefix.Length..] : field.Name;
 
     private static string? ReadValue(JsonObjectReader parent, ChannelField field)
     {
@@ -80,7 +80,8 @@ public static class ChannelDocument
                 .ReadInteger(name, 0, int.MaxValue, 60)
                 ?.ToString(CultureInfo.InvariantCulture),
             ChannelFieldKind.List when parent.HasEmptyArray(name) => "",
-            ChannelFieldKind.List => parent.ReadStrings(name, MaxItems, SingleLineRule, """["a", "b"]""") is { } items
+            ChannelFieldKind.List => parent.ReadStrings(name, MaxListItems, SingleLineRule, """["a", "b"]""")
+                is { } items
                 ? string.Join('\n', items.SelectMany(item => ChannelField.SplitItems(item)))
                 : null,
             _ => parent.ReadString(name, field.Kind == ChannelFieldKind.Text ? SingleLineRule : MultilineRule),

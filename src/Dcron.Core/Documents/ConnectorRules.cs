@@ -10,11 +10,11 @@ namespace Dcron.Core.Documents;
 /// </summary>
 public static class ConnectorRules
 {
-    public const string MissingMessage = "is missing";
+    public const string MissingFieldMessage = "is missing";
 
-    private static readonly string[] NatsLogins = ["user", "token", "credentials", "nkeySeed"];
+    private static readonly string[] NatsAuthenticationFields = ["user", "token", "credentials", "nkeySeed"];
 
-    public static bool IsSetByGrpc(string header) =>
+    public static bool IsReservedGrpcHeader(string header) =>
         header.StartsWith("grpc-", StringComparison.OrdinalIgnoreCase)
         || header.ToLowerInvariant()
             is "content-type"
@@ -27,7 +27,7 @@ public static class ConnectorRules
 
     /// <summary>Parses the body of gRPC work, which is a sequence of JSON requests.</summary>
     /// <exception cref="JsonException"/>
-    public static List<JsonElement> Requests(string body)
+    public static List<JsonElement> ParseGrpcRequests(string body)
     {
         var reader = new Utf8JsonReader(
             Encoding.UTF8.GetBytes(body),
@@ -40,7 +40,7 @@ public static class ConnectorRules
     }
 
     /// <summary>Returns the problems, with paths relative to the work. They never quote a value.</summary>
-    public static IEnumerable<Problem> Check(ConnectorWork work)
+    public static IEnumerable<Problem> Validate(ConnectorWork work)
     {
         var kind = ConnectorKind.Find(work.Connector)!;
         foreach (var field in kind.Fields)
@@ -48,7 +48,7 @@ public static class ConnectorRules
             var wrong =
                 work.Fields.TryGetValue(field.Name, out var value) ? WhyInvalidField(work, kind, field, value)
                 : field.Example is null ? null
-                : MissingMessage;
+                : MissingFieldMessage;
             if (wrong is not null)
                 yield return new Problem(field.Name, wrong, field.Example);
         }
@@ -72,9 +72,9 @@ public static class ConnectorRules
 
     public static string? WhyInvalidHeader(ConnectorWork work, string name, string value)
     {
-        if (name.Length is 0 or > 128 || !name.All(IsNameCharacter))
+        if (name.Length is 0 or > 128 || !name.All(IsValidNameCharacter))
             return "is not the name of a header, which has letters, digits, '.', '_' and '-'";
-        if (work.Connector == ConnectorKind.Grpc && IsSetByGrpc(name))
+        if (work.Connector == ConnectorKind.Grpc && IsReservedGrpcHeader(name))
             return "is a header that the node sets itself; leave it out";
         return value.All(c => c is >= ' ' and <= '~') ? null : "must be one line of ASCII";
     }
@@ -92,14 +92,14 @@ public static class ConnectorRules
             "url" => ServerUrls.WhyInvalid(value, kind),
             "subject" when value.Any(char.IsWhiteSpace) || value.Split('.').Any(word => word is "" or "*" or ">") =>
                 "must be words with dots between them, without white space or wildcards",
-            "topic" when !value.All(IsNameCharacter) => "must have only letters, digits, '.', '_' and '-'",
+            "topic" when !value.All(IsValidNameCharacter) => "must have only letters, digits, '.', '_' and '-'",
             "password" or "mechanism" when work.Text("user") is null => "is only used with a user; name one",
             "user" when kind.Name == ConnectorKind.Kafka && work.Text("password") is null => "needs a password",
             "token"
             or "credentials"
             or "nkeySeed"
-                when NatsLogins.First(login => work.Text(login) is not null) is var first && first != field.Name =>
-                $"is given beside {first}; keep one of them",
+                when NatsAuthenticationFields.First(login => work.Text(login) is not null) is var first
+                    && first != field.Name => $"is given beside {first}; keep one of them",
             "credentials" when value.Length == 0 => "must not be empty; leave the field out instead",
             "tlsHandshakeFirst"
                 when work.Text("url")?.StartsWith("tls://", StringComparison.OrdinalIgnoreCase) == false =>
@@ -112,16 +112,16 @@ public static class ConnectorRules
             "body"
                 when value == SecretNames.Mask || value.Contains(SecretReferences.Prefix, StringComparison.Ordinal) =>
                 null,
-            "body" when kind.Name == ConnectorKind.Grpc => WrongJson(value),
+            "body" when kind.Name == ConnectorKind.Grpc => WhyInvalidJson(value),
             "body" when work.Flag("base64") && !ConnectorWork.IsBase64(value) => "is not base64",
             _ => null,
         };
 
-    public static string? WrongJson(string body)
+    public static string? WhyInvalidJson(string body)
     {
         try
         {
-            Requests(body);
+            ParseGrpcRequests(body);
             return null;
         }
         catch (JsonException fault)
@@ -130,5 +130,5 @@ public static class ConnectorRules
         }
     }
 
-    private static bool IsNameCharacter(char c) => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-';
+    private static bool IsValidNameCharacter(char c) => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-';
 }

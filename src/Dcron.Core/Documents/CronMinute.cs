@@ -12,11 +12,13 @@ internal static class CronMinute
     public const string NoSingleMinuteReason = "its schedule does not specify a single minute of the hour";
 
     // Counted from the end, because a seconds field may come first.
-    private static readonly Index MinuteField = ^5;
+    private static readonly Index MinuteFieldIndex = ^5;
 
     /// <summary>The schedule's minute as a number or <c>H</c>. Null if it has no single minute.</summary>
     public static string? FromSchedule(Schedule schedule) =>
-        Parts(schedule).Select(GetMinuteField).Distinct().ToList() is [var one] && IsSingleMinute(one) ? one : null;
+        GetScheduleParts(schedule).Select(GetMinuteField).Distinct().ToList() is [var one] && IsSingleMinute(one)
+            ? one
+            : null;
 
     public static bool IsSingleMinute(string text) => text == "H" || ParseNumber(text) is not null;
 
@@ -33,11 +35,11 @@ internal static class CronMinute
             return schedule.Text;
 
         var parts = new List<string>();
-        foreach (var cron in Parts(schedule).Cast<CronSchedule>())
+        foreach (var cron in GetScheduleParts(schedule).Cast<CronSchedule>())
         {
             var text = cron.Text.StartsWith('@') ? cron.Expression : cron.Text;
             var fields = text.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries);
-            fields[MinuteField] = minute;
+            fields[MinuteFieldIndex] = minute;
             parts.Add(string.Join(' ', fields));
         }
 
@@ -47,10 +49,13 @@ internal static class CronMinute
     // H(0-7) resolves to a number but is excluded, because another minute could be outside its range.
     private static string GetMinuteField(Schedule part) =>
         part is CronSchedule cron
-        && (cron.Text.StartsWith('@') || !HashRanges.OccurIn(CronFields.Split(cron.Text)[MinuteField]))
-            ? cron.Expression.Split(' ')[MinuteField]
+        && (
+            cron.Text.StartsWith('@')
+            || !HashRanges.ContainsHashRange(CronFields.SplitOnWhitespace(cron.Text)[MinuteFieldIndex])
+        )
+            ? cron.Expression.Split(' ')[MinuteFieldIndex]
             : "";
 
-    private static IEnumerable<Schedule> Parts(Schedule schedule) =>
+    private static IEnumerable<Schedule> GetScheduleParts(Schedule schedule) =>
         schedule is UnionSchedule union ? union.Parts : [schedule];
 }

@@ -7,7 +7,7 @@ namespace Dcron.Core.Documents;
 /// <param name="After">Null if the field was removed.</param>
 public sealed record DocumentChange(IReadOnlyList<string> Path, JsonNode? Before, JsonNode? After)
 {
-    public string Field => string.Join('.', Path);
+    public string DottedPath => string.Join('.', Path);
 }
 
 /// <summary>Computes field-level differences between documents, and applies them to another version.</summary>
@@ -16,7 +16,7 @@ public static class DocumentChanges
     public static IReadOnlyList<DocumentChange> Between(JsonObject before, JsonObject after)
     {
         var found = new List<DocumentChange>();
-        Compare([], before, after, found);
+        CollectDifferences([], before, after, found);
         return found;
     }
 
@@ -43,7 +43,7 @@ public static class DocumentChanges
         return changed;
     }
 
-    private static void Compare(
+    private static void CollectDifferences(
         IReadOnlyList<string> path,
         JsonObject before,
         JsonObject after,
@@ -55,7 +55,7 @@ public static class DocumentChanges
             var was = before[name];
             var isNow = after[name];
             if (was is JsonObject one && isNow is JsonObject other)
-                Compare([.. path, name], one, other, found);
+                CollectDifferences([.. path, name], one, other, found);
             else if (!JsonNode.DeepEquals(was, isNow))
                 found.Add(new DocumentChange([.. path, name], was, isNow));
         }

@@ -15,7 +15,7 @@ public static class JobDocument
 {
     private const string Example = """{"schedule": "0 3 * * *", "work": {"kind": "shell", "command": "backup.sh"}}""";
 
-    private static readonly TextRule PauseTextRule = new(2048, Empty: true);
+    private static readonly TextRule PauseTextRule = new(2048, AllowsEmpty: true);
 
     /// <summary>
     /// The options for writing any job document. The relaxed encoder keeps <c>&amp;&amp;</c> and <c>é</c> readable, so
@@ -94,7 +94,7 @@ public static class JobDocument
         if (pause.By.Length > 0)
             writer.WriteString("by", pause.By);
         if (pause.Until is { } until)
-            writer.WriteString("until", Instants.ExactText(until));
+            writer.WriteString("until", Instants.FormatWithFullPrecision(until));
         writer.WriteEndObject();
     }
 

@@ -29,7 +29,7 @@ internal static class JobDocumentAfter
         after.ReportIfMissing("jobs", """["extract"]""");
         var named = after.ReadStrings(
             "jobs",
-            AfterSchedule.MaxJobs,
+            AfterSchedule.MaxParentJobs,
             new TextRule(4 * JobId.MaxLength, "extract"),
             """["extract"]"""
         );
@@ -61,7 +61,7 @@ internal static class JobDocumentAfter
         var jobs = ImmutableArray.CreateBuilder<JobId>(names.Length);
         foreach (var (i, name) in names.Index())
         {
-            if (!JobId.TryOf(name, out var job))
+            if (!JobId.TryParse(name, out var job))
                 after.AddProblem(
                     $"jobs[{i}]",
                     $"is not a valid job name: expected {JobId.WhyInvalid(name)}",

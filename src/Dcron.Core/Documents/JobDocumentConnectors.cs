@@ -6,7 +6,7 @@ namespace Dcron.Core.Documents;
 /// <summary>Reads and writes connector work, by the fields that its <see cref="ConnectorKind"/> lists.</summary>
 internal static class JobDocumentConnectors
 {
-    private static readonly TextRule HeaderValueRule = new(8192, "eu", Empty: true);
+    private static readonly TextRule HeaderValueRule = new(8192, "eu", AllowsEmpty: true);
     private static readonly TextRule CaFileRule = new(4096, "/etc/ssl/ours.pem");
 
     public static ConnectorWork Read(JsonObjectReader document, ConnectorKind kind)
@@ -28,8 +28,8 @@ internal static class JobDocumentConnectors
         // A field that is present but unreadable has already been reported, so do not also report it as missing.
         foreach (
             var problem in ConnectorRules
-                .Check(work)
-                .Where(problem => problem.Message != ConnectorRules.MissingMessage || !document.Has(problem.Field))
+                .Validate(work)
+                .Where(problem => problem.Message != ConnectorRules.MissingFieldMessage || !document.Has(problem.Field))
         )
             document.AddProblem(problem.Field, problem.Message, problem.Example);
         return work;
@@ -79,8 +79,8 @@ internal static class JobDocumentConnectors
                 new TextRule(
                     field.Most,
                     field.Example ?? field.Default,
-                    Lines: field.Content,
-                    Empty: field.Content || field.Empty
+                    AllowsLineBreaks: field.Content,
+                    AllowsEmpty: field.Content || field.Empty
                 )
             ),
         };

@@ -15,7 +15,7 @@ internal static class JobDocumentFields
     public static readonly ValueFormat<TimeSpan?> JitterFormat = Formatted(ReadJitter, DurationText.Format);
     public static readonly ValueFormat<ImmutableSortedDictionary<string, string>> LabelsFormat = Map(
         JobEdit.MaxLabels,
-        JobLabel.ValueRule,
+        JobLabel.ValueTextRule,
         """{"team": "billing"}""",
         WhyInvalidLabelName
     );
@@ -23,9 +23,18 @@ internal static class JobDocumentFields
     private const int MaxCalendars = 20;
 
     private static readonly TextRule JobNameRule = new(4 * JobId.MaxLength, "nightly-backup");
-    private static readonly TextRule DescriptionRule = new(4096, Lines: true, Empty: true);
-    private static readonly TextRule RunbookRule = new(2048, "https://wiki.example.org/runbooks/backup", Empty: true);
-    private static readonly TextRule ForeignValueRule = new(512 * 1024, "{}", Lines: true, Empty: true);
+    private static readonly TextRule DescriptionRule = new(4096, AllowsLineBreaks: true, AllowsEmpty: true);
+    private static readonly TextRule RunbookRule = new(
+        2048,
+        "https://wiki.example.org/runbooks/backup",
+        AllowsEmpty: true
+    );
+    private static readonly TextRule ForeignValueRule = new(
+        512 * 1024,
+        "{}",
+        AllowsLineBreaks: true,
+        AllowsEmpty: true
+    );
     private static readonly TextRule ScheduleRule = new(1024, "0 3 * * *");
     private static readonly TextRule CalendarNameRule = new(4 * CalendarId.MaxLength, "holidays");
 
@@ -113,7 +122,7 @@ internal static class JobDocumentFields
     {
         if (document.ReadString("name", JobNameRule) is not { } text)
             return null;
-        if (!JobId.TryOf(text, out var name))
+        if (!JobId.TryParse(text, out var name))
             document.AddProblem(
                 "name",
                 $"is not a valid job name: expected {JobId.WhyInvalid(text)}",
@@ -140,7 +149,7 @@ internal static class JobDocumentFields
             return job;
 
         // An invalid name has already been reported. Validate the schedule anyway, with a placeholder name.
-        var name = job.Name == default ? JobId.Of("job") : job.Name;
+        var name = job.Name == default ? JobId.Parse("job") : job.Name;
         var isValid = ScheduleParser.TryParse(text, zone, name, out var schedule, out var problems);
         foreach (var problem in problems)
             document.AddProblem(problem.Field, problem.Message, problem.Example);
@@ -162,11 +171,11 @@ internal static class JobDocumentFields
         var names = ImmutableArray.CreateBuilder<CalendarId>();
         foreach (var text in texts)
         {
-            if (!CalendarId.TryOf(text, out var name))
+            if (!CalendarId.TryParse(text, out var name))
                 document.AddProblem(
                     member,
                     $"contains '{TextRule.ToPrintable(text)}', which is not a valid calendar name: "
-                        + $"expected {CalendarId.WhyNot(text)}",
+                        + $"expected {CalendarId.DescribeNameError(text)}",
                     example
                 );
             else if (names.Contains(name))

@@ -12,7 +12,7 @@ internal static class JobDocumentHttp
 
     private static readonly TextRule UrlRule = new(8192, "https://example.org/refresh");
     private static readonly TextRule MethodRule = NameRule with { Example = "POST" };
-    private static readonly TextRule HeaderValueRule = new(8192, "application/json", Empty: true);
+    private static readonly TextRule HeaderValueRule = new(8192, "application/json", AllowsEmpty: true);
     private static readonly TextRule PatternRule = new(4096, "^ok");
     private static readonly TextRule PemFileRule = FilePathRule with { Example = "/etc/ssl/ours.pem" };
 

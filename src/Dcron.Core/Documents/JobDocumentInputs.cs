@@ -38,7 +38,7 @@ internal static class JobDocumentInputs
         .Add("default", Text(ReadDefault), i => i.Default, (i, v) => i with { Default = v })
         .Add(
             "description",
-            Text(new TextRule(512, Empty: true)),
+            Text(new TextRule(512, AllowsEmpty: true)),
             i => i.Description,
             (i, v) => i with { Description = v }
         )
@@ -81,7 +81,7 @@ internal static class JobDocumentInputs
     private static string? ReadDefault(JsonObjectReader item, string name) =>
         item.ReadRaw(name) is { ValueKind: JsonValueKind.Number or JsonValueKind.True or JsonValueKind.False } scalar
             ? scalar.GetRawText()
-            : item.ReadString(name, JobInput.ValueRule);
+            : item.ReadString(name, JobInput.ValueTextRule);
 
     private static void CheckValues(JsonObjectReader item, JobInput input)
     {

@@ -10,7 +10,7 @@ namespace Dcron.Core.Documents;
 /// <summary>The fields of the small objects nested in a job document, such as its target and its policies.</summary>
 internal static class JobDocumentParts
 {
-    private static readonly TextRule OwnerRule = new(512, Empty: true);
+    private static readonly TextRule OwnerRule = new(512, AllowsEmpty: true);
     private static readonly TextRule EmailRule = OwnerRule with { Example = "ops@example.org" };
     private static readonly TextRule FolderRule = new(4096, "/var/log/jobs");
     private static readonly TextRule CrontabWordRule = new(256);
@@ -28,7 +28,7 @@ internal static class JobDocumentParts
 
     public static readonly ValueFormat<ImmutableSortedDictionary<string, string>> TagsFormat = Map(
         JobEdit.MaxTags,
-        new TextRule(256, "eu", Empty: true),
+        new TextRule(256, "eu", AllowsEmpty: true),
         """{"dc": "eu"}""",
         WhyInvalidTagName
     );
@@ -189,8 +189,8 @@ internal static class JobDocumentParts
 
         RunLength? Read(JsonObjectReader expect, string name)
         {
-            if (expect.HasKeyword(name, RunLength.UsualWord))
-                return RunLength.Usual;
+            if (expect.HasKeyword(name, RunLength.HistoryBasedKeyword))
+                return RunLength.HistoryBased;
             return expect.ReadDuration(name, Second, 30 * Day, example) is { } length ? new RunLength(length) : null;
         }
     }

@@ -11,10 +11,15 @@ internal static class JobDocumentWork
     internal const int MaxVariables = 200;
     internal const string Example = """{"kind": "shell", "command": "backup.sh"}""";
 
-    private static readonly TextRule CommandRule = new(64 * 1024, "backup.sh", Lines: true);
-    internal static readonly TextRule ArgumentRule = new(64 * 1024, "--verbose", Lines: true, Empty: true);
-    internal static readonly TextRule ContentRule = new(256 * 1024, Lines: true, Empty: true);
-    internal static readonly TextRule VariableValueRule = new(32 * 1024, Lines: true, Empty: true);
+    private static readonly TextRule CommandRule = new(64 * 1024, "backup.sh", AllowsLineBreaks: true);
+    internal static readonly TextRule ArgumentRule = new(
+        64 * 1024,
+        "--verbose",
+        AllowsLineBreaks: true,
+        AllowsEmpty: true
+    );
+    internal static readonly TextRule ContentRule = new(256 * 1024, AllowsLineBreaks: true, AllowsEmpty: true);
+    internal static readonly TextRule VariableValueRule = new(32 * 1024, AllowsLineBreaks: true, AllowsEmpty: true);
     internal static readonly TextRule FilePathRule = new(4096, "/srv/backup");
     internal static readonly TextRule NameRule = new(64);
     private static readonly TextRule UserRule = NameRule with { Example = "www-data" };
@@ -195,7 +200,7 @@ internal static class JobDocumentWork
         if (work.ReadString(name, NameRule with { Example = "512MiB" }) is not { } text)
             return null;
         if (!ByteSizeText.TryParse(text, out var bytes))
-            work.AddProblem(name, $"is not a valid size: expected {ByteSizeText.Rule}", "512MiB");
+            work.AddProblem(name, $"is not a valid size: expected {ByteSizeText.FormatDescription}", "512MiB");
         else if (bytes is < MinMemory or > MaxMemory)
             work.AddProblem(
                 name,
@@ -233,7 +238,7 @@ internal static class JobDocumentWork
 
     private static string? ReadExecutor(JsonObjectReader work, string name)
     {
-        var executor = work.ReadString(name, NameRule with { Example = "gcppubsub", Empty = true });
+        var executor = work.ReadString(name, NameRule with { Example = "gcppubsub", AllowsEmpty = true });
         if (executor?.StartsWith(ConnectorWork.ExecutorPrefix, StringComparison.Ordinal) == true)
             work.AddProblem(
                 name,

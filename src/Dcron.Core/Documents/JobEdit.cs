@@ -12,16 +12,16 @@ public sealed record JobEdit
     internal const int MaxLabels = 200;
     internal const int MaxTags = 50;
 
-    public ImmutableSortedDictionary<string, string> Tags { get; init; } =
+    public ImmutableSortedDictionary<string, string> TagsToSet { get; init; } =
         ImmutableSortedDictionary<string, string>.Empty;
-    public ImmutableArray<string> RemoveTags { get; init; } = [];
-    public ImmutableSortedDictionary<string, string> Labels { get; init; } =
+    public ImmutableArray<string> TagsToRemove { get; init; } = [];
+    public ImmutableSortedDictionary<string, string> LabelsToSet { get; init; } =
         ImmutableSortedDictionary<string, string>.Empty;
-    public ImmutableArray<string> RemoveLabels { get; init; } = [];
+    public ImmutableArray<string> LabelsToRemove { get; init; } = [];
     public string? Zone { get; init; }
 
     /// <summary>0 to 59, or <c>H</c>.</summary>
-    public string? Minute { get; init; }
+    public string? CronMinuteField { get; init; }
 
     /// <summary>Zero removes the timeout.</summary>
     public TimeSpan? Timeout { get; init; }
@@ -35,18 +35,18 @@ public sealed record JobEdit
     public Owner? Owner { get; init; }
 
     /// <summary>For example, <c>timeout, labels</c>. Empty if the edit sets no field.</summary>
-    public string FieldNames =>
+    public string EditedFieldNames =>
         string.Join(
             ", ",
             new (string Name, bool IsSet)[]
             {
-                ("tags", Tags.Count + RemoveTags.Length > 0),
+                ("tags", TagsToSet.Count + TagsToRemove.Length > 0),
                 ("zone", Zone is not null),
                 ("timeout", Timeout is not null),
                 ("retries", Retries is not null),
                 ("jitter", Jitter is not null),
-                ("minute", Minute is not null),
-                ("labels", Labels.Count + RemoveLabels.Length > 0),
+                ("minute", CronMinuteField is not null),
+                ("labels", LabelsToSet.Count + LabelsToRemove.Length > 0),
                 ("owner", Owner is not null),
             }
                 .Where(one => one.IsSet)
@@ -72,8 +72,8 @@ public sealed record JobEdit
         edited = job with
         {
             Schedule = schedule ?? job.Schedule,
-            Target = job.Target with { Tags = job.Target.Tags.RemoveRange(RemoveTags).SetItems(Tags) },
-            Labels = job.Labels.RemoveRange(RemoveLabels).SetItems(Labels),
+            Target = job.Target with { Tags = job.Target.Tags.RemoveRange(TagsToRemove).SetItems(TagsToSet) },
+            Labels = job.Labels.RemoveRange(LabelsToRemove).SetItems(LabelsToSet),
             Timeout = Timeout == TimeSpan.Zero ? null : Timeout ?? job.Timeout,
             Jitter = Jitter ?? job.Jitter,
             Retry = Retries is { } retries ? job.Retry with { Attempts = retries + 1 } : job.Retry,
@@ -93,12 +93,12 @@ public sealed record JobEdit
         var nameRule = new TextRule(128);
         var edit = new JobEdit
         {
-            Tags = JobDocumentParts.TagsFormat.Read(document, "tags") ?? emptyMap,
-            RemoveTags = ReadNames("removeTags", MaxTags),
-            Labels = JobDocumentFields.LabelsFormat.Read(document, "labels") ?? emptyMap,
-            RemoveLabels = ReadNames("removeLabels", MaxLabels),
+            TagsToSet = JobDocumentParts.TagsFormat.Read(document, "tags") ?? emptyMap,
+            TagsToRemove = ReadNames("removeTags", MaxTags),
+            LabelsToSet = JobDocumentFields.LabelsFormat.Read(document, "labels") ?? emptyMap,
+            LabelsToRemove = ReadNames("removeLabels", MaxLabels),
             Zone = document.ReadString("timezone", JobDocumentFields.ZoneRule),
-            Minute = document.ReadRaw("minute") is { ValueKind: JsonValueKind.Number } number
+            CronMinuteField = document.ReadRaw("minute") is { ValueKind: JsonValueKind.Number } number
                 ? number.GetRawText()
                 : document.ReadString("minute", nameRule),
             Timeout = ReadDurationOrNone("timeout", JobDocumentFields.TimeoutFormat),
@@ -106,7 +106,7 @@ public sealed record JobEdit
             Retries = document.ReadInteger("retries", 0, 99, 2),
             Owner = JobDocumentParts.OwnerFormat.Read(document, "owner"),
         };
-        if (edit.Minute is { } minute && !CronMinute.IsSingleMinute(minute))
+        if (edit.CronMinuteField is { } minute && !CronMinute.IsSingleMinute(minute))
             document.AddProblem("minute", "must be from 0 to 59, or H to derive the minute from each job's name", "15");
         var zoneProblems = new List<Problem>();
         ZoneClock.Resolve(edit.Zone, zoneProblems);
@@ -125,13 +125,15 @@ public sealed record JobEdit
     private string? ApplyZoneAndMinute(JobDefinition job, out Schedule? schedule)
     {
         schedule = null;
-        if (Zone is null && Minute is null)
+        if (Zone is null && CronMinuteField is null)
             return null;
         if (job.Schedule is AfterSchedule)
             return "it is a dependent job, so it has no time zone or minute to change";
-        if (Minute is not null && CronMinute.FromSchedule(job.Schedule) is null)
+        if (CronMinuteField is not null && CronMinute.FromSchedule(job.Schedule) is null)
             return CronMinute.NoSingleMinuteReason;
-        var text = Minute is null ? job.Schedule.Text : CronMinute.ReplaceMinute(job.Schedule, Minute);
+        var text = CronMinuteField is null
+            ? job.Schedule.Text
+            : CronMinute.ReplaceMinute(job.Schedule, CronMinuteField);
         return ScheduleParser.TryParse(text, Zone ?? job.Schedule.TimeZone, job.Name, out schedule, out var problems)
             ? null
             : string.Join("; ", problems);

@@ -65,7 +65,7 @@ public sealed class JsonObjectReader
             if (DecodeName(member) is not { } name)
                 return InvalidUnicode;
             if (!fields.Contains(name))
-                return new Problem(Excerpt.Shorten(name), "is not a known field; " + suggestFix(name));
+                return new Problem(Excerpt.TruncateForErrorMessage(name), "is not a known field; " + suggestFix(name));
             if (validateValue?.Invoke(name, member.Value) is { } problem)
                 return problem;
             return request.members.TryAdd(name, member.Value) ? null : new Problem(name, DuplicateMessage);
@@ -138,7 +138,7 @@ public sealed class JsonObjectReader
         else if (element.ValueKind != JsonValueKind.String)
             AddProblem(name, $"must be a duration string, not {DescribeKind(element)}", example);
         else if (!DurationText.TryParse(text, out var duration))
-            AddProblem(name, $"is not a valid duration: expected {DurationText.Rule}", example);
+            AddProblem(name, $"is not a valid duration: expected {DurationText.FormatDescription}", example);
         else if (duration < min)
             AddProblem(name, $"must be at least {DurationText.Format(min)}", example);
         else if (duration > max)

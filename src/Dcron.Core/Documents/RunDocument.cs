@@ -5,18 +5,18 @@ using Dcron.Core.Executions;
 namespace Dcron.Core.Documents;
 
 /// <summary>The JSON request for a manual run. All members are optional.</summary>
-public sealed record RunDocument(bool Force, RunOverrides Overrides)
+public sealed record RunDocument(bool IgnoresOverlapPolicy, RunOverrides Overrides)
 {
     // 400 bytes allow 100 characters in any script.
-    private static readonly TextRule AuthorRule = new(400, "ada@example.org", Empty: true);
+    private static readonly TextRule AuthorRule = new(400, "ada@example.org", AllowsEmpty: true);
 
     private static readonly TextRule ExecutionIdRule = new(400, "backup.20261124T070000Z");
 
     /// <summary>Empty if no name was given.</summary>
-    public string By { get; init; } = "";
+    public string RequestedBy { get; init; } = "";
 
     /// <summary>As in <see cref="JobCommand.Run.InPlaceOf"/>.</summary>
-    public ExecutionId? InPlaceOf { get; init; }
+    public ExecutionId? ReplacedExecutionId { get; init; }
 
     public static readonly RunDocument Default = new(false, RunOverrides.None);
 
@@ -39,28 +39,28 @@ public sealed record RunDocument(bool Force, RunOverrides Overrides)
         var arguments = document.HasEmptyArray("arguments")
             ? []
             : document.ReadStrings("arguments", 1000, JobDocumentWork.ArgumentRule, """["--full"]""") ?? [];
-        var variables = WithInputs(
+        var variables = AddInputVariables(
             document,
             environment ?? ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal)
         );
         var run = new RunDocument(document.ReadBoolean("force") ?? false, new RunOverrides(variables, arguments))
         {
-            InPlaceOf = ReadExecution(document, "inPlaceOf"),
-            By = document.ReadString("by", AuthorRule) ?? "",
+            ReplacedExecutionId = ReadExecutionId(document, "inPlaceOf"),
+            RequestedBy = document.ReadString("by", AuthorRule) ?? "",
         };
         document.ReportUnknownMembers();
         return run;
     }
 
     // The job's partition validates these inputs, because only it has the current definition.
-    private static ImmutableSortedDictionary<string, string> WithInputs(
+    private static ImmutableSortedDictionary<string, string> AddInputVariables(
         JsonObjectReader document,
         ImmutableSortedDictionary<string, string> variables
     ) =>
         document.ReadMap(
             "inputs",
             JobDocumentInputs.MaxInputs,
-            JobInput.ValueRule,
+            JobInput.ValueTextRule,
             """{"region": "eu"}""",
             JobInput.WhyInvalidName,
             acceptsScalars: true
@@ -71,7 +71,7 @@ public sealed record RunDocument(bool Force, RunOverrides Overrides)
             )
             : variables;
 
-    private static ExecutionId? ReadExecution(JsonObjectReader document, string name)
+    private static ExecutionId? ReadExecutionId(JsonObjectReader document, string name)
     {
         if (document.ReadString(name, ExecutionIdRule) is not { } text)
             return null;

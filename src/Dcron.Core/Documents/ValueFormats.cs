@@ -25,7 +25,7 @@ internal static class ValueFormats
 
     public static readonly ValueFormat<DateTimeOffset?> Instant = Formatted(
         (json, name) => json.ReadInstant(name),
-        time => Instants.ExactText(time)
+        time => Instants.FormatWithFullPrecision(time)
     );
 
     public static ValueFormat<int?> Integer(int min, int max, int example) =>

@@ -6,7 +6,7 @@ public static class XmlText
     /// Replaces the characters that XML 1.0 forbids even when escaped: most control characters, unpaired surrogates,
     /// U+FFFE and U+FFFF.
     /// </summary>
-    public static string ReplaceInvalid(string text) =>
+    public static string ReplaceInvalidCharacters(string text) =>
         string.Concat(
             text.EnumerateRunes()
                 .Select(rune =>

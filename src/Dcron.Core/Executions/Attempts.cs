@@ -36,8 +36,8 @@ public sealed record ArmedAttempt(
     HistoryPolicy History
 )
 {
-    private readonly CompactInstant startBy,
-        turnAt,
+    private readonly CompactInstant startDeadline,
+        waitEndedAt,
         plannedAt;
 
     /// <summary>
@@ -62,19 +62,19 @@ public sealed record ArmedAttempt(
     /// </summary>
     public DateTimeOffset? StartBy
     {
-        get => startBy.Value;
-        init => startBy = new(value);
+        get => startDeadline.Value;
+        init => startDeadline = new(value);
     }
 
     /// <summary>When its wait for another execution or a concurrency limit ended. Null if it did not wait.</summary>
     public DateTimeOffset? TurnAt
     {
-        get => turnAt.Value;
-        init => turnAt = new(value);
+        get => waitEndedAt.Value;
+        init => waitEndedAt = new(value);
     }
 
     /// <summary>Lateness is measured from this time.</summary>
-    public DateTimeOffset ToStartAt => TurnAt > StartAt ? TurnAt.Value : StartAt;
+    public DateTimeOffset ExpectedStartAt => TurnAt > StartAt ? TurnAt.Value : StartAt;
 
     /// <summary>When the scheduler chose this node, or null if unknown.</summary>
     public DateTimeOffset? PlannedAt
@@ -125,18 +125,18 @@ public sealed record AttemptRecord(
     long Revision,
     AttemptResult Result,
     string Output,
-    long OutputCut,
-    HistoryPolicy Keep
+    long TruncatedOutputBytes,
+    HistoryPolicy RetentionPolicy
 )
 {
-    private readonly CompactInstant toStartAt,
+    private readonly CompactInstant expectedStartAt,
         plannedAt;
 
-    /// <summary>See <see cref="ArmedAttempt.ToStartAt"/>. Null if unknown.</summary>
-    public DateTimeOffset? ToStartAt
+    /// <summary>See <see cref="ArmedAttempt.ExpectedStartAt"/>. Null if unknown.</summary>
+    public DateTimeOffset? ExpectedStartAt
     {
-        get => toStartAt.Value;
-        init => toStartAt = new(value);
+        get => expectedStartAt.Value;
+        init => expectedStartAt = new(value);
     }
 
     /// <summary>When the scheduler chose the node, or null if unknown.</summary>
@@ -160,7 +160,7 @@ public sealed record AttemptRecord(
         {
             Result = Result with { Reason = reason },
             Output = "",
-            OutputCut = OutputCut + Encoding.UTF8.GetByteCount(Output),
+            TruncatedOutputBytes = TruncatedOutputBytes + Encoding.UTF8.GetByteCount(Output),
         };
     }
 }

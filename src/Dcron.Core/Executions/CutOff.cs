@@ -13,7 +13,7 @@ public static class CutOff
     /// schedulers.
     /// </summary>
     public static AttemptResult UpgradeLegacyResult(AttemptId attempt, AttemptResult result) =>
-        result.Outcome == Outcome.Cancelled && StoredReason.IsLegacyCutOff(result.Reason)
+        result.Outcome == Outcome.Cancelled && StoredReason.IsLegacyNodeShutdown(result.Reason)
             ? result with
             {
                 Outcome = Outcome.Lost,

@@ -33,17 +33,17 @@ public sealed record ExecutionView(ExecutionId Id, Trigger Trigger, long Revisio
         Attempts.Max(attempt => attempt.PlannedAt) is { } planned
             ? planned.ToUnixTimeMilliseconds() >= createdAt.ToUnixTimeMilliseconds()
             : Id.Due.ToUnixTimeSeconds() >= createdAt.ToUnixTimeSeconds()
-                || Attempts.Any(attempt => attempt.Since >= createdAt);
+                || Attempts.Any(attempt => attempt.ActualOrPlannedStart >= createdAt);
 }
 
 /// <summary>An attempt as shown to users.</summary>
-/// <param name="StartAt">Null if unknown.</param>
+/// <param name="PlannedStartAt">Null if unknown.</param>
 /// <param name="StartedAt">Null if no start has been reported.</param>
 /// <param name="Result">Null if the attempt has not ended, or was revoked before it started.</param>
 public sealed record AttemptView(
     AttemptId Id,
     AttemptState State,
-    DateTimeOffset? StartAt,
+    DateTimeOffset? PlannedStartAt,
     DateTimeOffset? StartedAt,
     AttemptResult? Result
 )
@@ -60,12 +60,12 @@ public sealed record AttemptView(
 
     /// <summary>Set while the node is restarting and the command may still be running. The attempt is lost unless the
     /// node returns by this time.</summary>
-    public DateTimeOffset? AwaitedUntil { get; init; }
+    public DateTimeOffset? NodeRestartDeadline { get; init; }
 
     /// <summary>Null if the output is not known yet or is omitted, as in lists.</summary>
     public string? Output { get; init; }
 
-    public long OutputCut { get; init; }
+    public long TruncatedOutputBytes { get; init; }
 
-    public DateTimeOffset Since => StartedAt ?? StartAt ?? Id.Execution.Due;
+    public DateTimeOffset ActualOrPlannedStart => StartedAt ?? PlannedStartAt ?? Id.Execution.Due;
 }

@@ -29,7 +29,12 @@ public static class ExecutionViews
         var ended = (recorded?.Attempts ?? []).Where(a => !IsSkipWithoutNode(a)).ToDictionary(a => a.Id);
         var attempts = open
             .Attempts.Select(a =>
-                ended.Remove(a.Id, out var record) ? ToAttemptView(record, withOutput) with { StartAt = a.StartAt } : a
+                ended.Remove(a.Id, out var record)
+                    ? ToAttemptView(record, withOutput) with
+                    {
+                        PlannedStartAt = a.PlannedStartAt,
+                    }
+                    : a
             )
             .ToList();
         return open with
@@ -48,7 +53,10 @@ public static class ExecutionViews
         IReadOnlyDictionary<string, string>? waitReasons = null
     )
     {
-        return open with { Attempts = [.. open.Attempts.Select(a => IsLate(a, now) ? WithWaitReason(a) : a)] };
+        return open with
+        {
+            Attempts = [.. open.Attempts.Select(a => IsOverdueToStart(a, now) ? WithWaitReason(a) : a)],
+        };
 
         AttemptView WithWaitReason(AttemptView attempt) =>
             waitReasons?.GetValueOrDefault(attempt.Id.Node) is { } reason
@@ -62,11 +70,11 @@ public static class ExecutionViews
     }
 
     /// <summary>Whether an attempt is armed though it should have started.</summary>
-    public static bool IsLate(AttemptView attempt, DateTimeOffset now) =>
-        attempt is { State: AttemptState.Armed, StartedAt: null, AwaitedUntil: null }
-        && attempt.StartAt < now - StartReportGrace;
+    public static bool IsOverdueToStart(AttemptView attempt, DateTimeOffset now) =>
+        attempt is { State: AttemptState.Armed, StartedAt: null, NodeRestartDeadline: null }
+        && attempt.PlannedStartAt < now - StartReportGracePeriod;
 
-    private static readonly TimeSpan StartReportGrace = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan StartReportGracePeriod = TimeSpan.FromSeconds(1);
 
     private static AttemptView WithReasonFromNode(AttemptView attempt, NodeView node)
     {
@@ -74,7 +82,7 @@ public static class ExecutionViews
             return attempt with { Reason = $"node {node.Name} is {node.Status.ToWireName()}" };
         if (node is not { Queued: > 0 and var queued, Running: { } running })
             return attempt;
-        var reason = $"waiting for a free slot on {node.Name}, {node.SlotUsage(running)} in use, {queued} queued";
+        var reason = $"waiting for a free slot on {node.Name}, {node.FormatSlotUsage(running)} in use, {queued} queued";
         return attempt with { State = AttemptState.Queued, Reason = reason };
     }
 
@@ -97,11 +105,11 @@ public static class ExecutionViews
         recorded.Attempts.Select(a => (a.Id.Node, a.Id.Number, a.Result.Outcome));
 
     private static AttemptView ToAttemptView(AttemptRecord a, bool withOutput) =>
-        new(a.Id, AttemptState.Ended, a.ToStartAt, a.Result.StartedAt, a.Result)
+        new(a.Id, AttemptState.Ended, a.ExpectedStartAt, a.Result.StartedAt, a.Result)
         {
             PlannedAt = a.PlannedAt,
             Output = withOutput ? a.Output : null,
-            OutputCut = a.OutputCut,
+            TruncatedOutputBytes = a.TruncatedOutputBytes,
         };
 
     private static ImmutableArray<AttemptView> SortByNodeAndNumber(IEnumerable<AttemptView> attempts) =>

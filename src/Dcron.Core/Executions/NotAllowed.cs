@@ -8,6 +8,6 @@ public static class NotAllowed
 {
     public static string FormatReason(string node, string rule) => $"{StoredReason.NotAllowedPrefix}{node}: {rule}";
 
-    public static bool Matches(AttemptResult? result) =>
+    public static bool IsNotAllowedResult(AttemptResult? result) =>
         result is { Outcome: Outcome.Failed, ExitCode: null } && StoredReason.IsNotAllowed(result.Reason);
 }

@@ -32,7 +32,7 @@ public sealed record RunOverrides(
     public static readonly RunOverrides None = new(ImmutableSortedDictionary<string, string>.Empty, []);
 
     /// <summary>A placeholder for overrides that are too large for a job's view.</summary>
-    public static readonly RunOverrides Omitted = None with { Arguments = ["(too long to be shown here)"] };
+    public static readonly RunOverrides TooLargePlaceholder = None with { Arguments = ["(too long to be shown here)"] };
 
     /// <summary>The variables that were secret inputs when the run was accepted. They stay masked even if the job is
     /// edited or deleted.</summary>
@@ -40,15 +40,15 @@ public sealed record RunOverrides(
 
     public bool IsEmpty => Environment.IsEmpty && Arguments.IsEmpty;
 
-    public RunOverrides OnlyInputs() =>
+    public RunOverrides WithOnlyInputVariables() =>
         this with
         {
-            Environment = Environment.RemoveRange(Environment.Keys.Where(name => !JobInput.IsVariable(name))),
+            Environment = Environment.RemoveRange(Environment.Keys.Where(name => !JobInput.IsInputVariableName(name))),
             Arguments = [],
         };
 
     /// <summary>Sets <see cref="SecretInputs"/> from the inputs that the job declares.</summary>
-    public RunOverrides WithSecretsOf(JobDefinition job) =>
+    public RunOverrides WithSecretInputsFromJob(JobDefinition job) =>
         this with
         {
             SecretInputs =
@@ -80,7 +80,7 @@ public sealed record RunOverrides(
             };
 
     /// <summary>A copy for display, which masks secret inputs and variables whose names suggest a secret.</summary>
-    public RunOverrides Masked() =>
+    public RunOverrides WithSecretsMasked() =>
         Environment.Keys.Any(IsSecret)
             ? this with
             {

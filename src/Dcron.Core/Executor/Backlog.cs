@@ -11,7 +11,7 @@ internal sealed class Backlog
     /// The time between two starts from a backlog. No schedule is faster than once a second, so a backlog always
     /// drains.
     /// </summary>
-    public static readonly TimeSpan StartInterval = TimeSpan.FromMilliseconds(250);
+    public static readonly TimeSpan PacedStartInterval = TimeSpan.FromMilliseconds(250);
 
     /// <summary>A shorter wait is an ordinary burst, which starts as fast as slots allow.</summary>
     private static readonly TimeSpan PacingThreshold = TimeSpan.FromSeconds(5);
@@ -30,30 +30,34 @@ internal sealed class Backlog
 
     /// <summary>
     /// Removes the oldest attempt so that it can start. Returns true if the next one must wait for
-    /// <see cref="StartInterval"/>.
+    /// <see cref="PacedStartInterval"/>.
     /// </summary>
-    public bool TakeFirst(DateTimeOffset now, out LedgerItem item)
+    public bool DequeueAndCheckPacing(DateTimeOffset now, out LedgerItem item)
     {
         item = items[0];
         items.RemoveAt(0);
-        return items.Count > 0 && CanAccumulate(item) && now - item.Attempt.ToStartAt > PacingThreshold;
+        return items.Count > 0 && IsAutomaticFirstAttempt(item) && now - item.Attempt.ExpectedStartAt > PacingThreshold;
     }
 
     /// <summary>
     /// The attempts to skip while the job is blocked. The latest misfire is kept, so that the scheduler can see how
     /// long the job has not started.
     /// </summary>
-    public List<(LedgerItem Item, string Why)> FindOverflow(DateTimeOffset now)
+    public List<(LedgerItem Item, string Why)> FindExcessAttemptsToSkip(DateTimeOffset now)
     {
         var skipped = items
             .Where(item => IsMisfire(item, now))
             .SkipLast(1)
             .Select(item => (item, TooLateReason))
             .ToList();
-        var excess = items.Count(CanAccumulate) - skipped.Count - MisfirePolicy.MaxCatchUp;
+        var excess = items.Count(IsAutomaticFirstAttempt) - skipped.Count - MisfirePolicy.MaxCatchUp;
         if (excess <= 0)
             return skipped;
-        var oldest = items.Where(CanAccumulate).Except(skipped.Select(skip => skip.item)).Take(excess).ToList();
+        var oldest = items
+            .Where(IsAutomaticFirstAttempt)
+            .Except(skipped.Select(skip => skip.item))
+            .Take(excess)
+            .ToList();
         return
         [
             .. skipped,
@@ -76,7 +80,7 @@ internal sealed class Backlog
         {
             if (IsMisfire(item, now) && (jobIsRunning || item != latest))
                 skipped.Add((item, TooLateReason));
-            else if (item != latest && WantsNoCatchUp(item))
+            else if (item != latest && HasNoCatchUpPolicy(item))
                 skipped.Add((item, "the job's misfire policy runs only the latest due time"));
         }
 
@@ -85,14 +89,14 @@ internal sealed class Backlog
 
     // Time spent behind an overlap policy or a cluster limit is not lateness.
     private static bool IsMisfire(LedgerItem item, DateTimeOffset now) =>
-        item.Attempt is { StartBy: { } by } attempt && now - by > attempt.ToStartAt - attempt.StartAt;
+        item.Attempt is { StartBy: { } by } attempt && now - by > attempt.ExpectedStartAt - attempt.StartAt;
 
     // Under the policies skip and latest, a frequent job's deadline is the misfire threshold. Once its backlog
     // misfires, even attempts within that threshold are skipped.
-    private static bool WantsNoCatchUp(LedgerItem item) =>
+    private static bool HasNoCatchUpPolicy(LedgerItem item) =>
         item.Attempt.StartBy <= item.Attempt.StartAt + MisfirePolicy.Threshold;
 
     // Only these attempts keep arriving while a job hangs. The scheduler limits catch-ups, backfills and manual runs.
-    private static bool CanAccumulate(LedgerItem item) =>
+    private static bool IsAutomaticFirstAttempt(LedgerItem item) =>
         item.Attempt is { Trigger: Trigger.Schedule or Trigger.After, Id.Number: 1 };
 }

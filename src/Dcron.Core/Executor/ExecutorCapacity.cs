@@ -4,41 +4,41 @@ namespace Dcron.Core.Executor;
 /// An executor's slot limit, and the number of slots that an attempt must leave free. The reserve grows with the slots
 /// that its job or HTTP host already holds, so hung work cannot fill the executor and starve other jobs.
 /// </summary>
-/// <param name="Reserve">The maximum number of slots that a job or a host must leave free.</param>
-/// <param name="SoleJobMayUseAll">The reserve does not apply while a single job holds every slot in use.</param>
-public sealed record ExecutorCapacity(int Limit, int Reserve, bool SoleJobMayUseAll)
+/// <param name="MaxReservedSlots">The maximum number of slots that a job or a host must leave free.</param>
+/// <param name="SingleJobMayUseAllSlots">The reserve does not apply while a single job holds every slot in use.</param>
+public sealed record ExecutorCapacity(int SlotLimit, int MaxReservedSlots, bool SingleJobMayUseAllSlots)
 {
-    public const int DefaultLimit = 200;
+    public const int DefaultSlotLimit = 200;
 
-    public const int DefaultRequestLimit = 2000;
+    public const int DefaultRequestSlotLimit = 2000;
 
     /// <summary>
     /// File descriptors reserved for the node itself: stores, API connections, and assemblies that load late.
     /// </summary>
-    public const int ReservedFiles = 128;
+    public const int ReservedFileDescriptors = 128;
 
     /// <summary>The pipes for stdin, stdout and stderr.</summary>
-    public const int FilesPerAttempt = 3;
+    public const int FileDescriptorsPerCommand = 3;
 
     /// <summary>A connection, and a name lookup or an output file.</summary>
-    public const int FilesPerRequest = 2;
+    public const int FileDescriptorsPerRequest = 2;
 
-    public static readonly ExecutorCapacity Unlimited = new(int.MaxValue, 0, SoleJobMayUseAll: true);
+    public static readonly ExecutorCapacity Unlimited = new(int.MaxValue, 0, SingleJobMayUseAllSlots: true);
 
-    /// <summary>The open file limit of the process if it lowers <see cref="Limit"/>; otherwise null.</summary>
+    /// <summary>The open file limit of the process if it lowers <see cref="SlotLimit"/>; otherwise null.</summary>
     public long? OpenFileLimit { get; init; }
 
     /// <summary>Separate slots for <see cref="SlotPool.Requests"/>, or null if all work shares one pool.</summary>
-    public ExecutorCapacity? Requests { get; init; }
+    public ExecutorCapacity? RequestPoolCapacity { get; init; }
 
     /// <summary>The maximum number of <see cref="RecentStarts"/>, or null for no limit.</summary>
-    public int? RecentLimit { get; init; }
+    public int? MaxRecentStarts { get; init; }
 
     /// <summary>The descriptors that the attempts need when every slot is in use.</summary>
-    public long RequiredFiles => FilesFor(Limit, Requests?.Limit ?? 0);
+    public long RequiredFileDescriptors => CountRequiredFileDescriptors(SlotLimit, RequestPoolCapacity?.SlotLimit ?? 0);
 
-    public static long FilesFor(int commands, int requests) =>
-        ((long)commands * FilesPerAttempt) + ((long)requests * FilesPerRequest);
+    public static long CountRequiredFileDescriptors(int commands, int requests) =>
+        ((long)commands * FileDescriptorsPerCommand) + ((long)requests * FileDescriptorsPerRequest);
 
     /// <param name="isConfigured">Whether the operator set <paramref name="maxRunning"/>. It then covers all work, and
     /// one job can use all of it.</param>
@@ -46,17 +46,20 @@ public sealed record ExecutorCapacity(int Limit, int Reserve, bool SoleJobMayUse
     /// <param name="files">Null if the open file limit is unknown or too high to matter.</param>
     public static ExecutorCapacity Create(int maxRunning, bool isConfigured, int? reserved, OpenFiles? files = null)
     {
-        var spare = files is { } f ? f.Limit - f.Open - ReservedFiles : long.MaxValue;
+        var spare = files is { } f ? f.Limit - f.OpenCount - ReservedFileDescriptors : long.MaxValue;
         if (isConfigured)
-            return CreatePool(maxRunning, spare / FilesPerAttempt);
+            return CreatePool(maxRunning, spare / FileDescriptorsPerCommand);
 
         // If file descriptors are scarce, a third of them is kept for requests.
-        var commands = CreatePool(maxRunning, (spare - (spare / 3)) / FilesPerAttempt);
+        var commands = CreatePool(maxRunning, (spare - (spare / 3)) / FileDescriptorsPerCommand);
         return commands with
         {
-            Requests = CreatePool(DefaultRequestLimit, (spare - commands.RequiredFiles) / FilesPerRequest) with
+            RequestPoolCapacity = CreatePool(
+                DefaultRequestSlotLimit,
+                (spare - commands.RequiredFileDescriptors) / FileDescriptorsPerRequest
+            ) with
             {
-                RecentLimit = DefaultLimit,
+                MaxRecentStarts = DefaultSlotLimit,
             },
         };
 
@@ -78,14 +81,15 @@ public sealed record ExecutorCapacity(int Limit, int Reserve, bool SoleJobMayUse
     }
 
     /// <summary>Half the reserve is only for jobs that hold no slot yet.</summary>
-    public int ReserveForJob(int held) => held == 0 ? 0 : Math.Min(Reserve, (Reserve / 2) + held);
+    public int GetSlotsJobMustLeaveFree(int held) =>
+        held == 0 ? 0 : Math.Min(MaxReservedSlots, (MaxReservedSlots / 2) + held);
 
     /// <summary>
     /// The additional slots that a host must leave free. A few requests are exempt, so that a burst of commands cannot
     /// lock a host out.
     /// </summary>
-    public int ReserveForHost(int held) => held < Reserve / 10 ? 0 : ReserveForJob(held);
+    public int GetSlotsHostMustLeaveFree(int held) => held < MaxReservedSlots / 10 ? 0 : GetSlotsJobMustLeaveFree(held);
 }
 
 /// <summary>The open file limit of a process, and how many descriptors count against it.</summary>
-public readonly record struct OpenFiles(long Limit, long Open);
+public readonly record struct OpenFiles(long Limit, long OpenCount);

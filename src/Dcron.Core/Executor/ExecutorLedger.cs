@@ -15,17 +15,17 @@ public sealed class ExecutorLedger
     // Most attempts start on the same whole seconds, so this queues distinct start times, each with its attempts in
     // arming order.
     private readonly PriorityQueue<DateTimeOffset, DateTimeOffset> startTimes = new();
-    private readonly Dictionary<DateTimeOffset, Queue<LedgerItem>> byStart = [];
+    private readonly Dictionary<DateTimeOffset, Queue<LedgerItem>> itemsByStartTime = [];
 
     // In order of completion. Items that the scheduler has acknowledged are removed lazily.
-    private readonly List<LedgerItem> ended = [];
-    private readonly OverlapEnforcer overlaps;
-    private readonly ExecutorSlots slots = new("slot"),
-        requests = new("request slot");
-    private int unacknowledged;
-    private Queue<LedgerItem>? spareQueue;
+    private readonly List<LedgerItem> finishedItems = [];
+    private readonly OverlapEnforcer overlapEnforcer;
+    private readonly ExecutorSlots commandSlots = new("slot"),
+        requestSlots = new("request slot");
+    private int unacknowledgedResultCount;
+    private Queue<LedgerItem>? reusableQueue;
 
-    public ExecutorLedger() => overlaps = new OverlapEnforcer(items, Enqueue);
+    public ExecutorLedger() => overlapEnforcer = new OverlapEnforcer(items, EnqueueByStartTime);
 
     /// <summary>The highest term seen. Orders with a lower term are rejected.</summary>
     public long Term { get; private set; }
@@ -37,26 +37,27 @@ public sealed class ExecutorLedger
     /// <summary>Unlimited by default. Lowering it does not stop running attempts.</summary>
     public ExecutorCapacity Capacity
     {
-        get => slots.Capacity;
+        get => commandSlots.Capacity;
         set
         {
-            slots.Capacity = value;
-            requests.Capacity = value.Requests ?? value;
+            commandSlots.Capacity = value;
+            requestSlots.Capacity = value.RequestPoolCapacity ?? value;
         }
     }
 
     /// <summary>No-ops and unsupervised orphans hold no slot.</summary>
-    public int SlotsInUse => slots.InUse + requests.InUse;
+    public int SlotsInUse => commandSlots.SlotsInUse + requestSlots.SlotsInUse;
 
-    /// <summary>The part of <see cref="SlotsInUse"/> that is in <see cref="ExecutorCapacity.Requests"/>.</summary>
-    public int RequestSlotsInUse => requests.InUse;
+    /// <summary>The part of <see cref="SlotsInUse"/> that is in
+    /// <see cref="ExecutorCapacity.RequestPoolCapacity"/>.</summary>
+    public int RequestSlotsInUse => requestSlots.SlotsInUse;
 
-    public int AwaitingSlot => slots.WaitingCount + requests.WaitingCount;
+    public int AwaitingSlotCount => commandSlots.WaitingCount + requestSlots.WaitingCount;
 
     /// <summary>
     /// Armed attempts that were to start after the given instant and have passed their start deadline.
     /// </summary>
-    public IReadOnlyList<ArmedAttempt> FindMissed(DateTimeOffset after, DateTimeOffset now) =>
+    public IReadOnlyList<ArmedAttempt> FindAttemptsPastStartDeadline(DateTimeOffset after, DateTimeOffset now) =>
         [
             .. items
                 .All.Where(e => e.Phase == LedgerPhase.Armed && e.Attempt.StartAt > after && e.Attempt.StartBy < now)
@@ -64,7 +65,7 @@ public sealed class ExecutorLedger
         ];
 
     /// <summary>The number of due attempts that are waiting for another attempt of their job to end.</summary>
-    public int AwaitingOverlap => overlaps.HeldCount;
+    public int BlockedByOverlapCount => overlapEnforcer.WaitingAttemptCount;
 
     /// <summary>Records the term. Returns false if it is stale, in which case the message must be ignored.</summary>
     public bool TryAcceptTerm(long term)
@@ -84,9 +85,9 @@ public sealed class ExecutorLedger
             return false;
         var item = new LedgerItem(attempt);
         items.Add(item);
-        overlaps.Add(item);
+        overlapEnforcer.Add(item);
         if (attempt.Overlap == OverlapPolicy.Allow)
-            Enqueue(item);
+            EnqueueByStartTime(item);
         ArmedCount++;
         return true;
     }
@@ -102,12 +103,12 @@ public sealed class ExecutorLedger
         {
             Phase = LedgerPhase.Running,
             StartedAt = startedAt,
-            Adopted = supervised,
+            IsAdopted = supervised,
         };
         items.Add(item);
         if (supervised)
-            slots.Occupy(item);
-        overlaps.Add(item);
+            commandSlots.ForceAcquire(item);
+        overlapEnforcer.Add(item);
         RunningCount++;
     }
 
@@ -118,7 +119,7 @@ public sealed class ExecutorLedger
         {
             if (given.Phase != LedgerPhase.Armed)
                 return new Report.DisarmRefused(id);
-            given.Host?.Slots.Release(given);
+            given.SlotHostShare?.Pool.Release(given);
             given.Phase = null;
             ArmedCount--;
             Remove(given);
@@ -128,84 +129,90 @@ public sealed class ExecutorLedger
     }
 
     /// <summary>When to call <see cref="StartNextDue"/> again. Null until an attempt is armed or ends.</summary>
-    public DateTimeOffset? NextStart => Instants.Earliest(NextDue, slots.NextStart, requests.NextStart);
+    public DateTimeOffset? NextStartAt =>
+        Instants.Earliest(EarliestQueuedStartTime, commandSlots.NextStartAt, requestSlots.NextStartAt);
 
-    private DateTimeOffset? NextDue
+    private DateTimeOffset? EarliestQueuedStartTime
     {
         get
         {
             while (startTimes.TryPeek(out var instant, out _))
             {
-                var queue = byStart[instant];
+                var queue = itemsByStartTime[instant];
                 while (queue.TryPeek(out var item) && item.Phase != LedgerPhase.Armed)
                     queue.Dequeue();
                 if (queue.Count > 0)
                     return instant;
-                byStart.Remove(startTimes.Dequeue(), out spareQueue);
+                itemsByStartTime.Remove(startTimes.Dequeue(), out reusableQueue);
             }
 
             return null;
         }
     }
 
-    /// <summary>When to call <see cref="DecideOverlaps"/> again. Null if no decision is pending.</summary>
-    public DateTimeOffset? NextOverlapDecision => overlaps.NextDecision;
+    /// <summary>When to call <see cref="ApplyOverlapPolicies"/> again. Null if no decision is pending.</summary>
+    public DateTimeOffset? NextOverlapDecisionAt => overlapEnforcer.NextDecisionAt;
 
     /// <summary>
     /// Applies the overlap policy to due and waiting attempts. Those that may start become available from
     /// <see cref="StartNextDue"/>. The caller must end the returned attempts, whether running or armed.
     /// </summary>
-    public IReadOnlyList<OverlapEnd> DecideOverlaps(DateTimeOffset now) => overlaps.Decide(now);
+    public IReadOnlyList<OverlapEnd> ApplyOverlapPolicies(DateTimeOffset now) =>
+        overlapEnforcer.ApplyPoliciesToDueAttempts(now);
 
     /// <summary>
     /// The number of due attempts that are waiting for an execution lease, a slot or another execution.
     /// </summary>
     public int CountWaiting(DateTimeOffset now) =>
-        NextDue <= now || AwaitingOverlap > 0
+        EarliestQueuedStartTime <= now || BlockedByOverlapCount > 0
             ? items.All.Count(e => e.Phase == LedgerPhase.Armed && e.Attempt.StartAt <= now)
-            : AwaitingSlot;
+            : AwaitingSlotCount;
 
     /// <summary>
     /// Marks the next due attempt that gets a slot as running, and returns it. Null if there is none. Call
-    /// <see cref="TakeSkipped"/> afterwards.
+    /// <see cref="TakeSkippedAttempts"/> afterwards.
     /// </summary>
     public DueStart? StartNextDue(DateTimeOffset now)
     {
-        while (NextDue is { } next && next <= now)
+        while (EarliestQueuedStartTime is { } next && next <= now)
         {
-            var item = byStart[next].Dequeue();
+            var item = itemsByStartTime[next].Dequeue();
             if (GetSlotPool(item).AcquireOrEnqueue(item))
-                return Start(item, now);
+                return MarkRunning(item, now);
         }
 
-        return (slots.GrantNextWaiting(now) ?? requests.GrantNextWaiting(now)) is { } waited
-            ? Start(waited, now)
+        return (commandSlots.GrantNextWaiting(now) ?? requestSlots.GrantNextWaiting(now)) is { } waited
+            ? MarkRunning(waited, now)
             : null;
     }
 
     /// <summary>
-    /// Applies the misfire policy to jobs that are blocked. Call <see cref="TakeSkipped"/> afterwards.
+    /// Applies the misfire policy to jobs that are blocked. Call <see cref="TakeSkippedAttempts"/> afterwards.
     /// </summary>
     public void TrimBacklogs(DateTimeOffset now)
     {
-        slots.TrimBacklogs(now);
-        requests.TrimBacklogs(now);
+        commandSlots.TrimBacklogs(now);
+        requestSlots.TrimBacklogs(now);
     }
 
     /// <summary>
     /// Attempts that have left the queue for slots without starting. They stay armed until the caller finishes them.
     /// </summary>
-    public IReadOnlyList<SkippedAttempt> TakeSkipped() =>
-        requests.TakeSkipped() is { Count: > 0 } some ? [.. slots.TakeSkipped(), .. some] : slots.TakeSkipped();
+    public IReadOnlyList<SkippedAttempt> TakeSkippedAttempts() =>
+        requestSlots.TakeSkippedAttempts() is { Count: > 0 } some
+            ? [.. commandSlots.TakeSkippedAttempts(), .. some]
+            : commandSlots.TakeSkippedAttempts();
 
     /// <summary>Why the job's due attempts get no slot, or null if none is waiting for one.</summary>
     public string? GetWaitReason(JobId job, string node) =>
-        slots.GetWaitReason(job, node) ?? requests.GetWaitReason(job, node);
+        commandSlots.GetWaitReason(job, node) ?? requestSlots.GetWaitReason(job, node);
 
     private ExecutorSlots GetSlotPool(LedgerItem item) =>
-        Capacity.Requests is not null && SlotPools.ForWork(item.Attempt.Work) == SlotPool.Requests ? requests : slots;
+        Capacity.RequestPoolCapacity is not null && SlotPools.ForWork(item.Attempt.Work) == SlotPool.Requests
+            ? requestSlots
+            : commandSlots;
 
-    private DueStart Start(LedgerItem item, DateTimeOffset now)
+    private DueStart MarkRunning(LedgerItem item, DateTimeOffset now)
     {
         item.Phase = LedgerPhase.Running;
         item.StartedAt = now;
@@ -217,7 +224,7 @@ public sealed class ExecutorLedger
     public DateTimeOffset GetStartTime(AttemptId id) => GetRequiredItem(id).StartedAt!.Value;
 
     /// <summary>Records an attempt's result, whether or not it ran.</summary>
-    public void Finish(AttemptId id, AttemptResult result)
+    public void RecordResult(AttemptId id, AttemptResult result)
     {
         var item = GetRequiredItem(id);
         if (item.Phase == LedgerPhase.Running)
@@ -226,12 +233,12 @@ public sealed class ExecutorLedger
             ArmedCount--;
         else
             throw new InvalidOperationException($"Attempt {id} has ended already.");
-        item.Host?.Slots.Release(item);
+        item.SlotHostShare?.Pool.Release(item);
         item.Phase = LedgerPhase.Finished;
         item.Result = result;
-        ended.Add(item);
-        unacknowledged++;
-        overlaps.OnItemChanged(item);
+        finishedItems.Add(item);
+        unacknowledgedResultCount++;
+        overlapEnforcer.OnItemChanged(item);
     }
 
     /// <summary>The attempt if it is armed and has not started; null otherwise.</summary>
@@ -254,12 +261,12 @@ public sealed class ExecutorLedger
     /// <summary>
     /// Attempts that ended before an instant and that the scheduler has not acknowledged, to be reported again.
     /// </summary>
-    public IReadOnlyList<Report.Finished> GetUnacknowledged(DateTimeOffset endedBefore)
+    public IReadOnlyList<Report.Finished> GetUnacknowledgedResults(DateTimeOffset endedBefore)
     {
-        ended.RemoveAll(item => item.IsAckedByScheduler);
+        finishedItems.RemoveAll(item => item.IsAckedByScheduler);
         return
         [
-            .. ended
+            .. finishedItems
                 .Where(item => item.Result!.FinishedAt < endedBefore)
                 .Select(item => new Report.Finished(item.Attempt.Id, item.Result!)),
         ];
@@ -268,17 +275,17 @@ public sealed class ExecutorLedger
     /// <summary>Whether nothing is running and all results have been acknowledged.</summary>
     public bool IsIdle => RunningCount == 0 && items.Count == ArmedCount;
 
-    public IEnumerable<LedgerEntry> Entries() =>
-        items.All.Select(e => new LedgerEntry(e.Attempt.Id, e.Phase!.Value, e.StartedAt) { Adopted = e.Adopted });
+    public IEnumerable<LedgerEntry> GetEntries() =>
+        items.All.Select(e => new LedgerEntry(e.Attempt.Id, e.Phase!.Value, e.StartedAt) { Adopted = e.IsAdopted });
 
     /// <summary>The unfinished attempts: running ones first, then the rest by start time.</summary>
     /// <param name="job">Null for all jobs.</param>
-    public IEnumerable<AttemptView> GetUnfinished(DateTimeOffset now, JobId? job = null) =>
+    public IEnumerable<AttemptView> GetUnfinishedAttempts(DateTimeOffset now, JobId? job = null) =>
         (job is { } one ? items.GetByJob(one) : items.All)
             .Where(e => e.Phase is LedgerPhase.Running or LedgerPhase.Armed)
             .Select(e => new AttemptView(e.Attempt.Id, GetState(e, now), e.Attempt.StartAt, e.StartedAt, Result: null))
             .OrderBy(a => a.StartedAt is null)
-            .ThenBy(a => a.Since);
+            .ThenBy(a => a.ActualOrPlannedStart);
 
     private static AttemptState GetState(LedgerItem item, DateTimeOffset now)
     {
@@ -288,13 +295,13 @@ public sealed class ExecutorLedger
         return item.Attempt.StartAt <= now ? AttemptState.Queued : AttemptState.Armed;
     }
 
-    private void Enqueue(LedgerItem item)
+    private void EnqueueByStartTime(LedgerItem item)
     {
         var startAt = item.Attempt.StartAt;
-        if (!byStart.TryGetValue(startAt, out var queue))
+        if (!itemsByStartTime.TryGetValue(startAt, out var queue))
         {
-            byStart[startAt] = queue = spareQueue ?? new Queue<LedgerItem>();
-            spareQueue = null;
+            itemsByStartTime[startAt] = queue = reusableQueue ?? new Queue<LedgerItem>();
+            reusableQueue = null;
             startTimes.Enqueue(startAt, startAt);
         }
 
@@ -303,12 +310,12 @@ public sealed class ExecutorLedger
 
     private bool RecordAck(LedgerItem item, bool scheduler, bool history)
     {
-        if (scheduler && !item.IsAckedByScheduler && --unacknowledged == 0)
-            ended.Clear();
+        if (scheduler && !item.IsAckedByScheduler && --unacknowledgedResultCount == 0)
+            finishedItems.Clear();
         item.IsAckedByScheduler |= scheduler;
         item.IsAckedByHistory |= history;
         if (scheduler)
-            overlaps.OnItemChanged(item);
+            overlapEnforcer.OnItemChanged(item);
         if (item is not { IsAckedByScheduler: true, IsAckedByHistory: true })
             return false;
         Remove(item);
@@ -320,7 +327,7 @@ public sealed class ExecutorLedger
 
     private void Remove(LedgerItem item)
     {
-        overlaps.OnItemChanged(item);
+        overlapEnforcer.OnItemChanged(item);
         items.Remove(item);
     }
 
@@ -329,7 +336,7 @@ public sealed class ExecutorLedger
 }
 
 /// <summary>An attempt that starts now.</summary>
-public readonly record struct DueStart(ArmedAttempt Attempt, DateTimeOffset At);
+public readonly record struct DueStart(ArmedAttempt Attempt, DateTimeOffset StartedAt);
 
 /// <summary>An attempt that its job's overlap policy skips or replaces.</summary>
 public readonly record struct OverlapEnd(ArmedAttempt Attempt, Outcome Outcome, string Reason);

@@ -62,7 +62,8 @@ public sealed record LedgerReport(
 /// Scheduler to executor: a batch of orders, numbered from 1 per link. Batches are resent until acknowledged, and
 /// executed once and in order.
 /// </summary>
-public sealed record OrderBatch(long Term, Incarnation To, long Number, ImmutableArray<Order> Orders) : ExecutorMessage;
+public sealed record OrderBatch(long Term, Incarnation Recipient, long SequenceNumber, ImmutableArray<Order> Orders)
+    : ExecutorMessage;
 
 /// <summary>Executor to scheduler: acknowledges all batches up to this number.</summary>
 public sealed record OrdersTaken(long Term, Incarnation From, long Number) : ExecutorMessage
@@ -75,7 +76,7 @@ public sealed record OrdersTaken(long Term, Incarnation From, long Number) : Exe
 }
 
 /// <summary>Executor to scheduler: attempt state changes. Results are resent until acknowledged.</summary>
-public sealed record ReportBatch(long Term, Incarnation From, ImmutableArray<Report> Reports) : ExecutorMessage;
+public sealed record ReportBatch(long Term, Incarnation Sender, ImmutableArray<Report> Reports) : ExecutorMessage;
 
 /// <summary>Executor to every scheduler node, each second: requests a renewal of the execution lease.</summary>
 /// <param name="Stamp">The executor's boot clock in milliseconds. It is echoed in <see cref="Pulse"/>, so that a stale
@@ -127,10 +128,10 @@ public sealed record PulseRequest(
 /// <summary>Scheduler node to executor: confirms its membership and renews its execution lease, counted from the
 /// request's timestamp.</summary>
 /// <param name="Term">The highest term the sender knows.</param>
-public sealed record Pulse(long Term, Incarnation To, long Stamp) : ExecutorMessage
+public sealed record Pulse(long Term, Incarnation Recipient, long RequestBootClockMs) : ExecutorMessage
 {
     /// <summary>The executor's status according to the membership table, if the cluster has one.</summary>
-    public MembershipVerdict Verdict { get; init; }
+    public MembershipVerdict MembershipStatus { get; init; }
 }
 
 /// <summary>
@@ -153,9 +154,9 @@ public abstract record Order
     /// <summary>
     /// Revokes an armed attempt. Answered by <see cref="Report.Disarmed"/> or <see cref="Report.DisarmRefused"/>.
     /// </summary>
-    /// <param name="Revocation">Echoed in the reply, to distinguish revocations when an attempt is armed and revoked
+    /// <param name="RevocationId">Echoed in the reply, to distinguish revocations when an attempt is armed and revoked
     /// more than once.</param>
-    public sealed record Disarm(AttemptId Attempt, long Revocation = 0) : Order;
+    public sealed record Disarm(AttemptId Attempt, long RevocationId = 0) : Order;
 
     /// <summary>Stops a running attempt with the outcome Cancelled.</summary>
     public sealed record Kill(AttemptId Attempt, string Reason) : Order;
@@ -180,7 +181,7 @@ public abstract record Report(AttemptId Attempt)
     public sealed record Finished(AttemptId Attempt, AttemptResult Result) : Report(Attempt);
 
     /// <summary>The attempt has not started and never will.</summary>
-    public sealed record Disarmed(AttemptId Attempt, long Revocation = 0) : Report(Attempt);
+    public sealed record Disarmed(AttemptId Attempt, long RevocationId = 0) : Report(Attempt);
 
     /// <summary>The revocation came too late: the attempt is running or has ended.</summary>
     public sealed record DisarmRefused(AttemptId Attempt) : Report(Attempt);
@@ -189,7 +190,7 @@ public abstract record Report(AttemptId Attempt)
 /// <summary>
 /// Executor to a history actor. Resent, possibly to another node, until <see cref="AttemptsRecorded"/> arrives.
 /// </summary>
-public sealed record RecordAttempts(Incarnation From, long Number, ImmutableArray<AttemptRecord> Records)
+public sealed record RecordAttempts(Incarnation Sender, long BatchNumber, ImmutableArray<AttemptRecord> Records)
     : ExecutorMessage;
 
 /// <summary>History actor to executor: the batch with this number is durable.</summary>

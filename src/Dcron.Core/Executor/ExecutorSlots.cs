@@ -11,24 +11,24 @@ namespace Dcron.Core.Executor;
 /// </summary>
 internal sealed class ExecutorSlots
 {
-    private readonly Dictionary<JobId, JobShare> jobs = [];
-    private readonly Dictionary<string, HostShare> hosts = new(StringComparer.Ordinal);
+    private readonly Dictionary<JobId, JobShare> jobShares = [];
+    private readonly Dictionary<string, HostShare> hostShares = new(StringComparer.Ordinal);
     private readonly string slotName;
-    private readonly HostShare noHost;
-    private readonly RecentStarts recent = new();
+    private readonly HostShare shareForWorkWithoutHost;
+    private readonly RecentStarts recentStarts = new();
     private readonly SortedSet<HostShare> waitingHosts = new(
-        Comparer<HostShare>.Create((a, b) => a.Rank.CompareTo(b.Rank))
+        Comparer<HostShare>.Create((a, b) => a.QueuePriority.CompareTo(b.QueuePriority))
     );
-    private readonly Queue<JobShare> pacedJobs = new();
-    private readonly List<SkippedAttempt> skipped = [];
+    private readonly Queue<JobShare> rateLimitedJobs = new();
+    private readonly List<SkippedAttempt> skippedAttempts = [];
     private int jobsHoldingSlots;
-    private long sequence;
+    private long lastSequenceNumber;
 
     /// <param name="slotName">The term for a slot in the messages of <see cref="GetWaitReason"/>.</param>
     public ExecutorSlots(string slotName)
     {
         this.slotName = slotName;
-        noHost = new HostShare(this, null);
+        shareForWorkWithoutHost = new HostShare(this, null);
     }
 
     public ExecutorCapacity Capacity
@@ -40,28 +40,28 @@ internal sealed class ExecutorSlots
                 return;
             field = value;
             foreach (var host in waitingHosts.ToList())
-                UpdateHostRank(host);
+                UpdateHostQueuePriority(host);
         }
     } = ExecutorCapacity.Unlimited;
 
-    public int InUse { get; private set; }
+    public int SlotsInUse { get; private set; }
 
     public int WaitingCount { get; private set; }
 
     /// <summary>When to call <see cref="GrantNextWaiting"/> again. Null until a slot is released.</summary>
-    public DateTimeOffset? NextStart
+    public DateTimeOffset? NextStartAt
     {
         get
         {
             DateTimeOffset? nextAdmission = null;
-            if (waitingHosts.Min is { } host && HasFreeSlotBeyond(host.Rank.Reserve))
-                nextAdmission = IsStartRateLimited ? recent.NextExpiry : DateTimeOffset.MinValue;
+            if (waitingHosts.Min is { } host && HasFreeSlotBeyondReserve(host.QueuePriority.Reserve))
+                nextAdmission = IsStartRateLimited ? recentStarts.NextExpiry : DateTimeOffset.MinValue;
 
-            return Instants.Earliest(nextAdmission, pacedJobs.TryPeek(out var job) ? job.PacedUntil : null);
+            return Instants.Earliest(nextAdmission, rateLimitedJobs.TryPeek(out var job) ? job.RateLimitedUntil : null);
         }
     }
 
-    private bool IsStartRateLimited => recent.Count >= Capacity.RecentLimit;
+    private bool IsStartRateLimited => recentStarts.Count >= Capacity.MaxRecentStarts;
 
     /// <summary>
     /// Requests a slot for a due attempt. Returns true if it starts now. Otherwise it waits until
@@ -71,47 +71,58 @@ internal sealed class ExecutorSlots
     {
         var name = item.Attempt.Id.Execution.Job;
         // A no-op holds no slot, so it cannot delay waiting attempts. This is the hot path, and allocates nothing.
-        if (item.Attempt.Work is NoopWork && InUse < Capacity.Limit && (WaitingCount == 0 || !jobs.ContainsKey(name)))
+        if (
+            item.Attempt.Work is NoopWork
+            && SlotsInUse < Capacity.SlotLimit
+            && (WaitingCount == 0 || !jobShares.ContainsKey(name))
+        )
             return true;
 
-        var job = Register(item);
-        if (WaitingCount == 0 && !IsStartRateLimited && HasFreeSlotBeyond(GetTotalReserve(job, item.Host!)))
+        var job = RegisterWithJobAndHost(item);
+        if (
+            WaitingCount == 0
+            && !IsStartRateLimited
+            && HasFreeSlotBeyondReserve(GetTotalReserve(job, item.SlotHostShare!))
+        )
         {
-            Grant(item, job);
+            GrantSlot(item, job);
             return true;
         }
 
         if (job.Backlog is not { Count: > 0 })
-            job.Sequence = ++sequence;
+            job.ArrivalOrder = ++lastSequenceNumber;
         (job.Backlog ??= new Backlog()).Add(item);
         item.AwaitsSlot = true;
         WaitingCount++;
-        UpdateJobRank(job);
+        UpdateJobQueuePriority(job);
         return false;
     }
 
     /// <summary>Gives a slot to an attempt that already runs, whether or not one is free.</summary>
-    public void Occupy(LedgerItem item) => Grant(item, Register(item));
+    public void ForceAcquire(LedgerItem item) => GrantSlot(item, RegisterWithJobAndHost(item));
 
     /// <summary>Grants a slot to the next waiting attempt and returns it. Null if none may start now.</summary>
     public LedgerItem? GrantNextWaiting(DateTimeOffset now)
     {
         // The second condition handles a clock that was set back.
         while (
-            pacedJobs.TryPeek(out var next) && (next.PacedUntil <= now || next.PacedUntil > now + Backlog.StartInterval)
+            rateLimitedJobs.TryPeek(out var next)
+            && (next.RateLimitedUntil <= now || next.RateLimitedUntil > now + Backlog.PacedStartInterval)
         )
         {
-            pacedJobs.Dequeue().PacedUntil = null;
-            UpdateJobRank(next);
+            rateLimitedJobs.Dequeue().RateLimitedUntil = null;
+            UpdateJobQueuePriority(next);
         }
 
-        recent.Expire(now);
-        while (!IsStartRateLimited && waitingHosts.Min is { } host && HasFreeSlotBeyond(host.Rank.Reserve))
+        recentStarts.RemoveExpired(now);
+        while (
+            !IsStartRateLimited && waitingHosts.Min is { } host && HasFreeSlotBeyondReserve(host.QueuePriority.Reserve)
+        )
         {
-            var job = host.Jobs.Min!;
+            var job = host.WaitingJobs.Min!;
             if (job.Backlog!.FindMisfires(now, jobIsRunning: job.HeldSlots > 0) is not { } misfires)
-                return StartFirst(job, now);
-            Skip(misfires, now);
+                return GrantSlotToOldestAttempt(job, now);
+            SkipAsMisfires(misfires, now);
         }
 
         return null;
@@ -120,9 +131,9 @@ internal sealed class ExecutorSlots
     /// <summary>Frees the slot or queue position of an attempt that has ended or was disarmed.</summary>
     public void Release(LedgerItem item)
     {
-        if (item.Host is not { } host)
+        if (item.SlotHostShare is not { } host)
             return;
-        var job = jobs[item.Attempt.Id.Execution.Job];
+        var job = jobShares[item.Attempt.Id.Execution.Job];
         if (item.AwaitsSlot)
         {
             job.Backlog!.Remove(item);
@@ -130,74 +141,74 @@ internal sealed class ExecutorSlots
         }
         else
         {
-            InUse--;
-            recent.Remove(item);
+            SlotsInUse--;
+            recentStarts.Remove(item);
             host.HeldSlots--;
             if (--job.HeldSlots == 0)
                 jobsHoldingSlots--;
         }
 
-        item.Host = null;
+        item.SlotHostShare = null;
         item.AwaitsSlot = false;
         if (--host.AttemptCount == 0 && host.Name is { } name)
-            hosts.Remove(name);
-        UpdateJobRank(job);
-        UpdateHostRank(host);
+            hostShares.Remove(name);
+        UpdateJobQueuePriority(job);
+        UpdateHostQueuePriority(host);
     }
 
     /// <summary>Keeps the backlog of each blocked job within its bounds.</summary>
     public void TrimBacklogs(DateTimeOffset now)
     {
-        foreach (var job in jobs.Values.Where(job => job.Backlog is { Count: > 1 }).ToList())
-            Skip(job.Backlog!.FindOverflow(now), now);
+        foreach (var job in jobShares.Values.Where(job => job.Backlog is { Count: > 1 }).ToList())
+            SkipAsMisfires(job.Backlog!.FindExcessAttemptsToSkip(now), now);
     }
 
-    public IReadOnlyList<SkippedAttempt> TakeSkipped()
+    public IReadOnlyList<SkippedAttempt> TakeSkippedAttempts()
     {
-        if (skipped.Count == 0)
+        if (skippedAttempts.Count == 0)
             return [];
-        List<SkippedAttempt> taken = [.. skipped];
-        skipped.Clear();
+        List<SkippedAttempt> taken = [.. skippedAttempts];
+        skippedAttempts.Clear();
         return taken;
     }
 
     /// <summary>Null if no attempt of the job is waiting for a slot.</summary>
     public string? GetWaitReason(JobId name, string node)
     {
-        if (jobs.GetValueOrDefault(name) is not { Backlog.Count: > 0 } job)
+        if (jobShares.GetValueOrDefault(name) is not { Backlog.Count: > 0 } job)
             return null;
-        if (job.PacedUntil is not null)
+        if (job.RateLimitedUntil is not null)
             return $"waiting on {node} while the job's backlog starts gradually";
-        var host = job.Backlog.First.Host!;
-        if (HasFreeSlotBeyond(GetTotalReserve(job, host)))
+        var host = job.Backlog.First.SlotHostShare!;
+        if (HasFreeSlotBeyondReserve(GetTotalReserve(job, host)))
             return IsStartRateLimited ? $"waiting on {node} while a burst of requests starts gradually" : null;
         var share =
-            InUse >= Capacity.Limit ? ""
+            SlotsInUse >= Capacity.SlotLimit ? ""
             : GetHostReserve(host) > 0 && host.HeldSlots > job.HeldSlots
                 ? $"; {host.Name} hold {host.HeldSlots}, and the rest is reserved for other work"
             : $"; this job holds {job.HeldSlots}, and the rest is reserved for other jobs";
         var files = Capacity.OpenFileLimit is { } limit
             ? $"; the open file limit of {limit} (LimitNOFILE, ulimit -n) allows no more slots"
             : "";
-        return $"waiting for a free {slotName} on {node}, {InUse} of {Capacity.Limit} in use{share}{files}";
+        return $"waiting for a free {slotName} on {node}, {SlotsInUse} of {Capacity.SlotLimit} in use{share}{files}";
     }
 
-    private JobShare Register(LedgerItem item)
+    private JobShare RegisterWithJobAndHost(LedgerItem item)
     {
         var name = item.Attempt.Id.Execution.Job;
-        if (!jobs.TryGetValue(name, out var job))
-            jobs[name] = job = new JobShare(name);
-        (item.Host = GetOrAddHost(item.Attempt)).AttemptCount++;
+        if (!jobShares.TryGetValue(name, out var job))
+            jobShares[name] = job = new JobShare(name);
+        (item.SlotHostShare = GetOrAddHost(item.Attempt)).AttemptCount++;
         return job;
     }
 
-    private void Skip(List<(LedgerItem Item, string Why)> attempts, DateTimeOffset now)
+    private void SkipAsMisfires(List<(LedgerItem Item, string Why)> attempts, DateTimeOffset now)
     {
         foreach (var (item, why) in attempts)
         {
             Release(item);
-            var waited = TimeSpan.FromSeconds(Math.Max(0, (long)(now - item.Attempt.ToStartAt).TotalSeconds));
-            skipped.Add(
+            var waited = TimeSpan.FromSeconds(Math.Max(0, (long)(now - item.Attempt.ExpectedStartAt).TotalSeconds));
+            skippedAttempts.Add(
                 new SkippedAttempt(
                     item.Attempt,
                     $"misfire: it waited {DurationText.Format(waited)} for a free slot; {why}"
@@ -206,42 +217,43 @@ internal sealed class ExecutorSlots
         }
     }
 
-    private LedgerItem StartFirst(JobShare job, DateTimeOffset now)
+    private LedgerItem GrantSlotToOldestAttempt(JobShare job, DateTimeOffset now)
     {
-        if (job.Backlog!.TakeFirst(now, out var item))
+        if (job.Backlog!.DequeueAndCheckPacing(now, out var item))
         {
-            job.PacedUntil = now + Backlog.StartInterval;
-            pacedJobs.Enqueue(job);
+            job.RateLimitedUntil = now + Backlog.PacedStartInterval;
+            rateLimitedJobs.Enqueue(job);
         }
 
         item.AwaitsSlot = false;
         WaitingCount--;
-        Grant(item, job);
+        GrantSlot(item, job);
         return item;
     }
 
-    private void Grant(LedgerItem item, JobShare job)
+    private void GrantSlot(LedgerItem item, JobShare job)
     {
-        var host = item.Host!;
-        InUse++;
+        var host = item.SlotHostShare!;
+        SlotsInUse++;
         host.HeldSlots++;
         if (job.HeldSlots++ == 0)
             jobsHoldingSlots++;
-        UpdateJobRank(job);
-        UpdateHostRank(host);
+        UpdateJobQueuePriority(job);
+        UpdateHostQueuePriority(host);
         if (item.Attempt.Work is NoopWork)
             Release(item);
-        else if (Capacity.RecentLimit is not null)
-            recent.Add(item);
+        else if (Capacity.MaxRecentStarts is not null)
+            recentStarts.Add(item);
     }
 
-    private bool HasFreeSlotBeyond(int reserve) =>
-        Capacity.Limit - InUse > (jobsHoldingSlots <= 1 && Capacity.SoleJobMayUseAll ? 0 : reserve);
+    private bool HasFreeSlotBeyondReserve(int reserve) =>
+        Capacity.SlotLimit - SlotsInUse > (jobsHoldingSlots <= 1 && Capacity.SingleJobMayUseAllSlots ? 0 : reserve);
 
     private int GetTotalReserve(JobShare job, HostShare host) =>
-        Capacity.ReserveForJob(job.HeldSlots) + GetHostReserve(host);
+        Capacity.GetSlotsJobMustLeaveFree(job.HeldSlots) + GetHostReserve(host);
 
-    private int GetHostReserve(HostShare host) => host == noHost ? 0 : Capacity.ReserveForHost(host.HeldSlots);
+    private int GetHostReserve(HostShare host) =>
+        host == shareForWorkWithoutHost ? 0 : Capacity.GetSlotsHostMustLeaveFree(host.HeldSlots);
 
     private HostShare GetOrAddHost(ArmedAttempt attempt)
     {
@@ -254,39 +266,41 @@ internal sealed class ExecutorSlots
             _ => null,
         };
         if (name is null)
-            return noHost;
-        return hosts.TryGetValue(name, out var host) ? host : hosts[name] = new HostShare(this, name);
+            return shareForWorkWithoutHost;
+        return hostShares.TryGetValue(name, out var host) ? host : hostShares[name] = new HostShare(this, name);
     }
 
     // A sorted set locates elements by priority, so remove an element before changing it.
-    private void UpdateJobRank(JobShare job)
+    private void UpdateJobQueuePriority(JobShare job)
     {
         var before = job.QueuedUnderHost;
-        before?.Jobs.Remove(job);
-        job.QueuedUnderHost = job is { Backlog.Count: > 0, PacedUntil: null } ? job.Backlog.First.Host : null;
+        before?.WaitingJobs.Remove(job);
+        job.QueuedUnderHost = job is { Backlog.Count: > 0, RateLimitedUntil: null }
+            ? job.Backlog.First.SlotHostShare
+            : null;
         if (job.QueuedUnderHost is { } host)
         {
-            job.Rank = (job.HeldSlots, job.Backlog!.First.Attempt.StartAt, job.Sequence);
-            host.Jobs.Add(job);
-            UpdateHostRank(host);
+            job.QueuePriority = (job.HeldSlots, job.Backlog!.First.Attempt.StartAt, job.ArrivalOrder);
+            host.WaitingJobs.Add(job);
+            UpdateHostQueuePriority(host);
         }
-        else if (job is { HeldSlots: 0, PacedUntil: null })
+        else if (job is { HeldSlots: 0, RateLimitedUntil: null })
         {
-            jobs.Remove(job.Name);
+            jobShares.Remove(job.Name);
         }
 
         if (before is not null && before != job.QueuedUnderHost)
-            UpdateHostRank(before);
+            UpdateHostQueuePriority(before);
     }
 
-    private void UpdateHostRank(HostShare host)
+    private void UpdateHostQueuePriority(HostShare host)
     {
         if (host.IsQueued)
             waitingHosts.Remove(host);
-        host.IsQueued = host.Jobs.Count > 0;
-        if (host.Jobs.Min is not { } first)
+        host.IsQueued = host.WaitingJobs.Count > 0;
+        if (host.WaitingJobs.Min is not { } first)
             return;
-        host.Rank = (GetTotalReserve(first, host), first.Rank, ++sequence);
+        host.QueuePriority = (GetTotalReserve(first, host), first.QueuePriority, ++lastSequenceNumber);
         waitingHosts.Add(host);
     }
 }

@@ -22,7 +22,7 @@ internal sealed class LedgerItem(ArmedAttempt attempt)
     public bool IsAckedByHistory { get; set; }
 
     /// <inheritdoc cref="LedgerEntry.Adopted"/>
-    public bool Adopted { get; init; }
+    public bool IsAdopted { get; init; }
 
     public OverlapState OverlapState { get; set; }
 
@@ -30,16 +30,16 @@ internal sealed class LedgerItem(ArmedAttempt attempt)
     public void MarkOverlapWaitEnded(DateTimeOffset now) => Attempt = Attempt with { TurnAt = now };
 
     /// <summary>Set while it holds a slot or waits for one.</summary>
-    public HostShare? Host { get; set; }
+    public HostShare? SlotHostShare { get; set; }
 
     public bool AwaitsSlot { get; set; }
 
-    public bool IsRecent { get; set; }
+    public bool IsCountedAsRecentStart { get; set; }
 
     /// <summary>The job's previous attempt in arming order.</summary>
-    public LedgerItem? Earlier { get; set; }
+    public LedgerItem? PreviousOfSameJob { get; set; }
 
-    public LedgerItem? Later { get; set; }
+    public LedgerItem? NextOfSameJob { get; set; }
 }
 
 /// <summary>The state of an armed attempt under its job's overlap policy.</summary>
@@ -48,10 +48,10 @@ internal enum OverlapState
     /// <summary>It is not due yet, or its policy allows overlap.</summary>
     Undecided,
 
-    Held,
+    WaitingForOtherAttempt,
 
     /// <summary>It starts as soon as the executor has an execution lease and a free slot.</summary>
-    Cleared,
+    AllowedToStart,
 
-    Ending,
+    SkippingOrCancelling,
 }

@@ -9,7 +9,7 @@ namespace Dcron.Core.Executor;
 /// </summary>
 internal sealed class LedgerItems
 {
-    private readonly Dictionary<JobId, (LedgerItem First, LedgerItem Last, long LatestDue)> chains = [];
+    private readonly Dictionary<JobId, (LedgerItem First, LedgerItem Last, long LatestDue)> listsByJob = [];
 
     public int Count { get; private set; }
 
@@ -17,32 +17,36 @@ internal sealed class LedgerItems
     {
         get
         {
-            foreach (var chain in chains.Values)
-                for (var item = chain.First; item is not null; item = item.Later)
+            foreach (var chain in listsByJob.Values)
+                for (var item = chain.First; item is not null; item = item.NextOfSameJob)
                     yield return item;
         }
     }
 
     public IEnumerable<LedgerItem> GetByJob(JobId job)
     {
-        for (var item = chains.GetValueOrDefault(job).First; item is not null; item = item.Later)
+        for (var item = listsByJob.GetValueOrDefault(job).First; item is not null; item = item.NextOfSameJob)
             yield return item;
     }
 
-    public LedgerItem? FindLast(JobId job) => chains.TryGetValue(job, out var chain) ? chain.Last : null;
+    public LedgerItem? FindLast(JobId job) => listsByJob.TryGetValue(job, out var chain) ? chain.Last : null;
 
     public LedgerItem? Find(AttemptId id)
     {
-        if (!chains.TryGetValue(id.Execution.Job, out var chain) || id.Execution.Due.UtcTicks > chain.LatestDue)
+        if (!listsByJob.TryGetValue(id.Execution.Job, out var chain) || id.Execution.Due.UtcTicks > chain.LatestDue)
             return null;
         // Search from both ends: while the history is unavailable, unrecorded attempts pile up before the running ones.
-        for (var (early, late) = (chain.First, chain.Last); ; (early, late) = (early.Later!, late.Earlier!))
+        for (
+            var (early, late) = (chain.First, chain.Last);
+            ;
+            (early, late) = (early.NextOfSameJob!, late.PreviousOfSameJob!)
+        )
         {
             if (early.Attempt.Id == id)
                 return early;
             if (late.Attempt.Id == id)
                 return late;
-            if (early == late || early.Later == late)
+            if (early == late || early.NextOfSameJob == late)
                 return null;
         }
     }
@@ -50,11 +54,11 @@ internal sealed class LedgerItems
     public void Add(LedgerItem item)
     {
         var execution = item.Attempt.Id.Execution;
-        ref var chain = ref CollectionsMarshal.GetValueRefOrAddDefault(chains, execution.Job, out var exists);
+        ref var chain = ref CollectionsMarshal.GetValueRefOrAddDefault(listsByJob, execution.Job, out var exists);
         if (exists)
         {
-            item.Earlier = chain.Last;
-            chain.Last.Later = item;
+            item.PreviousOfSameJob = chain.Last;
+            chain.Last.NextOfSameJob = item;
         }
         else
             chain.First = item;
@@ -66,24 +70,24 @@ internal sealed class LedgerItems
     public void Remove(LedgerItem item)
     {
         var job = item.Attempt.Id.Execution.Job;
-        var earlier = item.Earlier;
-        var later = item.Later;
-        item.Earlier = item.Later = null;
+        var earlier = item.PreviousOfSameJob;
+        var later = item.NextOfSameJob;
+        item.PreviousOfSameJob = item.NextOfSameJob = null;
         Count--;
         if (earlier is null && later is null)
         {
-            chains.Remove(job);
+            listsByJob.Remove(job);
             return;
         }
 
-        ref var chain = ref CollectionsMarshal.GetValueRefOrNullRef(chains, job);
+        ref var chain = ref CollectionsMarshal.GetValueRefOrNullRef(listsByJob, job);
         if (earlier is null)
             chain.First = later!;
         else
-            earlier.Later = later;
+            earlier.NextOfSameJob = later;
         if (later is null)
             chain.Last = earlier!;
         else
-            later.Earlier = earlier;
+            later.PreviousOfSameJob = earlier;
     }
 }

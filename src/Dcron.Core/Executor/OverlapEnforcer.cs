@@ -5,26 +5,26 @@ namespace Dcron.Core.Executor;
 
 /// <summary>Enforces overlap policies on an executor. A job is busy while an attempt is running or about to start,
 /// while a retryable failure awaits the scheduler's response, and while a retry is armed.</summary>
-internal sealed class OverlapEnforcer(LedgerItems items, Action<LedgerItem> onCleared)
+internal sealed class OverlapEnforcer(LedgerItems items, Action<LedgerItem> onAllowedToStart)
 {
-    private readonly PriorityQueue<LedgerItem, (DateTimeOffset At, long Number)> undecided = new();
+    private readonly PriorityQueue<LedgerItem, (DateTimeOffset At, long Number)> undecidedAttempts = new();
     private readonly HashSet<JobId> changedJobs = [];
     private readonly List<OverlapEnd> attemptsToEnd = [];
-    private long sequence;
+    private long lastSequenceNumber;
 
-    public int HeldCount { get; private set; }
+    public int WaitingAttemptCount { get; private set; }
 
-    public DateTimeOffset? NextDecision
+    public DateTimeOffset? NextDecisionAt
     {
         get
         {
             if (changedJobs.Count > 0)
                 return DateTimeOffset.MinValue;
-            while (undecided.TryPeek(out var item, out var order))
+            while (undecidedAttempts.TryPeek(out var item, out var order))
             {
                 if (item is { Phase: LedgerPhase.Armed, OverlapState: OverlapState.Undecided })
                     return order.At;
-                undecided.Dequeue();
+                undecidedAttempts.Dequeue();
             }
 
             return null;
@@ -34,32 +34,32 @@ internal sealed class OverlapEnforcer(LedgerItems items, Action<LedgerItem> onCl
     public void Add(LedgerItem item)
     {
         if (item.Attempt.Overlap != OverlapPolicy.Allow)
-            undecided.Enqueue(item, (item.Attempt.StartAt, ++sequence));
+            undecidedAttempts.Enqueue(item, (item.Attempt.StartAt, ++lastSequenceNumber));
         // A retry either blocks the waiting attempts or is replaced by them, so re-evaluate the job.
-        if (HeldCount > 0 && IsRetry(item))
+        if (WaitingAttemptCount > 0 && IsRetry(item))
             changedJobs.Add(item.Attempt.Id.Execution.Job);
     }
 
     /// <summary>Called when an attempt's state changes, so that attempts waiting for it are re-evaluated.</summary>
     public void OnItemChanged(LedgerItem item)
     {
-        if (item.OverlapState == OverlapState.Held)
-            LeaveHold(item, OverlapState.Ending);
-        if (HeldCount > 0)
+        if (item.OverlapState == OverlapState.WaitingForOtherAttempt)
+            StopWaiting(item, OverlapState.SkippingOrCancelling);
+        if (WaitingAttemptCount > 0)
             changedJobs.Add(item.Attempt.Id.Execution.Job);
     }
 
-    public IReadOnlyList<OverlapEnd> Decide(DateTimeOffset now)
+    public IReadOnlyList<OverlapEnd> ApplyPoliciesToDueAttempts(DateTimeOffset now)
     {
-        if (changedJobs.Count == 0 && (NextDecision is not { } next || next > now))
+        if (changedJobs.Count == 0 && (NextDecisionAt is not { } next || next > now))
             return [];
         attemptsToEnd.Clear();
         foreach (var job in changedJobs)
-            if (FirstHeld(job) is { } item)
+            if (FindFirstWaitingAttempt(job) is { } item)
                 ApplyPolicy(item, now);
         changedJobs.Clear();
-        while (NextDecision is { } at && at <= now)
-            ApplyPolicy(undecided.Dequeue(), now);
+        while (NextDecisionAt is { } at && at <= now)
+            ApplyPolicy(undecidedAttempts.Dequeue(), now);
         return [.. attemptsToEnd];
     }
 
@@ -70,33 +70,37 @@ internal sealed class OverlapEnforcer(LedgerItems items, Action<LedgerItem> onCl
             CancelReplacedAttempts(item, now);
         if (FindBlocker(item, now) is not { } blocker)
         {
-            if (item.OverlapState == OverlapState.Held)
+            if (item.OverlapState == OverlapState.WaitingForOtherAttempt)
             {
-                LeaveHold(item, OverlapState.Cleared);
+                StopWaiting(item, OverlapState.AllowedToStart);
                 item.MarkOverlapWaitEnded(now);
             }
 
-            item.OverlapState = OverlapState.Cleared;
-            onCleared(item);
+            item.OverlapState = OverlapState.AllowedToStart;
+            onAllowedToStart(item);
         }
         else if (policy == OverlapPolicy.Skip)
         {
-            End(item, Outcome.Skipped, $"overlap: {blocker.Attempt.Id.Execution} was still open");
+            MarkAttemptToEnd(item, Outcome.Skipped, $"overlap: {blocker.Attempt.Id.Execution} was still open");
         }
         else if (item.OverlapState == OverlapState.Undecided)
         {
-            item.OverlapState = OverlapState.Held;
-            HeldCount++;
+            item.OverlapState = OverlapState.WaitingForOtherAttempt;
+            WaitingAttemptCount++;
         }
     }
 
     private void CancelReplacedAttempts(LedgerItem item, DateTimeOffset now)
     {
-        for (var other = FindLastOfSameJob(item); other is not null; other = other.Earlier)
+        for (var other = FindLastOfSameJob(item); other is not null; other = other.PreviousOfSameJob)
         {
-            if (other == item || other.OverlapState == OverlapState.Ending || !IsReplacedBy(other, item, now))
+            if (
+                other == item
+                || other.OverlapState == OverlapState.SkippingOrCancelling
+                || !IsReplacedBy(other, item, now)
+            )
                 continue;
-            End(other, Outcome.Cancelled, $"replaced by {item.Attempt.Id.Execution}");
+            MarkAttemptToEnd(other, Outcome.Cancelled, $"replaced by {item.Attempt.Id.Execution}");
         }
     }
 
@@ -106,33 +110,33 @@ internal sealed class OverlapEnforcer(LedgerItems items, Action<LedgerItem> onCl
             LedgerPhase.Running => true,
             LedgerPhase.Armed => IsRetry(other)
                 || IsAboutToStart(other, now)
-                || (other.OverlapState == OverlapState.Held && Precedes(other, item)),
+                || (other.OverlapState == OverlapState.WaitingForOtherAttempt && HasPriorityOver(other, item)),
             _ => false,
         };
 
-    private void End(LedgerItem item, Outcome outcome, string reason)
+    private void MarkAttemptToEnd(LedgerItem item, Outcome outcome, string reason)
     {
-        if (item.OverlapState == OverlapState.Held)
-            LeaveHold(item, OverlapState.Ending);
-        item.OverlapState = OverlapState.Ending;
+        if (item.OverlapState == OverlapState.WaitingForOtherAttempt)
+            StopWaiting(item, OverlapState.SkippingOrCancelling);
+        item.OverlapState = OverlapState.SkippingOrCancelling;
         attemptsToEnd.Add(new OverlapEnd(item.Attempt, outcome, reason));
     }
 
-    private void LeaveHold(LedgerItem item, OverlapState turn)
+    private void StopWaiting(LedgerItem item, OverlapState turn)
     {
         item.OverlapState = turn;
-        HeldCount--;
+        WaitingAttemptCount--;
     }
 
     private LedgerItem? FindBlocker(LedgerItem item, DateTimeOffset now)
     {
-        for (var other = FindLastOfSameJob(item); other is not null; other = other.Earlier)
-            if (other != item && Blocks(other, item, now))
+        for (var other = FindLastOfSameJob(item); other is not null; other = other.PreviousOfSameJob)
+            if (other != item && IsBlocking(other, item, now))
                 return other;
         return null;
     }
 
-    private static bool Blocks(LedgerItem other, LedgerItem item, DateTimeOffset now)
+    private static bool IsBlocking(LedgerItem other, LedgerItem item, DateTimeOffset now)
     {
         switch (other.Phase)
         {
@@ -146,10 +150,10 @@ internal sealed class OverlapEnforcer(LedgerItems items, Action<LedgerItem> onCl
                             Result.Outcome: Outcome.Failed or Outcome.TimedOut
                         }
                     && other.Attempt.Id.Execution != item.Attempt.Id.Execution;
-            case LedgerPhase.Armed when other.OverlapState != OverlapState.Ending:
+            case LedgerPhase.Armed when other.OverlapState != OverlapState.SkippingOrCancelling:
                 return IsAboutToStart(other, now)
                     || (IsRetry(other) && !IsRetry(item))
-                    || (other.OverlapState == OverlapState.Held && Precedes(other, item));
+                    || (other.OverlapState == OverlapState.WaitingForOtherAttempt && HasPriorityOver(other, item));
             default:
                 return false;
         }
@@ -157,23 +161,26 @@ internal sealed class OverlapEnforcer(LedgerItems items, Action<LedgerItem> onCl
 
     // Attempts that allow overlap, such as forced runs, always stay undecided.
     private static bool IsAboutToStart(LedgerItem other, DateTimeOffset now) =>
-        other.OverlapState == OverlapState.Cleared
+        other.OverlapState == OverlapState.AllowedToStart
         || (
             other.Attempt.Overlap == OverlapPolicy.Allow
             && other.OverlapState == OverlapState.Undecided
             && other.Attempt.StartAt <= now
         );
 
-    private LedgerItem? FirstHeld(JobId job)
+    private LedgerItem? FindFirstWaitingAttempt(JobId job)
     {
         LedgerItem? first = null;
-        for (var item = items.FindLast(job); item is not null; item = item.Earlier)
-            if (item.OverlapState == OverlapState.Held && (first is null || Precedes(item, first)))
+        for (var item = items.FindLast(job); item is not null; item = item.PreviousOfSameJob)
+            if (
+                item.OverlapState == OverlapState.WaitingForOtherAttempt
+                && (first is null || HasPriorityOver(item, first))
+            )
                 first = item;
         return first;
     }
 
-    private static bool Precedes(LedgerItem a, LedgerItem b)
+    private static bool HasPriorityOver(LedgerItem a, LedgerItem b)
     {
         if (IsRetry(a) != IsRetry(b))
             return IsRetry(a);
@@ -182,7 +189,7 @@ internal sealed class OverlapEnforcer(LedgerItems items, Action<LedgerItem> onCl
 
     private static bool WasArmedBefore(LedgerItem a, LedgerItem b)
     {
-        for (var item = b.Earlier; item is not null; item = item.Earlier)
+        for (var item = b.PreviousOfSameJob; item is not null; item = item.PreviousOfSameJob)
             if (item == a)
                 return true;
         return false;

@@ -1,42 +1,40 @@
 namespace Dcron.Core.Executor;
 
-/// <summary>
-/// The running attempts that started less than <see cref="Period"/> ago. Limiting their number lets only slow requests
-/// use many slots. Fast requests would gain nothing, and each would open its own connection.
-/// </summary>
+/// <summary>The running attempts that started less than <see cref="WindowLength"/> ago. Limiting their number lets only
+/// slow requests use many slots. Fast requests would gain nothing, and each would open its own connection.</summary>
 internal sealed class RecentStarts
 {
-    public static readonly TimeSpan Period = TimeSpan.FromMilliseconds(100);
+    public static readonly TimeSpan WindowLength = TimeSpan.FromMilliseconds(100);
 
     // Oldest first. It may still contain attempts that have ended.
     private readonly Queue<LedgerItem> items = new();
 
     public int Count { get; private set; }
 
-    /// <summary>When to call <see cref="Expire"/> again.</summary>
-    public DateTimeOffset? NextExpiry => items.TryPeek(out var oldest) ? oldest.StartedAt + Period : null;
+    /// <summary>When to call <see cref="RemoveExpired"/> again.</summary>
+    public DateTimeOffset? NextExpiry => items.TryPeek(out var oldest) ? oldest.StartedAt + WindowLength : null;
 
     /// <summary>The ledger must set the item's start time before any other member is called.</summary>
     public void Add(LedgerItem item)
     {
         items.Enqueue(item);
-        item.IsRecent = true;
+        item.IsCountedAsRecentStart = true;
         Count++;
     }
 
     public void Remove(LedgerItem item)
     {
-        if (item.IsRecent)
+        if (item.IsCountedAsRecentStart)
             Count--;
-        item.IsRecent = false;
+        item.IsCountedAsRecentStart = false;
     }
 
-    public void Expire(DateTimeOffset now)
+    public void RemoveExpired(DateTimeOffset now)
     {
         // A start in the future means that the clock was set back.
         while (
             items.TryPeek(out var oldest)
-            && (!oldest.IsRecent || oldest.StartedAt + Period <= now || oldest.StartedAt > now)
+            && (!oldest.IsCountedAsRecentStart || oldest.StartedAt + WindowLength <= now || oldest.StartedAt > now)
         )
             Remove(items.Dequeue());
     }

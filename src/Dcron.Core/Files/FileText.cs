@@ -38,7 +38,7 @@ public static class FileText
             var text = encoding.GetString(bytes);
             if (text.Contains('\0'))
                 throw new UnreadableTextException(ExplainNulBytes(bytes));
-            return WithLineFeeds(text);
+            return NormalizeLineEndings(text);
         }
         catch (DecoderFallbackException wrong)
         {
@@ -51,7 +51,7 @@ public static class FileText
     }
 
     /// <summary>Converts CRLF and lone CR line endings to LF.</summary>
-    public static string WithLineFeeds(string text) =>
+    public static string NormalizeLineEndings(string text) =>
         text.Contains('\r') ? text.Replace("\r\n", "\n", StringComparison.Ordinal).Replace('\r', '\n') : text;
 
     private static string ExplainNulBytes(ReadOnlySpan<byte> bytes)
@@ -93,5 +93,5 @@ public static class FileText
     }
 }
 
-/// <param name="why">The problem, phrased to follow the file's name, without a final period.</param>
-public sealed class UnreadableTextException(string why) : Exception(why);
+/// <param name="reason">The problem, phrased to follow the file's name, without a final period.</param>
+public sealed class UnreadableTextException(string reason) : Exception(reason);

@@ -16,10 +16,10 @@ public enum Severity
 /// <summary>
 /// One result of a health check. Status views only render findings, and never evaluate health themselves.
 /// </summary>
-/// <param name="Check">The name of a <c>dcron doctor</c> row. Released check names and codes must not change.</param>
+/// <param name="CheckName">The name of a <c>dcron doctor</c> row. Released check names and codes must not change.</param>
 /// <param name="Code">Identifies the condition, such as <c>line-inactive</c>.</param>
 /// <param name="Remedy">Empty if no action is needed, or if the cause already states it.</param>
-public sealed record Finding(string Check, string Code, Severity Severity, string Cause, string Remedy)
+public sealed record Finding(string CheckName, string Code, Severity Severity, string Cause, string Remedy)
 {
     public const string ClusterSubject = "cluster";
 
@@ -33,10 +33,10 @@ public sealed record Finding(string Check, string Code, Severity Severity, strin
     public DateTimeOffset? Since { get; init; }
 
     /// <summary>Null if the subject is not a job.</summary>
-    public string? Job => GetJobName(Subject);
+    public string? JobName => GetJobName(Subject);
 
     /// <summary>Null if the subject is not a node.</summary>
-    public string? Node =>
+    public string? NodeName =>
         Subject.StartsWith(NodePrefix, StringComparison.Ordinal) ? Subject[NodePrefix.Length..] : null;
 
     public bool IsProblem => Severity >= Severity.Warning;

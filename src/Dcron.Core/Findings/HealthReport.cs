@@ -4,7 +4,7 @@ namespace Dcron.Core.Findings;
 public sealed record HealthReport(ImmutableArray<Finding> Findings)
 {
     /// <summary>A failure of one of these checks explains the failures of those after it.</summary>
-    private static readonly string[] RootCauses =
+    private static readonly string[] ChecksInRootCauseOrder =
     [
         "store",
         "cluster",
@@ -17,14 +17,14 @@ public sealed record HealthReport(ImmutableArray<Finding> Findings)
 
     /// <summary>The most severe first, and causes before their effects.</summary>
     public ImmutableArray<Finding> Problems { get; } =
-    [.. Findings.Where(one => one.IsProblem).OrderByDescending(one => one.Severity).ThenBy(RootCauseRank)];
+    [.. Findings.Where(one => one.IsProblem).OrderByDescending(one => one.Severity).ThenBy(GetRootCauseRank)];
 
     /// <summary>The number of firing alerts that the caller can see, or 0 if it was not requested.</summary>
-    public int FiringAlerts { get; init; }
+    public int FiringAlertCount { get; init; }
 
     public Severity Severity => Problems.IsEmpty ? Severity.Ok : Problems[0].Severity;
 
-    public string Verdict =>
+    public string OverallStatusText =>
         Severity switch
         {
             Severity.Critical => "unhealthy",
@@ -37,11 +37,13 @@ public sealed record HealthReport(ImmutableArray<Finding> Findings)
     /// </summary>
     public ImmutableArray<Finding> GetNonJobProblems(bool isLabelView) =>
         Problems.RemoveAll(one =>
-            one.Job is not null
-            || one.Code is JobFindings.MoreJobsCode or "alerts-firing" or "all-paused"
+            one.JobName is not null
+            || one.Code is JobFindings.OmittedJobsSummaryCode or "alerts-firing" or "all-paused"
             || (isLabelView && one.Severity < Severity.Critical)
         );
 
-    private static int RootCauseRank(Finding finding) =>
-        Array.IndexOf(RootCauses, finding.Check) is >= 0 and var rank ? rank : RootCauses.Length;
+    private static int GetRootCauseRank(Finding finding) =>
+        Array.IndexOf(ChecksInRootCauseOrder, finding.CheckName) is >= 0 and var rank
+            ? rank
+            : ChecksInRootCauseOrder.Length;
 }

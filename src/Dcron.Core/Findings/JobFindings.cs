@@ -7,27 +7,27 @@ namespace Dcron.Core.Findings;
 public static class JobFindings
 {
     /// <summary>The code of the finding that summarizes the jobs omitted from a list.</summary>
-    public const string MoreJobsCode = "more-jobs";
+    public const string OmittedJobsSummaryCode = "more-jobs";
 
     /// <summary>The name of the health check for runs that started, but failed or breached an SLA.</summary>
-    public const string RunsCheck = "jobs";
+    public const string FailedRunsCheckName = "jobs";
 
-    private const int MaxPerCode = 10;
+    private const int MaxFindingsPerCode = 10;
 
     /// <summary>
     /// An intentionally stopped job counts as neither healthy nor failing, regardless of earlier results.
     /// </summary>
     public static bool IsStoppedOnPurpose(JobView job, JobProblem? blocker = null) =>
-        job is { Fault: null, Pause.IsAutomatic: false } || blocker?.Reason.IsIntended() == true;
+        job is { QuarantineReason: null, Pause.IsAutomatic: false } || blocker?.Reason.IsIntended() == true;
 
-    /// <param name="blocker">The result of <see cref="Rules.JobBlockers.Find"/>, or null if the nodes are
+    /// <param name="blocker">The result of <see cref="Rules.JobBlockers.FindBlockingProblem"/>, or null if the nodes are
     /// unknown.</param>
     /// <returns>Null if the job is healthy or was stopped on purpose.</returns>
     public static FailingJob? Evaluate(JobView job, JobProblem? blocker)
     {
         if (IsStoppedOnPurpose(job, blocker))
             return null;
-        if (job.Fault is { } fault)
+        if (job.QuarantineReason is { } fault)
             return FromBlocker(job, new JobProblem(MissReason.Quarantined, fault));
         if (job.Pause is { } pause)
             return FromAlert(job, AlertKind.Paused, pause.Reason, at: null);
@@ -40,7 +40,7 @@ public static class JobFindings
         // Prefer the root cause: a failure explains a missed deadline, and a hung run later skips.
         var (alert, kind) = job
             .Alerts.Select(alert => (alert, kind: AlertWords.ParseKind(alert.Kind)))
-            .MinBy(one => AlertPriority(one.kind));
+            .MinBy(one => GetAlertPriority(one.kind));
         if (kind.IsSlaBreach() || byLastRun is null)
         {
             var reason = kind == AlertKind.NoNode ? MissReason.NoNode : alert.Reason;
@@ -59,8 +59,10 @@ public static class JobFindings
     /// </summary>
     public static IEnumerable<Finding> LimitPerCode(IEnumerable<Finding> findings) =>
         findings
-            .GroupBy(one => (one.Check, one.Code, one.Severity))
-            .SelectMany(same => same.Take(MaxPerCode).Concat(SummarizeOmitted([.. same.Skip(MaxPerCode)])));
+            .GroupBy(one => (one.CheckName, one.Code, one.Severity))
+            .SelectMany(same =>
+                same.Take(MaxFindingsPerCode).Concat(SummarizeOmitted([.. same.Skip(MaxFindingsPerCode)]))
+            );
 
     private static IEnumerable<Finding> SummarizeOmitted(List<Finding> rest) =>
         rest is not [var first, ..]
@@ -68,10 +70,10 @@ public static class JobFindings
             :
             [
                 new Finding(
-                    first.Check,
-                    MoreJobsCode,
+                    first.CheckName,
+                    OmittedJobsSummaryCode,
                     first.Severity,
-                    $"also {first.Code}: {NameList.Summarize([.. rest.Select(one => one.Job!)])}",
+                    $"also {first.Code}: {NameList.Summarize([.. rest.Select(one => one.JobName!)])}",
                     "Run 'dcron job list'."
                 ),
             ];
@@ -79,9 +81,12 @@ public static class JobFindings
     // Needed because an alert lags its result by a second or two, and a 0.2.0 scheduler reports no alerts.
     private static FailingJob? FromLastRun(JobView job)
     {
-        if (OverlapStreak.Describe(job.Last) is { } streak)
-            return FromMissedRun(job, MissReason.Hung, streak, job.Last[0].At) with { StatusText = "overlapping" };
-        if (RunFailure.FindLatestConclusive(job.Last) is not { Outcome: not Outcome.Succeeded } last)
+        if (OverlapStreak.Describe(job.LastOutcomes) is { } streak)
+            return FromMissedRun(job, MissReason.Hung, streak, job.LastOutcomes[0].At) with
+            {
+                StatusText = "overlapping",
+            };
+        if (RunFailure.FindLatestSuccessOrFailure(job.LastOutcomes) is not { Outcome: not Outcome.Succeeded } last)
             return null;
         if (last.Outcome == Outcome.Skipped)
             return FromMissedRun(job, StoredReason.Classify(last.Reason), last.Reason, last.At);
@@ -110,10 +115,10 @@ public static class JobFindings
         };
         var finding = new Finding(
             check,
-            problem.Reason.Code(),
+            problem.Reason.ToCode(),
             severity,
             problem.Cause,
-            problem.Reason.Remedy(job.Definition.Name.Value)
+            problem.Reason.GetRemedy(job.Definition.Name.Value)
         );
         return CreateFailingJob(job, what, finding, problem.Since);
     }
@@ -121,13 +126,13 @@ public static class JobFindings
     private static FailingJob FromMissedRun(JobView job, MissReason reason, string cause, DateTimeOffset at)
     {
         // The line or node is available again, or the job would be blocked. Use the misfire remedy.
-        var remedy = (reason is MissReason.LineInactive or MissReason.NoNode ? MissReason.Misfire : reason).Remedy(
+        var remedy = (reason is MissReason.LineInactive or MissReason.NoNode ? MissReason.Misfire : reason).GetRemedy(
             job.Definition.Name.Value
         );
         return CreateFailingJob(
             job,
             "did not run",
-            new Finding("work", reason.Code(), Severity.Warning, cause, remedy),
+            new Finding("work", reason.ToCode(), Severity.Warning, cause, remedy),
             at
         );
     }
@@ -139,15 +144,19 @@ public static class JobFindings
         {
             AlertKind.Paused => ("work", "cannot run", $"Correct the cause, then run 'dcron job resume {name}'."),
             AlertKind.Late => ("work", "missed start time", $"Run 'dcron why {name}' for its start delays."),
-            AlertKind.Overdue => (RunsCheck, "missed deadline", $"Run 'dcron why {name}' for its latest due times."),
+            AlertKind.Overdue => (
+                FailedRunsCheckName,
+                "missed deadline",
+                $"Run 'dcron why {name}' for its latest due times."
+            ),
             AlertKind.TooLong => (
-                RunsCheck,
+                FailedRunsCheckName,
                 "exceeded max duration",
                 $"Read 'dcron logs {name}'. If it hangs, run 'dcron job kill {name}'."
             ),
-            AlertKind.TooShort => (RunsCheck, "finished too quickly", $"Read 'dcron logs {name}'."),
+            AlertKind.TooShort => (FailedRunsCheckName, "finished too quickly", $"Read 'dcron logs {name}'."),
             _ => (
-                RunsCheck,
+                FailedRunsCheckName,
                 kind == AlertKind.Lost ? "lost" : "failed",
                 $"Read 'dcron logs {name}', correct the cause, and run the job again."
             ),
@@ -161,12 +170,12 @@ public static class JobFindings
             what,
             finding.ForJob(job.Definition.Name) with
             {
-                Cause = StoredReason.Display(finding.Cause),
+                Cause = StoredReason.ToDisplayText(finding.Cause),
                 Since = since,
             }
         );
 
-    private static int AlertPriority(AlertKind kind) =>
+    private static int GetAlertPriority(AlertKind kind) =>
         kind switch
         {
             AlertKind.Failed or AlertKind.Lost => 0,

@@ -6,17 +6,17 @@ namespace Dcron.Core.Findings;
 /// <param name="StatusText">A short status, such as <c>timed out</c>.</param>
 public sealed record FailingJob(JobView Job, string StatusText, Finding Finding)
 {
-    public bool HasRun => Finding.Check == JobFindings.RunsCheck;
+    public bool FailedAfterStarting => Finding.CheckName == JobFindings.FailedRunsCheckName;
 
-    public bool IsUnreported => Finding.Code == MissReason.Unreported.Code();
+    public bool IsOutcomeUnreported => Finding.Code == MissReason.Unreported.ToCode();
 }
 
 /// <summary>The failing jobs of a set, with counts of the paused and healthy ones.</summary>
-/// <param name="Failing">Jobs that ran come before jobs that could not run. Within each group, the most recent is
+/// <param name="FailingJobs">Jobs that ran come before jobs that could not run. Within each group, the most recent is
 /// first.</param>
-public sealed record JobsHealth(int Total, int Paused, ImmutableArray<FailingJob> Failing)
+public sealed record JobsHealth(int TotalCount, int PausedCount, ImmutableArray<FailingJob> FailingJobs)
 {
-    public int Healthy => Total - Paused - Failing.Length;
+    public int HealthyCount => TotalCount - PausedCount - FailingJobs.Length;
 
     public static JobsHealth Evaluate(IEnumerable<JobView> jobs, JobBlockers blockers)
     {
@@ -26,7 +26,7 @@ public sealed record JobsHealth(int Total, int Paused, ImmutableArray<FailingJob
         foreach (var job in jobs)
         {
             total++;
-            var blocker = blockers.Find(job);
+            var blocker = blockers.FindBlockingProblem(job);
             if (JobFindings.IsStoppedOnPurpose(job, blocker))
                 paused++;
             else if (JobFindings.Evaluate(job, blocker) is { } problem)
@@ -36,7 +36,11 @@ public sealed record JobsHealth(int Total, int Paused, ImmutableArray<FailingJob
         return new JobsHealth(
             total,
             paused,
-            [.. failing.OrderBy(job => (!job.HasRun, job.IsUnreported)).ThenByDescending(job => job.Finding.Since)]
+            [
+                .. failing
+                    .OrderBy(job => (!job.FailedAfterStarting, job.IsOutcomeUnreported))
+                    .ThenByDescending(job => job.Finding.Since),
+            ]
         );
     }
 }

@@ -36,7 +36,7 @@ public sealed record ClusterView(
 }
 
 /// <param name="Node">The node that was the active scheduler in this term.</param>
-public sealed record TermView(long Term, string Node, DateTimeOffset Since);
+public sealed record TermView(long Term, string Node, DateTimeOffset StartedAt);
 
 /// <summary>The state of one journal stream.</summary>
 /// <param name="Id">Its persistence id.</param>
@@ -46,5 +46,5 @@ public sealed record TermView(long Term, string Node, DateTimeOffset Since);
 public sealed record JournalView(string Id, long SequenceNr, long Snapshot, TimeSpan? LastWrite);
 
 /// <summary>One scheduler node's view of the cluster members.</summary>
-/// <param name="Members">Null if the node did not respond.</param>
-public sealed record MembersSeen(string By, ImmutableSortedDictionary<string, string>? Members);
+/// <param name="StatusByMemberName">Null if the node did not respond.</param>
+public sealed record MembersSeen(string ObserverNode, ImmutableSortedDictionary<string, string>? StatusByMemberName);

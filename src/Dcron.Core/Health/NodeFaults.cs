@@ -10,6 +10,6 @@ public static class NodeFaults
         result is { Outcome: Outcome.Failed, ExitCode: null } && StoredReason.IsNodeFault(result.Reason);
 
     /// <summary>The reason of a node fault, without its prefix.</summary>
-    internal static string Describe(AttemptResult result) =>
-        StoredReason.Display(StoredReason.WithoutNotStartedPrefix(result.Reason)).TrimEnd('.');
+    internal static string FormatFaultReason(AttemptResult result) =>
+        StoredReason.ToDisplayText(StoredReason.WithoutNotStartedPrefix(result.Reason)).TrimEnd('.');
 }

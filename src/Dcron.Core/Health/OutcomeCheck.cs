@@ -12,34 +12,34 @@ public interface IOutcomeContext
     DateTimeOffset Now { get; }
 
     /// <summary>No attempt later than this time is armed.</summary>
-    DateTimeOffset Horizon { get; }
+    DateTimeOffset PlanningHorizon { get; }
 
     /// <summary>The result may be cached.</summary>
-    DateTimeOffset? FirstUnsettled(JobState job);
+    DateTimeOffset? GetFirstDueTimeAfterCursor(JobState job);
 
     /// <summary>Null if no start was reported.</summary>
     DateTimeOffset? FindStartTime(AttemptId attempt);
 
     /// <summary>False if the node has left or is drained. That is a problem of the node, not of its jobs.</summary>
-    bool IsWorking(string node);
+    bool IsNodeActive(string node);
 
     /// <summary>
     /// Whether the node's queue for slots is moving, and has not yet passed an attempt that became ready at this time.
     /// </summary>
-    bool IsInQueue(string node, SlotPool pool, DateTimeOffset ready);
+    bool IsWaitingInMovingSlotQueue(string node, SlotPool pool, DateTimeOffset ready);
 
     bool HasConcurrencyLimit(JobDefinition job);
 
     /// <summary>How long a due time may wait for an eligible node before it is skipped; zero if there is one.</summary>
-    TimeSpan NodeGrace(JobState job);
+    TimeSpan GetMaxWaitForEligibleNode(JobState job);
 
     /// <summary>Why none of the job's nodes can read its crontab line, or null if one can.</summary>
-    string? WhyInactive(JobState job);
+    string? WhyCrontabLineInactive(JobState job);
 
     /// <summary>
     /// If the node's clock was set back, the time until which it runs no per-node lines. Otherwise null.
     /// </summary>
-    DateTimeOffset? SuspendedUntil(string node);
+    DateTimeOffset? GetClockSuspensionEnd(string node);
 
     /// <summary>Empty if the reason is unknown.</summary>
     string WhyWaiting(JobState job, OpenExecution open, OpenAttempt attempt);
@@ -53,18 +53,18 @@ public static class OutcomeCheck
 {
     // A job with a cooldown is due more often than it runs, so passed due times do not prove a hang. The run must also
     // exceed the job's longest duration by this factor.
-    private const int CooldownFactor = 3;
+    private const int HungDurationFactorWithCooldown = 3;
 
     /// <param name="late">How long a due time or start may remain unreported.</param>
     /// <returns>Null if every due time is accounted for, or the job is not supposed to run.</returns>
-    public static JobProblem? Find(JobState job, IOutcomeContext context, TimeSpan late)
+    public static JobProblem? FindProblem(JobState job, IOutcomeContext context, TimeSpan late)
     {
         if (
             job is not { Pause: null, Deleted: false }
-            || (job.Definition.IsLocal && !context.IsWorking(GetCrontabNode(job)))
+            || (job.Definition.IsLocal && !context.IsNodeActive(GetCrontabNode(job)))
         )
             return null;
-        if (job.Definition.Crontab is not null && context.WhyInactive(job) is { } why)
+        if (job.Definition.Crontab is not null && context.WhyCrontabLineInactive(job) is { } why)
             return new(MissReason.LineInactive, why);
         var cutoff = context.Now - late;
         return CheckClockSetBack(job, context)
@@ -75,14 +75,14 @@ public static class OutcomeCheck
     private static JobProblem? CheckClockSetBack(JobState job, IOutcomeContext context)
     {
         var until =
-            job.Definition.IsLocal ? context.SuspendedUntil(GetCrontabNode(job))
-            : ClockResets.IsAhead(job.Cursor, context.Horizon) ? job.Cursor
+            job.Definition.IsLocal ? context.GetClockSuspensionEnd(GetCrontabNode(job))
+            : ClockResets.IsAhead(job.Cursor, context.PlanningHorizon) ? job.Cursor
             : null;
         if (until is null || job.Definition.NextDue(context.Now) is not { } due || due > until || job.IsPlanned(due))
             return null;
         return new(
             MissReason.ClockSetBack,
-            $"the clock was set back, so the job does not run before {Instants.Text(until.Value)}"
+            $"the clock was set back, so the job does not run before {Instants.Format(until.Value)}"
         );
     }
 
@@ -108,7 +108,7 @@ public static class OutcomeCheck
     private static JobProblem CreateHungProblem(DateTimeOffset started) =>
         new(
             MissReason.Hung,
-            $"the run that started at {Instants.Text(started)} has not finished, and holds back later runs"
+            $"the run that started at {Instants.Format(started)} has not finished, and holds back later runs"
         )
         {
             Since = started,
@@ -118,9 +118,9 @@ public static class OutcomeCheck
     {
         var holdsBack =
             job.Definition.Cooldown > TimeSpan.Zero
-                ? now - started > CooldownFactor * job.Counters.Durations.Longest
+                ? now - started > HungDurationFactorWithCooldown * job.Counters.Durations.Longest
                 : job.Definition.Overlap != OverlapPolicy.Allow;
-        return holdsBack && DueTimes.HaveThreePassed(job.Definition, started, now);
+        return holdsBack && DueTimes.HaveThreeDueTimesPassed(job.Definition, started, now);
     }
 
     private static JobProblem? CheckNotStarted(
@@ -148,8 +148,8 @@ public static class OutcomeCheck
         // A concurrency limit, the job's wait for a node and a busy executor are intentional delays, like an overlap.
         var isQueued =
             attempt.Phase == AttemptPhase.Unplaced
-            || context.IsInQueue(attempt.Id.Node, SlotPools.ForWork(job.Definition.Work), ready);
-        if (isQueued && !DueTimes.HaveThreePassed(job.Definition, ready, context.Now))
+            || context.IsWaitingInMovingSlotQueue(attempt.Id.Node, SlotPools.ForWork(job.Definition.Work), ready);
+        if (isQueued && !DueTimes.HaveThreeDueTimesPassed(job.Definition, ready, context.Now))
             return null;
         var why = context.WhyWaiting(job, open, attempt) is { Length: > 0 } known
             ? known
@@ -157,9 +157,9 @@ public static class OutcomeCheck
         var waitsForLimit =
             attempt.Phase == AttemptPhase.Unplaced
             && context.HasConcurrencyLimit(job.Definition)
-            && context.NodeGrace(job) == TimeSpan.Zero;
+            && context.GetMaxWaitForEligibleNode(job) == TimeSpan.Zero;
         var reason = waitsForLimit ? MissReason.LimitFull : MissReason.NotStarted;
-        return new(reason, $"the run due at {Instants.Text(open.Due)} has not started: {why}") { Since = ready };
+        return new(reason, $"the run due at {Instants.Format(open.Due)} has not started: {why}") { Since = ready };
     }
 
     // StartedThrough covers only the job's own due times. This check relies on executors receiving orders in planning
@@ -208,15 +208,15 @@ public static class OutcomeCheck
 
     private static JobProblem? CheckMissingRecord(JobState job, IOutcomeContext context, DateTimeOffset cutoff)
     {
-        if (job.Cursor >= cutoff || context.FirstUnsettled(job) is not { } due || due > cutoff)
+        if (job.Cursor >= cutoff || context.GetFirstDueTimeAfterCursor(job) is not { } due || due > cutoff)
             return null;
-        var time = Instants.Text(due);
+        var time = Instants.Format(due);
         if (job.Definition.IsLocal)
             return new(MissReason.Unreported, $"node {GetCrontabNode(job)} has not reported the runs due since {time}")
             {
                 Since = due,
             };
-        if (job.Definition.GetPlannedStart(due) + context.NodeGrace(job) > cutoff)
+        if (job.Definition.GetPlannedStart(due) + context.GetMaxWaitForEligibleNode(job) > cutoff)
             return null;
         var revoked = job
             .Open.SelectMany(open => open.Attempts)

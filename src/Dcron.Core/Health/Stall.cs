@@ -12,10 +12,10 @@ namespace Dcron.Core.Health;
 /// <param name="Jobs">The jobs responsible, or else the jobs affected; those with the most attempts first.</param>
 public sealed record Stall(string Node, string Cause, DateTimeOffset Since, string Detail, ImmutableArray<JobId> Jobs)
 {
-    public const int MaxJobs = 10;
+    public const int MaxListedJobs = 10;
 
     /// <summary>False if the stall affects only individual jobs, while the node's other jobs run.</summary>
-    public bool StopsNode => Cause != StallCauses.JobQuarantined;
+    public bool AffectsWholeNode => Cause != StallCauses.JobQuarantined;
 
     public string Remedy => StallCauses.GetRemedy(Cause);
 
@@ -25,6 +25,6 @@ public sealed record Stall(string Node, string Cause, DateTimeOffset Since, stri
 }
 
 /// <summary>The stalls of the whole cluster at one moment.</summary>
-/// <param name="IsSettled">False shortly after a failover, when a stall that continues may not have been detected again
+/// <param name="IsDetectorWarmedUp">False shortly after a failover, when a stall that continues may not have been detected again
 /// yet.</param>
-public sealed record StallReport(ImmutableArray<Stall> Stalls, bool IsSettled);
+public sealed record StallReport(ImmutableArray<Stall> Stalls, bool IsDetectorWarmedUp);

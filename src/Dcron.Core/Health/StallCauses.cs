@@ -51,7 +51,7 @@ public static class StallCauses
             StartFailures => "Repair or restart the node, then run one of the jobs to confirm.",
             NoWorkAccepted => "Check the log of this node and the free space in its data directory, then restart it.",
             JobQuarantined => "Check the log of this node for the error, then edit or delete the jobs.",
-            ClockSetBack => MissReason.ClockSetBack.Remedy(""),
+            ClockSetBack => MissReason.ClockSetBack.GetRemedy(""),
             NotPlanning => "Check the log of this node, then restart it.",
             _ => "Check the log of this node.",
         };

@@ -8,19 +8,24 @@ namespace Dcron.Core.Health;
 /// with executor probes, and reports persistent symptoms. It is not thread-safe, and the caller supplies the time.
 /// </summary>
 /// <param name="schedulerNode">The node of the active scheduler, to which the scheduler's own stalls belong.</param>
-public sealed class StallDetector(StallTimes times, string schedulerNode, int partitions, DateTimeOffset startedAt)
+public sealed class StallDetector(
+    StallTimes stallThresholds,
+    string schedulerNode,
+    int partitionCount,
+    DateTimeOffset startedAt
+)
 {
     /// <summary>Probes are limited because a cluster may have thousands of executors.</summary>
-    public const int MaxProbes = 64;
+    public const int MaxProbesPerInterval = 64;
 
     // A probe makes the executor scan all of its attempts. With this many, a stall shows up as overdue work anyway.
     private const int MaxArmedForRoutineProbe = 10_000;
 
-    private readonly WorkSample?[] samples = new WorkSample?[partitions];
-    private readonly Dictionary<string, ExecutorProbe> probes = [];
+    private readonly WorkSample?[] samplesByPartition = new WorkSample?[partitionCount];
+    private readonly Dictionary<string, ExecutorProbe> probesByNode = [];
     private Dictionary<string, NodeView> nodes = [];
-    private Dictionary<string, Stall> symptoms = [];
-    private Dictionary<string, Stall> stalls = [];
+    private Dictionary<string, Stall> suspectedStalls = [];
+    private Dictionary<string, Stall> confirmedStalls = [];
 
     /// <summary>
     /// The executors to probe before the next evaluation: those with a symptom, then those with long-running work in
@@ -28,46 +33,53 @@ public sealed class StallDetector(StallTimes times, string schedulerNode, int pa
     /// </summary>
     public IReadOnlyList<string> NodesToProbe { get; private set; } = [];
 
-    public void RecordSample(int partition, WorkSample sample) => samples[partition] = sample;
+    public void RecordSample(int partition, WorkSample sample) => samplesByPartition[partition] = sample;
 
     public void RecordNodes(IEnumerable<NodeView> all) =>
         nodes = all.DistinctBy(node => node.Name).ToDictionary(node => node.Name);
 
-    public void RecordProbe(string node, ExecutorProbe probe) => probes[node] = probe;
+    public void RecordProbe(string node, ExecutorProbe probe) => probesByNode[node] = probe;
 
     public StallReport Evaluate(DateTimeOffset now)
     {
         var silent = Enumerable
-            .Range(0, partitions)
-            .Where(index => (now - (samples[index]?.At ?? startedAt)).Duration() >= times.LateThreshold)
+            .Range(0, partitionCount)
+            .Where(index =>
+                (now - (samplesByPartition[index]?.SampledAt ?? startedAt)).Duration() >= stallThresholds.LateThreshold
+            )
             .ToList();
         var evidence = GatherEvidence(
-            [.. samples.Where((_, index) => !silent.Contains(index)).OfType<WorkSample>()],
+            [.. samplesByPartition.Where((_, index) => !silent.Contains(index)).OfType<WorkSample>()],
             silent
         );
 
-        symptoms = evidence
-            .Select(node => StallRules.Diagnose(node, times, now))
+        suspectedStalls = evidence
+            .Select(node => StallRules.Diagnose(node, stallThresholds, now))
             .OfType<Stall>()
             .Select(KeepOriginalStartTime)
             .ToDictionary(found => found.Node);
-        var lasting = symptoms.Values.Where(found =>
-            now - found.Since >= times.ConfirmationPeriod || stalls.ContainsKey(found.Node)
+        var lasting = suspectedStalls.Values.Where(found =>
+            now - found.Since >= stallThresholds.ConfirmationPeriod || confirmedStalls.ContainsKey(found.Node)
         );
         // An unresponsive partition may hold a stall's evidence, so no stall ends until all respond.
-        stalls = (silent.Count == 0 ? lasting : lasting.UnionBy(stalls.Values, stall => stall.Node)).ToDictionary(
-            stall => stall.Node
-        );
+        confirmedStalls = (
+            silent.Count == 0 ? lasting : lasting.UnionBy(confirmedStalls.Values, stall => stall.Node)
+        ).ToDictionary(stall => stall.Node);
 
-        ChooseProbes(evidence);
+        SelectNodesToProbe(evidence);
         return new StallReport(
-            [.. stalls.Values.OrderBy(stall => stall.Since).ThenBy(stall => stall.Node, StringComparer.Ordinal)],
-            IsSettled: (now - startedAt).Duration() >= 2 * times.StallAfter
+            [
+                .. confirmedStalls
+                    .Values.OrderBy(stall => stall.Since)
+                    .ThenBy(stall => stall.Node, StringComparer.Ordinal),
+            ],
+            IsDetectorWarmedUp: (now - startedAt).Duration() >= 2 * stallThresholds.StallAfter
         );
 
         // The cause may change while the node stays stalled.
         Stall KeepOriginalStartTime(Stall found) =>
-            (symptoms.GetValueOrDefault(found.Node) ?? stalls.GetValueOrDefault(found.Node)) is { } before
+            (suspectedStalls.GetValueOrDefault(found.Node) ?? confirmedStalls.GetValueOrDefault(found.Node))
+                is { } before
             && before.Since < now
                 ? found with
                 {
@@ -79,7 +91,7 @@ public sealed class StallDetector(StallTimes times, string schedulerNode, int pa
     private List<NodeEvidence> GatherEvidence(List<WorkSample> fresh, List<int> silent)
     {
         var items = fresh.SelectMany(sample => sample.Items).ToLookup(item => item.Node);
-        var misses = fresh.SelectMany(sample => sample.Misses).ToLookup(miss => miss.Node ?? schedulerNode);
+        var misses = fresh.SelectMany(sample => sample.MissedRuns).ToLookup(miss => miss.Node ?? schedulerNode);
         var refusing = nodes
             .Values.Where(node =>
                 node is { Status: NodeStatus.Up, Drain: null } && node.Roles.Contains(NodeRoles.Executor)
@@ -97,39 +109,39 @@ public sealed class StallDetector(StallTimes times, string schedulerNode, int pa
             .. names.Select(name => new NodeEvidence(name, [.. items[name]])
             {
                 RefusesWork = refusing.Contains(name),
-                MovingQueues =
+                PoolsMakingProgress =
                 [
                     .. Enum.GetValues<SlotPool>()
-                        .Where(pool => fresh.Exists(sample => sample.MovingQueues.Contains((name, pool)))),
+                        .Where(pool => fresh.Exists(sample => sample.ProgressingQueues.Contains((name, pool)))),
                 ],
                 LastProcessStart = fresh.Max(sample =>
                     sample.LastProcessStarts.TryGetValue(name, out var at) ? at : (DateTimeOffset?)null
                 ),
-                Misses = misses[name].ToLookup(miss => miss.Reason, miss => miss.Job),
-                View = nodes.GetValueOrDefault(name),
-                Probe = probes.GetValueOrDefault(name),
-                SilentPartitions = name == schedulerNode ? silent : [],
-                Quarantined = name == schedulerNode ? [.. fresh.SelectMany(sample => sample.Quarantined)] : [],
+                MissedJobsByReason = misses[name].ToLookup(miss => miss.Reason, miss => miss.Job),
+                NodeStatus = nodes.GetValueOrDefault(name),
+                Probe = probesByNode.GetValueOrDefault(name),
+                UnresponsivePartitions = name == schedulerNode ? silent : [],
+                QuarantinedJobs = name == schedulerNode ? [.. fresh.SelectMany(sample => sample.QuarantinedJobs)] : [],
             }),
         ];
     }
 
-    private void ChooseProbes(List<NodeEvidence> evidence)
+    private void SelectNodesToProbe(List<NodeEvidence> evidence)
     {
         var candidates = evidence.FindAll(node =>
-            node.RefusesWork || node.Items.Any(item => item.State != WorkState.FailedToStart)
+            node.RefusesWork || node.WorkItems.Any(item => item.State != WorkState.FailedToStart)
         );
-        foreach (var idle in probes.Keys.Except(candidates.Select(node => node.Node)).ToList())
-            probes.Remove(idle);
+        foreach (var idle in probesByNode.Keys.Except(candidates.Select(node => node.Node)).ToList())
+            probesByNode.Remove(idle);
         NodesToProbe =
         [
             .. (
                 from node in candidates
-                let isSuspect = symptoms.ContainsKey(node.Node) || node.RefusesWork
+                let isSuspect = suspectedStalls.ContainsKey(node.Node) || node.RefusesWork
                 where isSuspect || !(nodes.GetValueOrDefault(node.Node)?.Armed > MaxArmedForRoutineProbe)
-                orderby isSuspect descending, node.Probe?.At
+                orderby isSuspect descending, node.Probe?.SentAt
                 select node.Node
-            ).Take(MaxProbes),
+            ).Take(MaxProbesPerInterval),
         ];
     }
 }

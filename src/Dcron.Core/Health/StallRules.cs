@@ -5,39 +5,39 @@ using static Dcron.Core.Primitives.DisplayText;
 namespace Dcron.Core.Health;
 
 /// <summary>The result of asking an executor for its attempts.</summary>
-/// <param name="Answer">Null if the executor did not respond.</param>
-public sealed record ExecutorProbe(DateTimeOffset At, NodeAttempts? Answer);
+/// <param name="ReportedAttempts">Null if the executor did not respond.</param>
+public sealed record ExecutorProbe(DateTimeOffset SentAt, NodeAttempts? ReportedAttempts);
 
 /// <summary>Everything that is known about the work of one node, from all partitions.</summary>
-internal sealed record NodeEvidence(string Node, IReadOnlyList<WorkItem> Items)
+internal sealed record NodeEvidence(string Node, IReadOnlyList<WorkItem> WorkItems)
 {
     /// <summary>
     /// Whether the node is an executor that is up and not drained, yet the scheduler cannot place work on it.
     /// </summary>
     public bool RefusesWork { get; init; }
 
-    public IReadOnlyList<SlotPool> MovingQueues { get; init; } = [];
+    public IReadOnlyList<SlotPool> PoolsMakingProgress { get; init; } = [];
     public DateTimeOffset? LastProcessStart { get; init; }
-    public NodeView? View { get; init; }
+    public NodeView? NodeStatus { get; init; }
     public ExecutorProbe? Probe { get; init; }
 
     /// <summary>Set only for the active scheduler's node.</summary>
-    public IReadOnlyList<int> SilentPartitions { get; init; } = [];
+    public IReadOnlyList<int> UnresponsivePartitions { get; init; } = [];
 
-    /// <inheritdoc cref="SilentPartitions"/>
-    public IReadOnlyList<JobId> Quarantined { get; init; } = [];
+    /// <inheritdoc cref="UnresponsivePartitions"/>
+    public IReadOnlyList<JobId> QuarantinedJobs { get; init; } = [];
 
-    public ILookup<MissReason, JobId> Misses { get; init; } =
+    public ILookup<MissReason, JobId> MissedJobsByReason { get; init; } =
         Array.Empty<JobId>().ToLookup(_ => MissReason.Unclassified);
 
     public List<WorkItem> ItemsInState(params WorkState[] states) =>
-        [.. Items.Where(item => states.Contains(item.State))];
+        [.. WorkItems.Where(item => states.Contains(item.State))];
 
     public NodeEvidence ForPool(SlotPool pool) =>
         this with
         {
-            Items = [.. Items.Where(item => item.Pool == pool)],
-            MovingQueues = [.. MovingQueues.Where(moving => moving == pool)],
+            WorkItems = [.. WorkItems.Where(item => item.Pool == pool)],
+            PoolsMakingProgress = [.. PoolsMakingProgress.Where(moving => moving == pool)],
         };
 }
 
@@ -53,7 +53,7 @@ internal static class StallRules
     public static Stall? Diagnose(NodeEvidence node, StallTimes times, DateTimeOffset now)
     {
         var found = CheckStuckPartitions(node)
-            ?? CheckMisses(
+            ?? CheckMissedRuns(
                 node,
                 MissReason.ClockSetBack,
                 StallCauses.ClockSetBack,
@@ -61,43 +61,43 @@ internal static class StallRules
             )
             ?? CheckUnresponsive(node)
             ?? CheckMissingResults(node, times)
-            ?? CheckOverruns(node)
+            ?? CheckTimeoutOverruns(node)
             ?? CheckBlockedQueues(node)
             ?? CheckFailedStarts(node)
             ?? CheckRefusedWork(node)
-            ?? CheckMisses(
+            ?? CheckMissedRuns(
                 node,
                 MissReason.NoRecord,
                 StallCauses.NotPlanning,
                 "the scheduler neither starts nor skips due times"
             )
-            ?? CheckMisses(
+            ?? CheckMissedRuns(
                 node,
                 MissReason.Unreported,
                 StallCauses.ResultsMissing,
                 "it is connected, but does not report the runs of its crontab lines"
             )
-            ?? CheckQuarantined(node);
+            ?? CheckQuarantinedJobs(node);
         return found is null
             ? null
             : new Stall(node.Node, found.Cause, now, found.Detail, TopJobsByAttempts(found.Jobs));
     }
 
-    private static Symptom? CheckMisses(NodeEvidence node, MissReason reason, string cause, string detail) =>
-        node.Misses.Contains(reason) ? new(cause, detail, node.Misses[reason]) : null;
+    private static Symptom? CheckMissedRuns(NodeEvidence node, MissReason reason, string cause, string detail) =>
+        node.MissedJobsByReason.Contains(reason) ? new(cause, detail, node.MissedJobsByReason[reason]) : null;
 
     private static Symptom? CheckStuckPartitions(NodeEvidence node) =>
-        node.SilentPartitions.Count == 0
+        node.UnresponsivePartitions.Count == 0
             ? null
             : new(
                 StallCauses.PartitionStuck,
-                $"the scheduler is not planning the jobs of partition {NameList.Summarize([.. node.SilentPartitions.Select(index => $"{index}")])}",
+                $"the scheduler is not planning the jobs of partition {NameList.Summarize([.. node.UnresponsivePartitions.Select(index => $"{index}")])}",
                 []
             );
 
     private static Symptom? CheckUnresponsive(NodeEvidence node)
     {
-        if (node.Probe is not { Answer: null })
+        if (node.Probe is not { ReportedAttempts: null })
             return null;
         var waiting = node.ItemsInState(WorkState.Waiting);
         var running = node.ItemsInState(WorkState.Running, WorkState.Overrun);
@@ -113,10 +113,10 @@ internal static class StallRules
 
     private static Symptom? CheckMissingResults(NodeEvidence node, StallTimes times)
     {
-        if (node.Probe is not { Answer: { } answer } probe)
+        if (node.Probe is not { ReportedAttempts: { } answer } probe)
             return null;
         var expected = node.ItemsInState(WorkState.Running, WorkState.Overrun)
-            .FindAll(item => item.Since <= probe.At - times.LateThreshold);
+            .FindAll(item => item.StateSince <= probe.SentAt - times.LateThreshold);
         return expected.Count <= answer.Running
             ? null
             : new(
@@ -127,7 +127,7 @@ internal static class StallRules
             );
     }
 
-    private static Symptom? CheckOverruns(NodeEvidence node) =>
+    private static Symptom? CheckTimeoutOverruns(NodeEvidence node) =>
         node.ItemsInState(WorkState.Overrun) is { Count: > 0 } overrun
             ? new(
                 StallCauses.TimeoutOverrun,
@@ -138,7 +138,7 @@ internal static class StallRules
 
     // Each pool has its own queue, so requests that keep starting must not hide commands that do not.
     private static Symptom? CheckBlockedQueues(NodeEvidence node) =>
-        node.View is { MaxRequests: > 0 } view
+        node.NodeStatus is { MaxRequests: > 0 } view
             ? CheckBlockedQueue(
                 node.ForPool(SlotPool.Commands),
                 "slot",
@@ -151,15 +151,15 @@ internal static class StallRules
                     view.RunningRequests,
                     view.MaxRequests
                 )
-            : CheckBlockedQueue(node, "slot", node.Probe?.Answer?.Running, node.View?.MaxRunning);
+            : CheckBlockedQueue(node, "slot", node.Probe?.ReportedAttempts?.Running, node.NodeStatus?.MaxRunning);
 
     private static Symptom? CheckBlockedQueue(NodeEvidence node, string slot, int? running, int? limit)
     {
-        if (node.MovingQueues.Count > 0 || node.ItemsInState(WorkState.Waiting) is not { Count: > 0 } waiting)
+        if (node.PoolsMakingProgress.Count > 0 || node.ItemsInState(WorkState.Waiting) is not { Count: > 0 } waiting)
             return null;
         var overdue = $"{Pluralize(waiting.Count, "attempt")} overdue";
         var holders = node.ItemsInState(WorkState.Running);
-        if (node.Probe?.Answer is not { } answer)
+        if (node.Probe?.ReportedAttempts is not { } answer)
             return new(StallCauses.NotStarting, overdue, SelectJobs(waiting));
 
         var isFull = running >= limit;
@@ -189,28 +189,28 @@ internal static class StallRules
 
     // A process that started later shows that the node works again, whichever job it belonged to.
     private static Symptom? CheckFailedStarts(NodeEvidence node) =>
-        node.ItemsInState(WorkState.FailedToStart).FindAll(item => !(node.LastProcessStart > item.Since))
+        node.ItemsInState(WorkState.FailedToStart).FindAll(item => !(node.LastProcessStart > item.StateSince))
             is { Count: > 0 } failed
             ? new(
                 StallCauses.StartFailures,
-                $"attempts fail to start: {Excerpt.Head(failed.MaxBy(item => item.Since).Reason, MaxReasonLength)}",
+                $"attempts fail to start: {Excerpt.TakeAndAppendEllipsis(failed.MaxBy(item => item.StateSince).StartFailureReason, MaxReasonLength)}",
                 SelectJobs(failed)
             )
             : null;
 
     // A node that is shutting down also refuses work, but only for as long as its attempts run.
     private static Symptom? CheckRefusedWork(NodeEvidence node) =>
-        node is { RefusesWork: true, Probe.Answer.Running: 0 }
+        node is { RefusesWork: true, Probe.ReportedAttempts.Running: 0 }
             ? new(StallCauses.NoWorkAccepted, "it is up and not drained, but its executor accepts no work", [])
             : null;
 
-    private static Symptom? CheckQuarantined(NodeEvidence node) =>
-        node.Quarantined.Count == 0
+    private static Symptom? CheckQuarantinedJobs(NodeEvidence node) =>
+        node.QuarantinedJobs.Count == 0
             ? null
             : new(
                 StallCauses.JobQuarantined,
                 "the scheduler stopped planning jobs after an internal error",
-                node.Quarantined
+                node.QuarantinedJobs
             );
 
     private static IEnumerable<JobId> SelectJobs(IEnumerable<WorkItem> items) => items.Select(item => item.Job);
@@ -220,7 +220,7 @@ internal static class StallRules
             .. jobs.CountBy(job => job)
                 .OrderByDescending(job => job.Value)
                 .ThenBy(job => job.Key)
-                .Take(Stall.MaxJobs)
+                .Take(Stall.MaxListedJobs)
                 .Select(job => job.Key),
         ];
 

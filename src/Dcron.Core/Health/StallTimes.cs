@@ -6,14 +6,14 @@ namespace Dcron.Core.Health;
 /// <param name="StallAfter"><c>dcron.scheduler.stall-after</c>.</param>
 public sealed record StallTimes(TimeSpan StallAfter)
 {
-    private const int SamplesWhileLate = 3;
+    private const int SamplesPerLateThreshold = 3;
 
     // Well below the misfire threshold, after which an executor may drop a waiting attempt.
-    private static readonly TimeSpan MaxLate = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan MaxLateThreshold = TimeSpan.FromSeconds(15);
 
-    public TimeSpan LateThreshold => StallAfter / 2 < MaxLate ? StallAfter / 2 : MaxLate;
+    public TimeSpan LateThreshold => StallAfter / 2 < MaxLateThreshold ? StallAfter / 2 : MaxLateThreshold;
 
     public TimeSpan ConfirmationPeriod => StallAfter - LateThreshold;
 
-    public TimeSpan SampleInterval => LateThreshold / SamplesWhileLate;
+    public TimeSpan SampleInterval => LateThreshold / SamplesPerLateThreshold;
 }

@@ -4,8 +4,8 @@ namespace Dcron.Core.Health;
 public sealed record StoreStatus(string Description, bool IsHealthy, bool IsCritical, string Remedy);
 
 /// <summary>The result of the latest check of this node's store. Reading it never waits for the store.</summary>
-public sealed class StoreHealth(Func<StoreStatus?> latest)
+public sealed class StoreHealth(Func<StoreStatus?> getLatestStatus)
 {
     /// <summary>Null until there is a result to report.</summary>
-    public StoreStatus? Latest => latest();
+    public StoreStatus? LatestStatus => getLatestStatus();
 }

@@ -3,7 +3,7 @@ using Dcron.Core.Executor;
 namespace Dcron.Core.Health;
 
 /// <summary>What one partition knows about the progress of its jobs' work.</summary>
-public sealed record WorkSample(DateTimeOffset At)
+public sealed record WorkSample(DateTimeOffset SampledAt)
 {
     /// <summary>
     /// Attempts that have been in their state for at least <see cref="StallTimes.LateThreshold"/>, and failed starts.
@@ -14,29 +14,29 @@ public sealed record WorkSample(DateTimeOffset At)
     public ImmutableHashSet<string> AcceptingNodes { get; init; } = [];
 
     /// <summary>The nodes and slot pools in which a waiting attempt recently started.</summary>
-    public ImmutableHashSet<(string Node, SlotPool Pool)> MovingQueues { get; init; } = [];
+    public ImmutableHashSet<(string Node, SlotPool Pool)> ProgressingQueues { get; init; } = [];
 
     /// <summary>When each node last started a process, by its own clock.</summary>
     public ImmutableDictionary<string, DateTimeOffset> LastProcessStarts { get; init; } =
         ImmutableDictionary<string, DateTimeOffset>.Empty;
 
-    public ImmutableArray<JobId> Quarantined { get; init; } = [];
+    public ImmutableArray<JobId> QuarantinedJobs { get; init; } = [];
 
     /// <summary>
     /// All findings of <see cref="OutcomeCheck"/>, including transient ones. The node is set only for a per-node line.
     /// </summary>
-    public ImmutableArray<(string? Node, JobId Job, MissReason Reason)> Misses { get; init; } = [];
+    public ImmutableArray<(string? Node, JobId Job, MissReason Reason)> MissedRuns { get; init; } = [];
 }
 
 /// <summary>One attempt in a <see cref="WorkSample"/>.</summary>
-/// <param name="Since">When it could have started, started, or failed to start.</param>
-/// <param name="Reason">Empty unless the start failed.</param>
+/// <param name="StateSince">When it could have started, started, or failed to start.</param>
+/// <param name="StartFailureReason">Empty unless the start failed.</param>
 public readonly record struct WorkItem(
     string Node,
     JobId Job,
     WorkState State,
-    DateTimeOffset Since,
-    string Reason = ""
+    DateTimeOffset StateSince,
+    string StartFailureReason = ""
 )
 {
     /// <summary>The slot pool of a waiting or running attempt.</summary>

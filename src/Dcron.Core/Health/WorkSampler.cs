@@ -8,18 +8,18 @@ using Dcron.Core.Work;
 namespace Dcron.Core.Health;
 
 /// <summary>The partition's state, other than its jobs, at the time of a sample.</summary>
-/// <param name="Since">When the partition became active. It knows of no starts until the executors report
+/// <param name="ActiveSince">When the partition became active. It knows of no starts until the executors report
 /// again.</param>
 /// <param name="Nodes">The nodes that can accept work.</param>
-/// <param name="IsInDoubt">Whether a process is gone and its work awaits confirmation of the loss, or adoption. That
+/// <param name="IsInGracePeriod">Whether a process is gone and its work awaits confirmation of the loss, or adoption. That
 /// wait ends by itself.</param>
 public sealed record SampleContext(
     DateTimeOffset Now,
-    DateTimeOffset Since,
-    IReadOnlyDictionary<AttemptId, DateTimeOffset> Started,
+    DateTimeOffset ActiveSince,
+    IReadOnlyDictionary<AttemptId, DateTimeOffset> AttemptStartTimes,
     IReadOnlyList<NodeInfo> Nodes,
-    Func<JobId, JobState?> Find,
-    Func<Incarnation, bool> IsInDoubt
+    Func<JobId, JobState?> FindJob,
+    Func<Incarnation, bool> IsInGracePeriod
 );
 
 /// <summary>
@@ -31,10 +31,10 @@ public sealed class WorkSampler(StallTimes times)
     private readonly Dictionary<
         (string Node, SlotPool Pool),
         (DateTimeOffset At, DateTimeOffset LatestReady)
-    > queueMoved = [];
-    private readonly Dictionary<string, DateTimeOffset> lastProcess = [];
+    > lastProgressByQueue = [];
+    private readonly Dictionary<string, DateTimeOffset> lastProcessStartByNode = [];
     private readonly Dictionary<(Incarnation On, JobId Job), WorkItem> failedStarts = [];
-    private Dictionary<AttemptId, (SlotPool Pool, DateTimeOffset Ready)> queued = [];
+    private Dictionary<AttemptId, (SlotPool Pool, DateTimeOffset Ready)> queuedAttempts = [];
 
     /// <summary>
     /// A sample needs only the jobs with an attempt that was to start by this instant, or that is being revoked.
@@ -43,20 +43,23 @@ public sealed class WorkSampler(StallTimes times)
     /// The cutoff is more recent than <see cref="StallTimes.LateThreshold"/>, so that an attempt is seen as queued
     /// before it becomes a symptom.
     /// </remarks>
-    public DateTimeOffset Cutoff(DateTimeOffset now) => now - (times.LateThreshold / 2);
+    public DateTimeOffset GetSamplingCutoff(DateTimeOffset now) => now - (times.LateThreshold / 2);
 
     /// <summary>Called for every attempt, so it does almost nothing for work that is on time.</summary>
     public void RecordReport(Incarnation on, Report report, DateTimeOffset now)
     {
         var id = report.Attempt;
         if (
-            queued.Count > 0
+            queuedAttempts.Count > 0
             && report is Report.Started or Report.Finished { Result.StartedAt: not null }
-            && queued.Remove(id, out var left)
+            && queuedAttempts.Remove(id, out var left)
         )
         {
             var queue = (id.Node, left.Pool);
-            queueMoved[queue] = (now, Instants.Later(left.Ready, queueMoved.GetValueOrDefault(queue).LatestReady));
+            lastProgressByQueue[queue] = (
+                now,
+                Instants.Later(left.Ready, lastProgressByQueue.GetValueOrDefault(queue).LatestReady)
+            );
         }
 
         if (report is not Report.Finished { Result: { StartedAt: { } startedAt } result })
@@ -69,7 +72,7 @@ public sealed class WorkSampler(StallTimes times)
                 job,
                 WorkState.FailedToStart,
                 startedAt,
-                NodeFaults.Describe(result)
+                NodeFaults.FormatFaultReason(result)
             );
         else if (failedStarts.Count > 0)
             failedStarts.Remove((on, job));
@@ -77,14 +80,15 @@ public sealed class WorkSampler(StallTimes times)
             RecordProcessStart(id.Node, startedAt);
     }
 
-    /// <inheritdoc cref="IOutcomeContext.IsInQueue"/>
-    public bool IsInQueue(string node, SlotPool pool, DateTimeOffset ready) =>
-        queueMoved.TryGetValue((node, pool), out var moved) && moved.LatestReady <= ready + times.LateThreshold;
+    /// <inheritdoc cref="IOutcomeContext.IsWaitingInMovingSlotQueue"/>
+    public bool IsInProgressingQueue(string node, SlotPool pool, DateTimeOffset ready) =>
+        lastProgressByQueue.TryGetValue((node, pool), out var moved)
+        && moved.LatestReady <= ready + times.LateThreshold;
 
-    public WorkSample Sample(IEnumerable<JobState> jobs, SampleContext context)
+    public WorkSample TakeSample(IEnumerable<JobState> jobs, SampleContext context)
     {
         // A new set, so that the memory of a large backlog is released.
-        queued = [];
+        queuedAttempts = [];
         List<WorkItem> items = [];
         foreach (var job in jobs)
         foreach (var open in job.Open)
@@ -93,13 +97,13 @@ public sealed class WorkSampler(StallTimes times)
                 items.Add(item with { Pool = SlotPools.ForWork(job.Definition.Work) });
 
         var accepting = context.Nodes.Select(node => node.Name).ToImmutableHashSet();
-        Prune(context, accepting);
+        RemoveStaleEntries(context, accepting);
         return new WorkSample(context.Now)
         {
             Items = [.. items, .. failedStarts.Values],
             AcceptingNodes = accepting,
-            MovingQueues = [.. queueMoved.Keys],
-            LastProcessStarts = lastProcess.ToImmutableDictionary(),
+            ProgressingQueues = [.. lastProgressByQueue.Keys],
+            LastProcessStarts = lastProcessStartByNode.ToImmutableDictionary(),
         };
     }
 
@@ -108,12 +112,12 @@ public sealed class WorkSampler(StallTimes times)
     {
         if (attempt.Phase is not (AttemptPhase.Armed or AttemptPhase.Revoking))
             return null;
-        var cutoff = Cutoff(context.Now);
-        if ((attempt.Phase == AttemptPhase.Armed && attempt.StartAt > cutoff) || context.IsInDoubt(attempt.On))
+        var cutoff = GetSamplingCutoff(context.Now);
+        if ((attempt.Phase == AttemptPhase.Armed && attempt.StartAt > cutoff) || context.IsInGracePeriod(attempt.On))
             return null;
 
         var late = context.Now - times.LateThreshold;
-        if (context.Started.TryGetValue(attempt.Id, out var startedAt))
+        if (context.AttemptStartTimes.TryGetValue(attempt.Id, out var startedAt))
         {
             if (startedAt > late)
                 return null;
@@ -127,11 +131,11 @@ public sealed class WorkSampler(StallTimes times)
             );
         }
 
-        if (ReadyAt(job, open, attempt, context) is not { } ready)
+        if (GetReadyTime(job, open, attempt, context) is not { } ready)
             return null;
-        var since = Instants.Later(ready, context.Since);
+        var since = Instants.Later(ready, context.ActiveSince);
         if (since <= cutoff)
-            queued[attempt.Id] = (SlotPools.ForWork(job.Definition.Work), ready);
+            queuedAttempts[attempt.Id] = (SlotPools.ForWork(job.Definition.Work), ready);
         return since <= late ? new WorkItem(attempt.Id.Node, job.Name, WorkState.Waiting, since) : null;
     }
 
@@ -145,7 +149,12 @@ public sealed class WorkSampler(StallTimes times)
     /// <summary>
     /// The time since which the attempt has been waiting only for its node. Null if something else blocks it.
     /// </summary>
-    private static DateTimeOffset? ReadyAt(JobState job, OpenExecution open, OpenAttempt attempt, SampleContext context)
+    private static DateTimeOffset? GetReadyTime(
+        JobState job,
+        OpenExecution open,
+        OpenAttempt attempt,
+        SampleContext context
+    )
     {
         if (attempt.Phase == AttemptPhase.Revoking)
         {
@@ -160,7 +169,9 @@ public sealed class WorkSampler(StallTimes times)
             return ready;
         var waitsForTurn =
             OverlapRules.WhyWaiting(job, open, attempt, context.Now) is not null
-            || job.Open.Any(other => other.Id != open.Id && other.Attempts.Any(a => context.Started.ContainsKey(a.Id)));
+            || job.Open.Any(other =>
+                other.Id != open.Id && other.Attempts.Any(a => context.AttemptStartTimes.ContainsKey(a.Id))
+            );
         return waitsForTurn
             ? null
             : PendingPlacement.GetUnblockedTime(job.Definition, job.Last, asked: null, ready) ?? ready;
@@ -168,23 +179,23 @@ public sealed class WorkSampler(StallTimes times)
 
     private void RecordProcessStart(string node, DateTimeOffset startedAt)
     {
-        if (!lastProcess.TryGetValue(node, out var known) || known < startedAt)
-            lastProcess[node] = startedAt;
+        if (!lastProcessStartByNode.TryGetValue(node, out var known) || known < startedAt)
+            lastProcessStartByNode[node] = startedAt;
     }
 
     // A failed start stops counting when its node is restarted or drained, or its job is paused or deleted.
-    private void Prune(SampleContext context, ImmutableHashSet<string> accepting)
+    private void RemoveStaleEntries(SampleContext context, ImmutableHashSet<string> accepting)
     {
-        foreach (var (queue, moved) in queueMoved)
+        foreach (var (queue, moved) in lastProgressByQueue)
             if ((context.Now - moved.At).Duration() > times.LateThreshold)
-                queueMoved.Remove(queue);
-        foreach (var node in lastProcess.Keys)
+                lastProgressByQueue.Remove(queue);
+        foreach (var node in lastProcessStartByNode.Keys)
             if (!accepting.Contains(node))
-                lastProcess.Remove(node);
+                lastProcessStartByNode.Remove(node);
         foreach (var key in failedStarts.Keys)
             if (
-                Targeting.Find(context.Nodes, key.On) is null
-                || context.Find(key.Job) is not { Pause: null, Deleted: false }
+                Targeting.FindNode(context.Nodes, key.On) is null
+                || context.FindJob(key.Job) is not { Pause: null, Deleted: false }
             )
                 failedStarts.Remove(key);
     }

@@ -43,7 +43,7 @@ public static class Accounting
         // A per-node crontab line runs on its node even if the scheduler cannot see that node.
         var candidateHistory = candidates is null || job.Definition.IsLocal ? CandidateHistory.Empty(job) : candidates;
         var account = new EntryCollector(job.Definition.Name, from, to);
-        foreach (var open in job.Open.Where(o => o.Trigger != Trigger.Manual))
+        foreach (var open in job.OpenExecutions.Where(o => o.Trigger != Trigger.Manual))
             account.Add(CreateOpenEntry(job, open, candidateHistory, now));
         // An execution that ran takes precedence over one that never started, and a rerun over an earlier run.
         var ended = recorded
@@ -60,15 +60,15 @@ public static class Accounting
         foreach (var entry in ranked)
             account.Add(entry);
         foreach (var skip in recorded.Skips)
-            AddSkipped(account, job.Definition, skip, candidateHistory.GetCandidatesAt(skip.At));
+            AddSkippedEntries(account, job.Definition, skip, candidateHistory.GetCandidatesAt(skip.At));
 
         var trimmed = recorded.TrimmedThrough ?? DateTimeOffset.MinValue;
         // The schedule of a quarantined job is not safe to evaluate.
-        if (job.Fault is not null)
-            return account.Entries();
+        if (job.QuarantineReason is not null)
+            return account.GetEntries();
         foreach (var due in scheduled ?? DueTimes.Between(job.Definition, Instants.Later(from, job.UpdatedAt), to))
             account.Add(CreateEntryWithoutRecord(job, due, trimmed, now, candidateHistory));
-        return account.Entries();
+        return account.GetEntries();
     }
 
     private static AccountingEntry CreateOpenEntry(
@@ -101,8 +101,8 @@ public static class Accounting
     }
 
     private static DateTimeOffset? GetExpectedStart(JobView job, AttemptView attempt) =>
-        attempt.StartAt is { } at
-            ? PendingPlacement.GetUnblockedTime(job.Definition, job.Last, asked: null, at) ?? at
+        attempt.PlannedStartAt is { } at
+            ? PendingPlacement.GetUnblockedTime(job.Definition, job.LastOutcomes, asked: null, at) ?? at
             : null;
 
     // A success lists all nodes that succeeded. Any other outcome names only the deciding node.
@@ -137,9 +137,14 @@ public static class Accounting
     private static string GetEntrySuffix(ExecutionId id, Trigger trigger) =>
         trigger == Trigger.After ? id.Suffix ?? "" : "";
 
-    private static void AddSkipped(EntryCollector account, JobDefinition job, SkipRecord skip, Candidates? candidates)
+    private static void AddSkippedEntries(
+        EntryCollector account,
+        JobDefinition job,
+        SkipRecord skip,
+        Candidates? candidates
+    )
     {
-        if (AfterSchedule.IsAfterText(skip.Schedule))
+        if (AfterSchedule.IsAfterScheduleText(skip.Schedule))
         {
             account.Add(CreateSkipEntry(skip.Through, skip.Reason));
             return;
@@ -184,7 +189,7 @@ public static class Accounting
             return job.NextDue;
         if (!ScheduleParser.TryParse(skip.Schedule, skip.TimeZone, skip.Job, out var schedule, out _))
             return null;
-        return (job.Crontab is null ? schedule : schedule.WithCronDaylightSaving()).Next;
+        return (job.Crontab is null ? schedule : schedule.WithCronDaylightSaving()).GetNextDueTime;
     }
 
     private static AccountingEntry CreateEntryWithoutRecord(
@@ -196,11 +201,11 @@ public static class Accounting
     )
     {
         // The node may not have received a pause yet.
-        if (job.Definition.IsLocal && due > job.Cursor && due <= now)
+        if (job.Definition.IsLocal && due > job.ScheduleCursor && due <= now)
             return new(
                 due,
                 DueTimeOutcome.Pending,
-                (due > job.Pause?.At ? "the job is paused; " : "") + Unreported.Reason(job.Definition),
+                (due > job.Pause?.At ? "the job is paused; " : "") + Unreported.FormatReason(job.Definition),
                 null,
                 null
             );
@@ -208,7 +213,7 @@ public static class Accounting
             return new(due, DueTimeOutcome.Pending, "the job is paused", null, null);
         if (due > now)
             return new(due, DueTimeOutcome.Pending, "", null, null);
-        if (due > job.Cursor)
+        if (due > job.ScheduleCursor)
             return new(due, DueTimeOutcome.Pending, "waiting for a node or for the scheduler", null, null)
             {
                 Candidates = candidateHistory.GetCandidatesAt(now),
@@ -218,7 +223,7 @@ public static class Accounting
         return new(
             due,
             DueTimeOutcome.Unknown,
-            due > now - ExecutionFacts.RecordingGrace ? "no record yet; it may still be written" : "no record",
+            due > now - ExecutionFacts.RecordingGracePeriod ? "no record yet; it may still be written" : "no record",
             null,
             null
         );
@@ -251,7 +256,7 @@ public static class Accounting
                 throw new TooManyDueTimesException(job, from, to);
         }
 
-        public ImmutableArray<AccountingEntry> Entries() => [.. entries.Values];
+        public ImmutableArray<AccountingEntry> GetEntries() => [.. entries.Values];
     }
 }
 

@@ -43,5 +43,5 @@ public sealed record AccountingEntry(
 
     /// <summary>Whether an operator marked the due time as succeeded.</summary>
     public bool IsMarkedSucceeded() =>
-        Outcome == DueTimeOutcome.Skipped && StoredReason.IsMark(Primitives.Outcome.Skipped, Reason);
+        Outcome == DueTimeOutcome.Skipped && StoredReason.IsMarkedSucceeded(Primitives.Outcome.Skipped, Reason);
 }

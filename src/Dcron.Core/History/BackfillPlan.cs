@@ -6,18 +6,18 @@ namespace Dcron.Core.History;
 /// <summary>
 /// The due times of a job's current schedule in a past period, classified by whether a backfill would run them.
 /// </summary>
-/// <param name="Missing">The due times to run, oldest first: those skipped (except by a cooldown), and those from
+/// <param name="MissingDueTimes">The due times to run, oldest first: those skipped (except by a cooldown), and those from
 /// before the job or its schedule existed.</param>
-/// <param name="Executed">The number of due times that have an execution.</param>
+/// <param name="ExecutedCount">The number of due times that have an execution.</param>
 /// <param name=DueTimeOutcome.Unknown>The number of due times with a missing or deleted record. They may have run, so a backfill
 /// leaves them out.</param>
 /// <param name=DueTimeOutcome.Pending>The number of due times that are in the future or not settled yet.</param>
 public sealed record BackfillPlan(
     long Revision,
-    ImmutableArray<DateTimeOffset> Missing,
-    int Executed,
-    int Unknown,
-    int Pending
+    ImmutableArray<DateTimeOffset> MissingDueTimes,
+    int ExecutedCount,
+    int UnknownCount,
+    int PendingCount
 )
 {
     /// <summary>Due times from <paramref name="from"/> through <paramref name="to"/>.</summary>
@@ -36,7 +36,7 @@ public sealed record BackfillPlan(
             .BuildEntries(job, recorded, after, to, now)
             .Where(entry => entry.Suffix.Length == 0)
             .ToDictionary(entry => entry.Due);
-        var ended = job.Last.Select(last => last.Execution.Due).ToHashSet();
+        var ended = job.LastOutcomes.Select(last => last.Execution.Due).ToHashSet();
         var trimmed = recorded.TrimmedThrough ?? DateTimeOffset.MinValue;
         var missing = ImmutableArray.CreateBuilder<DateTimeOffset>();
         var executed = 0;

@@ -20,9 +20,9 @@ public sealed class CandidateHistory(JobView job, Roster roster, ImmutableArray<
     {
         if (instant < job.UpdatedAt)
             return null;
-        var version = roster.CountAt(instant);
+        var version = roster.CountChangesThrough(instant);
         if (!cacheByRosterVersion.TryGetValue(version, out var known))
-            cacheByRosterVersion[version] = known = Compute(instant, _ => null);
+            cacheByRosterVersion[version] = known = ComputeCandidates(instant, _ => null);
         return known;
     }
 
@@ -39,7 +39,7 @@ public sealed class CandidateHistory(JobView job, Roster roster, ImmutableArray<
             .ToLookup(a => a.Id.Node, StringComparer.Ordinal);
         if (at < job.UpdatedAt)
             return null;
-        return Compute(at, node =>
+        return ComputeCandidates(at, node =>
             before.Contains(node)
                 ? $"attempt {before[node].Max(a => a.Id.Number)} ran there, and retries use another node"
                 : null
@@ -50,7 +50,7 @@ public sealed class CandidateHistory(JobView job, Roster roster, ImmutableArray<
     public ImmutableArray<string> FindUnmatchedTags(DateTimeOffset now) =>
         Candidates.FindUnmatchedTags(job.Definition.EffectiveTarget, roster.GetStatesAt(now)?.Values ?? []);
 
-    private Candidates? Compute(DateTimeOffset instant, Func<string, string?> excluded) =>
+    private Candidates? ComputeCandidates(DateTimeOffset instant, Func<string, string?> excluded) =>
         roster.GetStatesAt(instant) is { } standing
             ? Candidates.Evaluate(job.Definition.EffectiveTarget, standing, nonExecutors, excluded)
             : null;

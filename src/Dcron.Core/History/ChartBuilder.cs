@@ -10,8 +10,8 @@ namespace Dcron.Core.History;
 public sealed class ChartBuilder
 {
     private readonly DateTimeOffset from;
-    private readonly TimeSpan step;
-    private readonly Counts[] steps;
+    private readonly TimeSpan stepLength;
+    private readonly Counts[] countsByStep;
 
     /// <param name="from">The start of the first step, on a whole second.</param>
     /// <param name="to">The last step ends at or after this time.</param>
@@ -32,21 +32,21 @@ public sealed class ChartBuilder
                 nameof(to)
             );
         this.from = from;
-        this.step = step;
-        steps = [.. Enumerable.Range(0, (int)count).Select(_ => new Counts())];
+        this.stepLength = step;
+        countsByStep = [.. Enumerable.Range(0, (int)count).Select(_ => new Counts())];
     }
 
     /// <summary>The end of the last step.</summary>
-    public DateTimeOffset End => from + (step * steps.Length);
+    public DateTimeOffset End => from + (stepLength * countsByStep.Length);
 
     /// <summary>Counts executions of one step, numbered from 0.</summary>
     /// <param name="lateness">In milliseconds. Null for executions that did not start, and for backfills.</param>
     public void Add(int number, Outcome outcome, long? lateness, int count)
     {
-        var to = steps[number];
-        CollectionsMarshal.GetValueRefOrAddDefault(to.Outcomes, outcome, out _) += count;
+        var to = countsByStep[number];
+        CollectionsMarshal.GetValueRefOrAddDefault(to.CountByOutcome, outcome, out _) += count;
         if (lateness is { } late)
-            CollectionsMarshal.GetValueRefOrAddDefault(to.Lateness, RoundDown(late), out _) += count;
+            CollectionsMarshal.GetValueRefOrAddDefault(to.CountByLatenessMs, RoundDownLateness(late), out _) += count;
     }
 
     /// <summary>Counts one execution, unless its due time is outside the chart.</summary>
@@ -58,7 +58,7 @@ public sealed class ChartBuilder
             return;
         var late = execution.Attempts[0].Trigger == Trigger.Backfill ? null : Lateness.Compute(execution);
         Add(
-            (int)((due - from).Ticks / step.Ticks),
+            (int)((due - from).Ticks / stepLength.Ticks),
             ExecutionViews.GetDecidingAttempt(execution).Result.Outcome,
             (long?)late?.TotalMilliseconds,
             count
@@ -67,14 +67,14 @@ public sealed class ChartBuilder
 
     public HistoryChart Build() =>
         new(
-            step,
+            stepLength,
             [
-                .. steps.Select(
+                .. countsByStep.Select(
                     (s, i) =>
                         new ChartStep(
-                            from + (step * i),
-                            KeepPositiveCounts(s.Outcomes),
-                            SummarizeLateness(KeepPositiveCounts(s.Lateness))
+                            from + (stepLength * i),
+                            KeepPositiveCounts(s.CountByOutcome),
+                            SummarizeLateness(KeepPositiveCounts(s.CountByLatenessMs))
                         )
                 ),
             ]
@@ -84,7 +84,7 @@ public sealed class ChartBuilder
         where T : notnull => counts.Where(count => count.Value > 0).ToImmutableSortedDictionary();
 
     /// <summary>Keeps three significant digits, to bound the number of distinct values.</summary>
-    private static long RoundDown(long milliseconds)
+    private static long RoundDownLateness(long milliseconds)
     {
         if (milliseconds < 1_000)
             return milliseconds;
@@ -116,8 +116,8 @@ public sealed class ChartBuilder
 
     private sealed class Counts
     {
-        public Dictionary<Outcome, int> Outcomes { get; } = [];
+        public Dictionary<Outcome, int> CountByOutcome { get; } = [];
 
-        public Dictionary<long, int> Lateness { get; } = [];
+        public Dictionary<long, int> CountByLatenessMs { get; } = [];
     }
 }

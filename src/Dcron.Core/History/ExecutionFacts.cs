@@ -15,7 +15,7 @@ public static class ExecutionFacts
 {
     /// <summary>How long the scheduler remembers a closed execution. One with several attempts is kept longer while
     /// some are missing from the history.</summary>
-    public static readonly TimeSpan RecordingGrace = TimeSpan.FromMinutes(1);
+    public static readonly TimeSpan RecordingGracePeriod = TimeSpan.FromMinutes(1);
 
     /// <param name="recorded">The history's record, or null if there is none.</param>
     /// <param name="open">The scheduler's view, read after the history. Null if the execution is not open.</param>
@@ -120,7 +120,7 @@ public static class ExecutionFacts
                     HistoryPolicy.Default
                 )
                 {
-                    ToStartAt = a.StartAt,
+                    ExpectedStartAt = a.PlannedStartAt,
                     PlannedAt = a.PlannedAt,
                     Request = closed.Request,
                 })

@@ -2,7 +2,7 @@ namespace Dcron.Core.History;
 
 /// <summary>Executions counted by due time, in steps of equal length.</summary>
 /// <param name="Steps">All steps, oldest first, including empty ones.</param>
-public sealed record HistoryChart(TimeSpan Step, ImmutableArray<ChartStep> Steps)
+public sealed record HistoryChart(TimeSpan StepLength, ImmutableArray<ChartStep> Steps)
 {
     /// <summary>Enough for a day in one-minute steps, with some margin.</summary>
     public const int MaxSteps = 2_000;

@@ -7,10 +7,10 @@ namespace Dcron.Core.History;
 /// </summary>
 public sealed class HistoryEntryGroups
 {
-    private const int Precision = 16;
+    private const int MaxGroupSizeDivisor = 16;
 
     private readonly List<HistoryEntry> groups = [];
-    private (long Records, long Output) newer;
+    private (long Records, long Output) newerGroupBytes;
 
     /// <summary>Newest first. A group has the due time of its newest entry.</summary>
     public IReadOnlyList<HistoryEntry> Groups => groups;
@@ -25,13 +25,16 @@ public sealed class HistoryEntryGroups
                 RecordBytes = last.RecordBytes + entry.RecordBytes,
                 OutputBytes = last.OutputBytes + entry.OutputBytes,
             };
-            if (merged.RecordBytes <= newer.Records / Precision && merged.OutputBytes <= newer.Output / Precision)
+            if (
+                merged.RecordBytes <= newerGroupBytes.Records / MaxGroupSizeDivisor
+                && merged.OutputBytes <= newerGroupBytes.Output / MaxGroupSizeDivisor
+            )
             {
                 groups[^1] = merged;
                 return;
             }
 
-            newer = (newer.Records + last.RecordBytes, newer.Output + last.OutputBytes);
+            newerGroupBytes = (newerGroupBytes.Records + last.RecordBytes, newerGroupBytes.Output + last.OutputBytes);
         }
 
         groups.Add(entry);

@@ -2,24 +2,24 @@ namespace Dcron.Core.History;
 
 /// <summary>A size limit for the history, and its split between packs (compressed batches) and rows.
 /// <see cref="HistoryShares"/> divides the rows' part among jobs.</summary>
-public sealed record HistoryLimit(string Setting, long Bytes)
+public sealed record HistoryLimit(string SettingName, long Bytes)
 {
-    private const string RemovedPrefix = OutputNotes.Removed;
+    private const string OutputRemovedPrefix = OutputNotes.RemovedPrefix;
 
     /// <summary>
     /// How much a node may write before it measures the history again. An eviction also frees this much extra, so that
     /// evictions are rare.
     /// </summary>
-    public long Slack => Bytes / 20;
+    public long HeadroomBytes => Bytes / 20;
 
     /// <summary>The maximum total size of packs. Rows get the remainder.</summary>
     public long MaxPackBytes => Bytes / 2;
 
     /// <summary>The note that replaces evicted output. It is ASCII, so its length equals its size in bytes.</summary>
-    public string OutputRemovedNote => $"{RemovedPrefix}{Setting}]\n";
+    public string OutputRemovedNote => $"{OutputRemovedPrefix}{SettingName}]\n";
 
     public static bool IsOutputRemoved(string output) =>
-        output == OutputNotes.Deleted || output.StartsWith(RemovedPrefix, StringComparison.Ordinal);
+        output == OutputNotes.DeletedNote || output.StartsWith(OutputRemovedPrefix, StringComparison.Ordinal);
 
     public static HistoryLimit ForEtcd(long bytes) => new("dcron.history.etcd.max-size", bytes);
 

@@ -5,10 +5,10 @@ namespace Dcron.Core.History;
 public readonly record struct HistoryEntry(long Due, bool IsRun, long RecordBytes, long OutputBytes);
 
 /// <summary>
-/// The retained part of a job's history: its newest <paramref name="Records"/> entries, of which the newest
-/// <paramref name="Outputs"/> keep their output.
+/// The retained part of a job's history: its newest <paramref name="KeptRecordCount"/> entries, of which the newest
+/// <paramref name="KeptOutputCount"/> keep their output.
 /// </summary>
-public readonly record struct HistoryCut(int Records, int Outputs, long Bytes);
+public readonly record struct HistoryCut(int KeptRecordCount, int KeptOutputCount, long KeptBytes);
 
 /// <summary>
 /// Divides a size limit among the histories of jobs. All jobs get the same share, the largest that fits, so a job that
@@ -18,40 +18,40 @@ public static class HistoryShares
 {
     /// <param name="jobs">The entries of each job, newest first.</param>
     /// <returns>The retained part of each job's history. The total never exceeds the limit.</returns>
-    public static HistoryCut[] Plan(IReadOnlyList<IReadOnlyList<HistoryEntry>> jobs, long limit)
+    public static HistoryCut[] PlanRetention(IReadOnlyList<IReadOnlyList<HistoryEntry>> jobs, long limit)
     {
         var fits = 0L;
         var tooLarge = limit + 1;
         while (tooLarge - fits > 1)
         {
             var share = fits + ((tooLarge - fits) / 2);
-            if (jobs.Sum(job => CutToShare(job, share).Bytes) <= limit)
+            if (jobs.Sum(job => TrimToShare(job, share).KeptBytes) <= limit)
                 fits = share;
             else
                 tooLarge = share;
         }
 
-        var cuts = jobs.Select(job => CutToShare(job, fits)).ToArray();
+        var cuts = jobs.Select(job => TrimToShare(job, fits)).ToArray();
 
         // The limit protects the store, so it also holds when the last runs alone exceed it.
-        var excess = cuts.Sum(cut => cut.Bytes) - limit;
+        var excess = cuts.Sum(cut => cut.KeptBytes) - limit;
         foreach (
             var i in Enumerable
                 .Range(0, cuts.Length)
-                .OrderByDescending(i => cuts[i].Bytes)
+                .OrderByDescending(i => cuts[i].KeptBytes)
                 .ThenBy(i => jobs[i] is [var last, ..] ? last.Due : 0)
         )
         {
             if (excess <= 0)
                 break;
-            excess -= cuts[i].Bytes;
+            excess -= cuts[i].KeptBytes;
             cuts[i] = default;
         }
 
         return cuts;
     }
 
-    private static HistoryCut CutToShare(IReadOnlyList<HistoryEntry> job, long share)
+    private static HistoryCut TrimToShare(IReadOnlyList<HistoryEntry> job, long share)
     {
         var recordBytes = 0L;
         var lastRun = 0;

@@ -5,20 +5,20 @@ namespace Dcron.Core.History;
 /// <summary>
 /// A job's history in a time range. Successes make up nearly all of it, so only their due times are kept.
 /// </summary>
-/// <param name="Successes">Due times whose only execution is the scheduled one, with all attempts successful. Oldest
+/// <param name="SuccessfulDueTimes">Due times whose only execution is the scheduled one, with all attempts successful. Oldest
 /// first.</param>
-/// <param name="Others">All other executions (without output and overrides), the skips, and the retention
+/// <param name="OtherRecords">All other executions (without output and overrides), the skips, and the retention
 /// cutoff.</param>
-public sealed record JobSummary(JobId Job, ImmutableArray<DueSeries> Successes, RecordedRange Others)
+public sealed record JobSummary(JobId Job, ImmutableArray<DueSeries> SuccessfulDueTimes, RecordedRange OtherRecords)
 {
-    public static readonly RecordedRange NoOthers = new([], []);
+    public static readonly RecordedRange NoOtherRecords = new([], []);
 
     /// <summary>If true, the summary is empty and the job's history must be read separately.</summary>
     public bool IsOmitted { get; init; }
 
-    public static JobSummary Empty(JobId job) => new(job, [], NoOthers);
+    public static JobSummary Empty(JobId job) => new(job, [], NoOtherRecords);
 
-    public static JobSummary Omitted(JobId job) => new(job, [], NoOthers) { IsOmitted = true };
+    public static JobSummary Omitted(JobId job) => new(job, [], NoOtherRecords) { IsOmitted = true };
 
     /// <summary>Joins this summary with that of the range that follows it.</summary>
     public JobSummary Append(JobSummary later)
@@ -26,31 +26,31 @@ public sealed record JobSummary(JobId Job, ImmutableArray<DueSeries> Successes, 
         if (IsOmitted || later.IsOmitted)
             return Omitted(Job);
         var others =
-            Others == NoOthers
-                ? later.Others
+            OtherRecords == NoOtherRecords
+                ? later.OtherRecords
                 : new RecordedRange(
-                    Others.Executions.AddRange(later.Others.Executions),
+                    OtherRecords.Executions.AddRange(later.OtherRecords.Executions),
                     [
-                        .. Others
-                            .Skips.Union(later.Others.Skips)
+                        .. OtherRecords
+                            .Skips.Union(later.OtherRecords.Skips)
                             .OrderBy(skip => skip.Through)
                             .ThenBy(skip => skip.After),
                     ],
-                    Instants.Latest(Others.TrimmedThrough, later.Others.TrimmedThrough)
+                    Instants.Latest(OtherRecords.TrimmedThrough, later.OtherRecords.TrimmedThrough)
                 );
-        return new JobSummary(Job, Successes.AddRange(later.Successes), others);
+        return new JobSummary(Job, SuccessfulDueTimes.AddRange(later.SuccessfulDueTimes), others);
     }
 }
 
 /// <summary>Evenly spaced due times, in Unix seconds.</summary>
-public readonly record struct DueSeries(long First, long Step, int Count)
+public readonly record struct DueSeries(long First, long StepSeconds, int Count)
 {
-    public long Last => First + (Step * (Count - 1));
+    public long Last => First + (StepSeconds * (Count - 1));
 
     public void CopyTo(List<long> dueTimes)
     {
         for (var i = 0; i < Count; i++)
-            dueTimes.Add(First + (Step * i));
+            dueTimes.Add(First + (StepSeconds * i));
     }
 
     /// <summary>Returns false if the due time does not continue the series.</summary>
@@ -62,8 +62,8 @@ public readonly record struct DueSeries(long First, long Step, int Count)
             return true;
         else if (series.Count == 1)
             series = new DueSeries(series.First, due - series.First, 2);
-        else if (due == series.Last + series.Step)
-            series = new DueSeries(series.First, series.Step, series.Count + 1);
+        else if (due == series.Last + series.StepSeconds)
+            series = new DueSeries(series.First, series.StepSeconds, series.Count + 1);
         else
             return false;
         return true;

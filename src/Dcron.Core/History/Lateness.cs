@@ -18,7 +18,7 @@ public static class Lateness
     /// unknown.
     /// </summary>
     public static DateTimeOffset? GetExpectedStart(RecordedExecution execution) =>
-        execution.Attempts.Where(a => a.Result.StartedAt is not null).Min(a => a.ToStartAt);
+        execution.Attempts.Where(a => a.Result.StartedAt is not null).Min(a => a.ExpectedStartAt);
 
     /// <summary>The lateness of the execution's first attempt.</summary>
     public static TimeSpan? Compute(RecordedExecution execution) =>

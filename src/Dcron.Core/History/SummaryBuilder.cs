@@ -7,17 +7,17 @@ namespace Dcron.Core.History;
 /// and then adds the executions that <see cref="GetExecutionsToLoad"/> lists. Not thread-safe.
 /// </summary>
 /// <param name="after">The exclusive start of the range of due times.</param>
-/// <param name="maxOthers">The maximum number of skips and other non-success due times to hold in memory. Jobs that
+/// <param name="maxNonSuccessEntries">The maximum number of skips and other non-success due times to hold in memory. Jobs that
 /// exceed it are omitted.</param>
-public sealed class SummaryBuilder(DateTimeOffset after, DateTimeOffset through, int maxOthers = 200_000)
+public sealed class SummaryBuilder(DateTimeOffset after, DateTimeOffset through, int maxNonSuccessEntries = 200_000)
 {
     private readonly Dictionary<string, JobAccumulator>.AlternateLookup<ReadOnlySpan<char>> jobs = new Dictionary<
         string,
         JobAccumulator
     >().GetAlternateLookup<ReadOnlySpan<char>>();
     private readonly List<(JobAccumulator Job, long Due)> dueTimesToLoad = [];
-    private JobAccumulator? previous;
-    private int otherCount;
+    private JobAccumulator? lastAccessedJob;
+    private int nonSuccessCount;
 
     public DateTimeOffset After => after;
 
@@ -32,15 +32,15 @@ public sealed class SummaryBuilder(DateTimeOffset after, DateTimeOffset through,
         ];
 
     /// <summary>Records a successful attempt of an execution without a suffix.</summary>
-    public void RecordSuccess(ReadOnlySpan<char> job, long due) => GetOrAddJob(job).Add(due);
+    public void RecordSuccess(ReadOnlySpan<char> job, long due) => GetOrAddJob(job).AddSuccess(due);
 
     /// <summary>Records any attempt that <see cref="RecordSuccess"/> does not cover.</summary>
-    public void RecordOther(ReadOnlySpan<char> job, long due)
+    public void RecordOtherAttempt(ReadOnlySpan<char> job, long due)
     {
         var found = GetOrAddJob(job);
-        if (found.OtherDueTimes?.Contains(due) == true || !TryReserveEntry(found))
+        if (found.NonSuccessDueTimes?.Contains(due) == true || !TryReserveEntry(found))
             return;
-        (found.OtherDueTimes ??= []).Add(due);
+        (found.NonSuccessDueTimes ??= []).Add(due);
         dueTimesToLoad.Add((found, due));
     }
 
@@ -74,7 +74,7 @@ public sealed class SummaryBuilder(DateTimeOffset after, DateTimeOffset through,
     public void RecordTrimmedThrough(string job, DateTimeOffset trimmed)
     {
         if (trimmed > after && GetOrAddJob(job) is var found)
-            found.Trimmed = Instants.Latest(found.Trimmed, trimmed);
+            found.TrimmedThrough = Instants.Latest(found.TrimmedThrough, trimmed);
     }
 
     /// <summary>Returns the summaries in no particular order.</summary>
@@ -88,7 +88,7 @@ public sealed class SummaryBuilder(DateTimeOffset after, DateTimeOffset through,
 
     private bool TryReserveEntry(JobAccumulator job)
     {
-        job.IsOmitted = job.IsOmitted || ++otherCount > maxOthers;
+        job.IsOmitted = job.IsOmitted || ++nonSuccessCount > maxNonSuccessEntries;
         return !job.IsOmitted;
     }
 
@@ -96,45 +96,45 @@ public sealed class SummaryBuilder(DateTimeOffset after, DateTimeOffset through,
     // dictionary lookups.
     private JobAccumulator GetOrAddJob(ReadOnlySpan<char> name)
     {
-        if (previous?.Successor is { } likely && name.SequenceEqual(likely.Id.Value))
-            return previous = likely;
+        if (lastAccessedJob?.PredictedNextJob is { } likely && name.SequenceEqual(likely.Id.Value))
+            return lastAccessedJob = likely;
         if (!jobs.TryGetValue(name, out var job))
         {
-            job = new JobAccumulator(JobId.Of(name.ToString()));
+            job = new JobAccumulator(JobId.Parse(name.ToString()));
             jobs.Dictionary.Add(job.Id.Value, job);
         }
 
-        previous?.Successor = job;
-        return previous = job;
+        lastAccessedJob?.PredictedNextJob = job;
+        return lastAccessedJob = job;
     }
 
     private sealed class JobAccumulator(JobId id)
     {
-        private DueSeries latest;
-        private List<DueSeries>? earlier;
+        private DueSeries currentSeries;
+        private List<DueSeries>? completedSeries;
 
         public JobId Id => id;
-        public JobAccumulator? Successor { get; set; }
+        public JobAccumulator? PredictedNextJob { get; set; }
         public bool IsOmitted { get; set; }
-        public HashSet<long>? OtherDueTimes { get; set; }
+        public HashSet<long>? NonSuccessDueTimes { get; set; }
         public List<RecordedExecution>? Executions { get; set; }
         public List<SkipRecord>? Skips { get; set; }
-        public DateTimeOffset? Trimmed { get; set; }
+        public DateTimeOffset? TrimmedThrough { get; set; }
 
-        public void Add(long due)
+        public void AddSuccess(long due)
         {
-            if (DueSeries.TryExtend(ref latest, due))
+            if (DueSeries.TryExtend(ref currentSeries, due))
                 return;
-            (earlier ??= []).Add(latest);
-            latest = new DueSeries(due, 0, 1);
+            (completedSeries ??= []).Add(currentSeries);
+            currentSeries = new DueSeries(due, 0, 1);
         }
 
         public JobSummary Build()
         {
             if (IsOmitted)
                 return JobSummary.Omitted(id);
-            if (Executions is null && Skips is null && Trimmed is null)
-                return new JobSummary(id, BuildSuccessSeries(), JobSummary.NoOthers);
+            if (Executions is null && Skips is null && TrimmedThrough is null)
+                return new JobSummary(id, BuildSuccessSeries(), JobSummary.NoOtherRecords);
             Executions?.Sort(
                 (a, b) =>
                     a.Id.Due != b.Id.Due
@@ -148,28 +148,33 @@ public sealed class SummaryBuilder(DateTimeOffset after, DateTimeOffset through,
             return new JobSummary(
                 id,
                 BuildSuccessSeries(),
-                new RecordedRange([.. Executions ?? []], [.. skips], Trimmed)
+                new RecordedRange([.. Executions ?? []], [.. skips], TrimmedThrough)
             );
         }
 
         private ImmutableArray<DueSeries> BuildSuccessSeries()
         {
-            if (latest.Count == 0)
+            if (currentSeries.Count == 0)
                 return [];
-            if (earlier is null && OtherDueTimes is null)
-                return [latest.Step < 0 ? new DueSeries(latest.Last, -latest.Step, latest.Count) : latest];
+            if (completedSeries is null && NonSuccessDueTimes is null)
+                return
+                [
+                    currentSeries.StepSeconds < 0
+                        ? new DueSeries(currentSeries.Last, -currentSeries.StepSeconds, currentSeries.Count)
+                        : currentSeries,
+                ];
 
             var dueTimes = new List<long>();
-            foreach (var series in earlier ?? [])
+            foreach (var series in completedSeries ?? [])
                 series.CopyTo(dueTimes);
-            latest.CopyTo(dueTimes);
+            currentSeries.CopyTo(dueTimes);
             dueTimes.Sort();
-            earlier = null;
-            latest = default;
+            completedSeries = null;
+            currentSeries = default;
             foreach (var due in dueTimes)
-                if (OtherDueTimes?.Contains(due) != true)
-                    Add(due);
-            return latest.Count == 0 ? [] : [.. earlier ?? [], latest];
+                if (NonSuccessDueTimes?.Contains(due) != true)
+                    AddSuccess(due);
+            return currentSeries.Count == 0 ? [] : [.. completedSeries ?? [], currentSeries];
         }
     }
 }

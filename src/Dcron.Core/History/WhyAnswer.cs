@@ -3,22 +3,21 @@ using Dcron.Core.Jobs;
 namespace Dcron.Core.History;
 
 /// <summary>The explanation of why a job did or did not run.</summary>
-/// <param name="Next">The next due time that will run, or null if none is known.</param>
-/// <param name="Now">The reasons that would keep the job from running now, one sentence each.</param>
+/// <param name="NextDueTime">The next due time that will run, or null if none is known.</param>
+/// <param name="CurrentBlockers">The reasons that would keep the job from running now, one sentence each.</param>
 /// <param name="Entries">The requested due times, oldest first.</param>
 public sealed record WhyAnswer(
     JobView Job,
-    DateTimeOffset? Next,
-    ImmutableArray<string> Now,
+    DateTimeOffset? NextDueTime,
+    ImmutableArray<string> CurrentBlockers,
     ImmutableArray<AccountingEntry> Entries
 )
 {
-    public DateTimeOffset? At { get; init; }
+    public DateTimeOffset? RequestedInstant { get; init; }
 
-    /// <summary>
-    /// Why nothing was due at <see cref="At"/>, one sentence each. Empty if something was due or no instant was given.
-    /// </summary>
-    public ImmutableArray<string> NothingDue { get; init; } = [];
+    /// <summary>Why nothing was due at <see cref="RequestedInstant"/>, one sentence each. Empty if something was due or
+    /// no instant was given.</summary>
+    public ImmutableArray<string> NothingDueReasons { get; init; } = [];
 }
 
 /// <summary>A question about one instant or a time range. With neither, it is about the latest due times.</summary>

@@ -23,7 +23,7 @@ public static class WhyExplainer
     )
     {
         // The schedule of a quarantined job is not safe to evaluate.
-        if (job.Fault is not null)
+        if (job.QuarantineReason is not null)
             return (
                 question.From ?? (question.At ?? question.To ?? now).AddDays(-1),
                 question.At?.AddDays(1) ?? question.To ?? now
@@ -55,11 +55,13 @@ public static class WhyExplainer
     )
     {
         var sentences = ImmutableArray.CreateBuilder<string>();
-        if (job.Fault is { } fault)
-            sentences.Add($"The job is quarantined: {StoredReason.Display(fault)}. Fix the job and save it again.");
+        if (job.QuarantineReason is { } fault)
+            sentences.Add(
+                $"The job is quarantined: {StoredReason.ToDisplayText(fault)}. Fix the job and save it again."
+            );
         if (job.Problem is { } problem)
             sentences.Add(
-                $"New runs are not starting: {problem.Cause}. {problem.Reason.Remedy(job.Definition.Name.Value)}"
+                $"New runs are not starting: {problem.Cause}. {problem.Reason.GetRemedy(job.Definition.Name.Value)}"
             );
         if (job.Pause is { } pause)
             sentences.Add(DescribePause(job, pause));
@@ -72,16 +74,16 @@ public static class WhyExplainer
         if (!missingUpstream.IsEmpty)
             sentences.Add(DescribeMissingUpstream(job, missingUpstream));
         if (job.Definition.ExclusionAt(now).Reason is { } excluded)
-            sentences.Add($"Runs due now are skipped: {StoredReason.Display(excluded)}.");
-        if (!job.NextExcluded.IsEmpty)
+            sentences.Add($"Runs due now are skipped: {StoredReason.ToDisplayText(excluded)}.");
+        if (!job.NextExcludedDueTimes.IsEmpty)
             sentences.Add(
-                $"The run due at {FormatTime(job.NextExcluded[0].Due)} will be skipped: {StoredReason.Display(job.NextExcluded[0].Reason)}."
+                $"The run due at {FormatTime(job.NextExcludedDueTimes[0].Due)} will be skipped: {StoredReason.ToDisplayText(job.NextExcludedDueTimes[0].Reason)}."
             );
         if (job.CooldownUntil is { } cooled && cooled > now)
             sentences.Add(
                 $"The job is in its {DurationText.Format(job.Definition.Cooldown)} cooldown. Runs due before {FormatTime(cooled)} are skipped."
             );
-        var due = job.Open.Where(o => o.Id.Due <= now).ToLookup(FindSlotWaitReason);
+        var due = job.OpenExecutions.Where(o => o.Id.Due <= now).ToLookup(FindSlotWaitReason);
         foreach (var open in due[null])
             AddExecutionReasons(sentences, job, open, queuePositionOf);
         // A backlog may hold a thousand executions that all wait for the same reason.
@@ -107,7 +109,7 @@ public static class WhyExplainer
         DateTimeOffset at
     )
     {
-        if (entries.Any(e => ToSeconds(e.Due) == ToSeconds(at)))
+        if (entries.Any(e => ToUnixSeconds(e.Due) == ToUnixSeconds(at)))
             return [];
         var sentences = ImmutableArray.CreateBuilder<string>();
         if (at < job.CreatedAt)
@@ -123,7 +125,7 @@ public static class WhyExplainer
         if (job.Pause is { } pause && pause.At <= at && (pause.Until is not { } until || at < until))
             sentences.Add(DescribePause(job, pause));
         if (job.Definition.ExclusionAt(at).Reason is { } excluded)
-            sentences.Add($"That time is also excluded: {StoredReason.Display(excluded)}.");
+            sentences.Add($"That time is also excluded: {StoredReason.ToDisplayText(excluded)}.");
         return sentences.ToImmutable();
     }
 
@@ -133,7 +135,9 @@ public static class WhyExplainer
         DateTimeOffset at
     )
     {
-        if (entries.Where(e => ToSeconds(e.Due) == ToSeconds(at)).ToImmutableArray() is { IsEmpty: false } exact)
+        if (
+            entries.Where(e => ToUnixSeconds(e.Due) == ToUnixSeconds(at)).ToImmutableArray() is { IsEmpty: false } exact
+        )
             return exact;
         return [.. entries.Where(e => e.Due < at).TakeLast(1), .. entries.Where(e => e.Due > at).Take(1)];
     }
@@ -158,7 +162,7 @@ public static class WhyExplainer
         job switch
         {
             { Definition.Schedule: AfterSchedule after } => job
-                .Waiting.Select(w => w.Missing)
+                .WaitingJoins.Select(w => w.Missing)
                 .FirstOrDefault(m => !m.IsDefaultOrEmpty)
                 is { IsDefaultOrEmpty: false } missing
                 ? $"The job runs {after.Text} and is waiting for {string.Join(", ", missing)} to finish."
@@ -166,7 +170,7 @@ public static class WhyExplainer
             // Having no schedule does not block a job that runs on request.
             { Definition.Schedule: ManualSchedule }
             or { Definition: { IsLocal: true, Schedule: ClusterStartSchedule } } => null,
-            { Pause: null, Fault: null, Next.IsEmpty: true } =>
+            { Pause: null, QuarantineReason: null, NextDueTimes.IsEmpty: true } =>
                 $"The schedule '{job.Definition.Schedule.Text}' has no upcoming runs.",
             _ => null,
         };
@@ -174,7 +178,7 @@ public static class WhyExplainer
     private static string DescribeMissingUpstream(JobView job, ImmutableArray<JobId> lost)
     {
         var names = string.Join(" and ", lost.Select(parent => $"'{parent}'"));
-        var stops = MissingParentRules.PreventRun(job.Definition, lost)
+        var stops = MissingParentRules.IsBlockedByMissingParents(job.Definition, lost)
             ? "does not run"
             : "runs after its other upstream jobs only";
         var missing = lost.Length == 1 ? $"job {names} does" : $"jobs {names} do";
@@ -195,10 +199,10 @@ public static class WhyExplainer
     )
     {
         foreach (var attempt in open.Attempts)
-            if (attempt.AwaitedUntil is { } until)
+            if (attempt.NodeRestartDeadline is { } until)
                 sentences.Add(DescribeAwaitedAttempt(job, attempt, until, isKilled: open.Reason.Length > 0));
         var waits = open
-            .Attempts.Where(a => a is { Reason.Length: > 0, Result: null, AwaitedUntil: null })
+            .Attempts.Where(a => a is { Reason.Length: > 0, Result: null, NodeRestartDeadline: null })
             .Select(a => a.Reason)
             .Distinct()
             .ToList();
@@ -207,12 +211,12 @@ public static class WhyExplainer
             sentences.Add($"{open.Id} has not started: {string.Join("; ", waits)}{place}.");
         else if (job.Definition.Overlap == OverlapPolicy.Skip && open.Attempts.FirstOrDefault(IsRunning) is { } running)
             sentences.Add(
-                $"{open.Id} has been running on {running.Id.Node} since {FormatTime(running.Since)}. The overlap policy 'skip' skips runs until it finishes."
+                $"{open.Id} has been running on {running.Id.Node} since {FormatTime(running.ActualOrPlannedStart)}. The overlap policy 'skip' skips runs until it finishes."
             );
     }
 
     private static bool IsRunning(AttemptView attempt) =>
-        attempt is { State: AttemptState.Running, AwaitedUntil: null };
+        attempt is { State: AttemptState.Running, NodeRestartDeadline: null };
 
     private static string DescribeAwaitedAttempt(JobView job, AttemptView attempt, DateTimeOffset until, bool isKilled)
     {
@@ -237,8 +241,8 @@ public static class WhyExplainer
         {
             if (
                 (
-                    Unreported.WhyOverdue(job, now)
-                    ?? (candidates is { Count: 0 } ? Unreported.Reason(job.Definition) : null)
+                    Unreported.DescribeOverdueReport(job, now)
+                    ?? (candidates is { Count: 0 } ? Unreported.FormatReason(job.Definition) : null)
                 ) is
                 { } silence
             )
@@ -268,7 +272,7 @@ public static class WhyExplainer
     private static string DescribePause(JobView job, Pause pause)
     {
         var author = pause.By.Length > 0 ? $" by {pause.By}" : "";
-        var reason = pause.Reason.Length > 0 ? $" ({StoredReason.Display(pause.Reason)})" : "";
+        var reason = pause.Reason.Length > 0 ? $" ({StoredReason.ToDisplayText(pause.Reason)})" : "";
         var summary = $"The job was paused at {FormatTime(pause.At)}{author}{reason}.";
         if (pause.Until is { } until)
             return $"{summary} It resumes at {FormatTime(until)}.";
@@ -281,7 +285,7 @@ public static class WhyExplainer
     // A rule's ID is a hash of its label.
     private static string DescribePauseRule(JobDefinition job, string rule)
     {
-        if (rule == PauseRule.AllJobs)
+        if (rule == PauseRule.AllJobsRuleId)
             return "All jobs are paused. To resume them, run 'dcron cluster resume'.";
         foreach (var label in job.Labels.Select(pair => new JobLabel(pair.Key, pair.Value)))
             if (PauseRule.GetId(label) == rule)
@@ -304,7 +308,7 @@ public static class WhyExplainer
         }
     }
 
-    private static long ToSeconds(DateTimeOffset at) => at.ToUnixTimeSeconds();
+    private static long ToUnixSeconds(DateTimeOffset at) => at.ToUnixTimeSeconds();
 
-    private static string FormatTime(DateTimeOffset at) => Instants.Text(at);
+    private static string FormatTime(DateTimeOffset at) => Instants.Format(at);
 }

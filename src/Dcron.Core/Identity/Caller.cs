@@ -45,7 +45,9 @@ public sealed record Caller(CallerKind Kind, string Name, Role Role, ImmutableAr
         IsLimitedToLabels ? $"{Role.ToName()} of jobs with {string.Join(" and ", Labels)}" : Role.ToName();
 
     public bool HasRight(Right right) =>
-        Rights.Table[right] is var rule && Role >= rule.MinimumRole && !(rule.IsClusterWide && IsLimitedToLabels);
+        Rights.RulesByRight[right] is var rule
+        && Role >= rule.MinimumRole
+        && !(rule.IsClusterWide && IsLimitedToLabels);
 
     public bool CanAccess(JobDefinition job) => Labels.All(label => label.IsSetOn(job));
 
@@ -57,5 +59,5 @@ public sealed record Caller(CallerKind Kind, string Name, Role Role, ImmutableAr
 
     /// <summary>The error message for a caller who lacks the right.</summary>
     public string DescribeMissingRight(Right right) =>
-        $"'{Name}' has the role {RoleDescription} and may not {Rights.Table[right].Description}. Required role: {Rights.Table[right].RequiredRoleText}. Ask an administrator.";
+        $"'{Name}' has the role {RoleDescription} and may not {Rights.RulesByRight[right].Description}. Required role: {Rights.RulesByRight[right].RequiredRoleText}. Ask an administrator.";
 }

@@ -3,7 +3,7 @@ using System.Collections.Frozen;
 namespace Dcron.Core.Identity;
 
 /// <summary>
-/// A permission that a route, command or client method requires. <see cref="Rights.Table"/> maps it to roles.
+/// A permission that a route, command or client method requires. <see cref="Rights.RulesByRight"/> maps it to roles.
 /// </summary>
 public enum Right
 {
@@ -29,7 +29,7 @@ public sealed record RightRule(Role MinimumRole, bool IsClusterWide, string Desc
 /// <summary>The only definition of what each role may do.</summary>
 public static class Rights
 {
-    public static readonly FrozenDictionary<Right, RightRule> Table = new Dictionary<Right, RightRule>
+    public static readonly FrozenDictionary<Right, RightRule> RulesByRight = new Dictionary<Right, RightRule>
     {
         [Right.See] = new(Role.Viewer, IsClusterWide: false, "view jobs, runs, output, events, calendars and nodes"),
         [Right.OwnTokens] = new(Role.Viewer, IsClusterWide: false, "create, list and revoke their own tokens"),

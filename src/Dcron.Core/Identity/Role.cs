@@ -10,7 +10,7 @@ public enum Role
 }
 
 /// <summary>Converts roles to and from their lower-case names.</summary>
-public static class RoleWords
+public static class RoleNames
 {
     public static readonly IReadOnlyList<string> All = [.. Enum.GetValues<Role>().Select(ToName)];
 

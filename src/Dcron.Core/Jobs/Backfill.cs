@@ -20,7 +20,7 @@ public sealed record Backfill(
     /// <summary>The maximum number of due times per request.</summary>
     public const int MaxDueTimes = 1000;
 
-    public const int ParallelLimit = 100;
+    public const int MaxParallelExecutions = 100;
 
     public int Succeeded { get; init; }
 

@@ -8,7 +8,7 @@ namespace Dcron.Core.Jobs;
 /// <param name="Definitions">Latest first.</param>
 public sealed record DeletedJob(
     JobId Name,
-    DateTimeOffset At,
+    DateTimeOffset DeletedAt,
     Pause? Pause,
     ImmutableArray<EarlierDefinition> Definitions
 )
@@ -17,10 +17,10 @@ public sealed record DeletedJob(
     /// The trash retention of the scheduler that reported the job. Null for an older release, which always keeps jobs
     /// for a week.
     /// </summary>
-    public TimeSpan? KeptFor { get; init; }
+    public TimeSpan? RetentionPeriod { get; init; }
 
     /// <summary>Null if the job never ran.</summary>
-    public TrackRecord? Record { get; init; }
+    public TrackRecord? RunStatistics { get; init; }
 
     /// <summary>
     /// Earlier deleted jobs with this name and other labels, latest first. They may be another team's.
@@ -28,17 +28,17 @@ public sealed record DeletedJob(
     public ImmutableArray<DeletedJob> Predecessors { get; init; } = [];
 
     /// <summary>When the job is purged. If very many jobs are deleted, the oldest are purged earlier.</summary>
-    public DateTimeOffset KeptUntil => At + (KeptFor ?? TimeSpan.FromDays(7));
+    public DateTimeOffset PurgeAt => DeletedAt + (RetentionPeriod ?? TimeSpan.FromDays(7));
 
     /// <summary>The storage size, which consists mostly of the job documents.</summary>
-    public int Bytes =>
+    public int EstimatedBytes =>
         200
         + Definitions.Sum(d => d.Document.Length)
-        + (Record?.Last.Sum(last => 50 + last.Reason.Length) ?? 0)
-        + Predecessors.Sum(job => job.Bytes);
+        + (RunStatistics?.LastOutcomes.Sum(last => 50 + last.Reason.Length) ?? 0)
+        + Predecessors.Sum(job => job.EstimatedBytes);
 
     /// <summary>This job and its predecessors as separate entries, latest first.</summary>
-    public IEnumerable<DeletedJob> Entries() => Predecessors.Prepend(this with { Predecessors = [] });
+    public IEnumerable<DeletedJob> FlattenWithPredecessors() => Predecessors.Prepend(this with { Predecessors = [] });
 
     /// <summary>The labels of its last definition.</summary>
     public HashSet<JobLabel> ReadLabels()
@@ -56,7 +56,7 @@ public sealed record DeletedJob(
         var hasNeverRun = job.Last.IsEmpty && job.Counters == Counters.None;
         return new DeletedJob(job.Name, at, ownPause, [lastDefinition, .. job.EarlierDefinitions])
         {
-            Record = hasNeverRun
+            RunStatistics = hasNeverRun
                 ? null
                 : new TrackRecord(job.Counters, job.Last, job.Recent) { ConsecutiveFailures = job.ConsecutiveFailures },
         };
@@ -64,7 +64,11 @@ public sealed record DeletedJob(
 }
 
 /// <summary>A job's run statistics, copied from its <see cref="JobState"/>.</summary>
-public sealed record TrackRecord(Counters Counters, ImmutableArray<LastOutcome> Last, RecentOutcomes Recent)
+public sealed record TrackRecord(
+    Counters Counters,
+    ImmutableArray<LastOutcome> LastOutcomes,
+    RecentOutcomes RecentOutcomes
+)
 {
-    public int ConsecutiveFailures { get; init; } = FailureStreak.FromOutcomes(Last, Recent);
+    public int ConsecutiveFailures { get; init; } = FailureStreak.CountFromOutcomes(LastOutcomes, RecentOutcomes);
 }

@@ -20,10 +20,10 @@ public sealed record DependencyInbox(
     public const int MaxJoins = 100;
 
     /// <summary>The maximum number of skipped due times that can be reopened. The oldest is evicted first.</summary>
-    public const int MaxMissed = 50;
+    public const int MaxMissedJoins = 50;
 
     // Includes the upstream jobs of earlier definitions, so that adding one back does not replay its results.
-    private const int MaxUpstreamOffsets = 5 * AfterSchedule.MaxJobs;
+    private const int MaxUpstreamOffsets = 5 * AfterSchedule.MaxParentJobs;
 
     public static readonly DependencyInbox None = new([], [], DateTimeOffset.MinValue, DateTimeOffset.MinValue);
 
@@ -33,11 +33,11 @@ public sealed record DependencyInbox(
     /// </summary>
     public ImmutableArray<Join> Missed { get; init; } = [];
 
-    public Join? Find(DateTimeOffset due, string suffix) => Find(Joins, due, suffix);
+    public Join? FindJoin(DateTimeOffset due, string suffix) => FindJoin(Joins, due, suffix);
 
-    public Join? FindMissed(DateTimeOffset due, string suffix) => Find(Missed, due, suffix);
+    public Join? FindMissedJoin(DateTimeOffset due, string suffix) => FindJoin(Missed, due, suffix);
 
-    private static Join? Find(ImmutableArray<Join> joins, DateTimeOffset due, string suffix)
+    private static Join? FindJoin(ImmutableArray<Join> joins, DateTimeOffset due, string suffix)
     {
         foreach (var join in joins)
             if (join.Matches(due, suffix))
@@ -48,8 +48,9 @@ public sealed record DependencyInbox(
     /// <summary>
     /// Whether no join can be created for a due time, because it is settled or would be evicted at once.
     /// </summary>
-    public bool IsTooLate(DateTimeOffset due, string suffix) =>
-        Find(due, suffix) is null && (due <= Floor || (Joins.Length >= MaxJoins && !Joins[0].IsBefore(due, suffix)));
+    public bool IsTooLateForJoin(DateTimeOffset due, string suffix) =>
+        FindJoin(due, suffix) is null
+        && (due <= Floor || (Joins.Length >= MaxJoins && !Joins[0].IsBefore(due, suffix)));
 
     /// <summary>Whether the upstream result with this number was already received.</summary>
     public bool HasReceived(JobId parent, long epoch, long number)
@@ -65,7 +66,7 @@ public sealed record DependencyInbox(
         var due = e.Parent.Due;
         var suffix = e.Parent.Suffix ?? "";
         var inbox = e.Epoch == 0 ? this : WithUpstreamOffset(new ParentOffset(e.Parent.Job, e.Epoch, e.Number));
-        if (FindMissed(due, suffix) is { } missed)
+        if (FindMissedJoin(due, suffix) is { } missed)
         {
             inbox = inbox with { Missed = Missed.Remove(missed) };
             return e.Revives
@@ -75,7 +76,7 @@ public sealed record DependencyInbox(
                 : inbox.WithMissed(missed.WithResult(e), parents);
         }
 
-        var join = Find(due, suffix);
+        var join = FindJoin(due, suffix);
         // Ignore a repeated result for a due time without a join: the job has already run for it, or it is too old.
         if (join is null && (e.Again || due <= Floor))
             return inbox;
@@ -86,7 +87,7 @@ public sealed record DependencyInbox(
     /// <summary>Settles the join for which this execution was planned.</summary>
     internal DependencyInbox RecordPlanned(ExecutionId id, ImmutableArray<JobId> parents)
     {
-        var inbox = Find(id.Due, id.Suffix) is { } join ? WithJoin(join with { Settled = true }, parents) : this;
+        var inbox = FindJoin(id.Due, id.Suffix) is { } join ? WithJoin(join with { Settled = true }, parents) : this;
         return id.Due > PlannedThrough ? inbox with { PlannedThrough = id.Due } : inbox;
     }
 
@@ -110,7 +111,7 @@ public sealed record DependencyInbox(
         ImmutableArray<JobId> parents
     )
     {
-        var join = FindMissed(due, suffix) ?? Find(due, suffix);
+        var join = FindMissedJoin(due, suffix) ?? FindJoin(due, suffix);
         if (parents.IsEmpty || (join is null && due <= Floor))
             return this;
         join ??= new Join(due, suffix, at, Settled: true, []);
@@ -135,7 +136,7 @@ public sealed record DependencyInbox(
     private DependencyInbox WithMissed(Join join, ImmutableArray<JobId> parents)
     {
         var missed = InsertInOrder(Missed, join);
-        if (missed.Length <= MaxMissed)
+        if (missed.Length <= MaxMissedJoins)
             return this with { Missed = missed };
         // Raise the floor, so that an outstanding upstream result does not recreate the evicted join.
         var floor = missed[0].HasAllResults(parents) ? Floor : Instants.Later(Floor, missed[0].Due);

@@ -4,8 +4,8 @@ using Dcron.Core.Schedules;
 namespace Dcron.Core.Jobs;
 
 /// <summary>The number of upcoming due times in each step of a period, based on the current schedules.</summary>
-/// <param name="JobsLeftOut">Jobs are omitted if they would exceed <see cref="MaxDueTimes"/>.</param>
-public sealed record DuePlan(ImmutableArray<int> Counts, int JobsLeftOut)
+/// <param name="OmittedJobCount">Jobs are omitted if they would exceed <see cref="MaxDueTimes"/>.</param>
+public sealed record DuePlan(ImmutableArray<int> CountsPerStep, int OmittedJobCount)
 {
     /// <summary>The maximum number of due times to examine. Jobs with identical due times count only once.</summary>
     public const int MaxDueTimes = 1_000_000;
@@ -48,7 +48,7 @@ public sealed record DuePlan(ImmutableArray<int> Counts, int JobsLeftOut)
             if (!isPlain || !firsts.TryGetValue(job, out var found))
             {
                 found = DueTimes
-                    .Scan(job, after, end.AddTicks(-1))
+                    .EnumerateWithExclusionGaps(job, after, end.AddTicks(-1))
                     .Take(MaxExcludedPeriods)
                     .FirstOrDefault(due => due is not null);
                 if (isPlain)
@@ -77,7 +77,7 @@ public sealed record DuePlan(ImmutableArray<int> Counts, int JobsLeftOut)
         {
             // Count all of a job's due times or none, because a partial count would look like the end of its schedule.
             stepIndexes.Clear();
-            foreach (var look in DueTimes.Scan(job, first.AddTicks(-1), end.AddTicks(-1)))
+            foreach (var look in DueTimes.EnumerateWithExclusionGaps(job, first.AddTicks(-1), end.AddTicks(-1)))
             {
                 cancel.ThrowIfCancellationRequested();
                 if (looked++ >= maxDueTimes)
@@ -116,22 +116,22 @@ public sealed record DuePlan(ImmutableArray<int> Counts, int JobsLeftOut)
                 continue;
             var after = Instants.Later(Instants.Later(now, from.AddTicks(-1)), pause?.Until?.AddTicks(-1) ?? now);
             var due = DueTimes
-                .Scan(job, after, to.AddTicks(-1))
+                .EnumerateWithExclusionGaps(job, after, to.AddTicks(-1))
                 .Take(MaxExcludedPeriods)
                 .OfType<DateTimeOffset>()
-                .Take(JobDue.MaxTimes)
+                .Take(JobDue.MaxDueTimeCount)
                 .ToList();
             if (due.Count > 0)
                 found.Add(new JobDue(job.Name, due[0], due.Count));
         }
 
-        return [.. found.OrderBy(d => d.First).ThenBy(d => d.Job).Take(most)];
+        return [.. found.OrderBy(d => d.FirstDueTime).ThenBy(d => d.Job).Take(most)];
     }
 }
 
 /// <summary>A job that is due within a time range.</summary>
-/// <param name="Times">The number of due times, capped at <see cref="MaxTimes"/>.</param>
-public sealed record JobDue(JobId Job, DateTimeOffset First, int Times)
+/// <param name="DueTimeCount">The number of due times, capped at <see cref="MaxDueTimeCount"/>.</param>
+public sealed record JobDue(JobId Job, DateTimeOffset FirstDueTime, int DueTimeCount)
 {
-    public const int MaxTimes = 100;
+    public const int MaxDueTimeCount = 100;
 }

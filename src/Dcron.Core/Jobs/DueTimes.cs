@@ -22,10 +22,10 @@ public static class DueTimes
         JobDefinition job,
         DateTimeOffset after,
         DateTimeOffset through
-    ) => Scan(job, after, through).OfType<DateTimeOffset>();
+    ) => EnumerateWithExclusionGaps(job, after, through).OfType<DateTimeOffset>();
 
     /// <summary>One due time during a running or waiting run is a normal overlap. Three mean it is stuck.</summary>
-    public static bool HaveThreePassed(JobDefinition job, DateTimeOffset since, DateTimeOffset now) =>
+    public static bool HaveThreeDueTimesPassed(JobDefinition job, DateTimeOffset since, DateTimeOffset now) =>
         RunnableBetween(job, since, now).Skip(2).Any();
 
     /// <summary>
@@ -36,14 +36,18 @@ public static class DueTimes
     {
         var first = job.Exclusions is null
             ? job.NextDue(after)
-            : Scan(job, after, through).FirstOrDefault(due => due is not null);
+            : EnumerateWithExclusionGaps(job, after, through).FirstOrDefault(due => due is not null);
         return first <= through ? first : null;
     }
 
     /// <summary>
     /// Yields each runnable due time, and a null for each excluded period, so that callers can bound their work.
     /// </summary>
-    public static IEnumerable<DateTimeOffset?> Scan(JobDefinition job, DateTimeOffset after, DateTimeOffset through)
+    public static IEnumerable<DateTimeOffset?> EnumerateWithExclusionGaps(
+        JobDefinition job,
+        DateTimeOffset after,
+        DateTimeOffset through
+    )
     {
         while (job.NextDue(after) is { } due && due <= through)
         {
@@ -58,7 +62,7 @@ public static class DueTimes
     /// Up to <paramref name="most"/> upcoming runnable due times, and up to as many excluded ones before the last of
     /// them. The search stops after <see cref="MaxExcludedPeriods"/> excluded days or windows.
     /// </summary>
-    public static (ImmutableArray<DateTimeOffset> Run, ImmutableArray<ExcludedDue> Excluded) Upcoming(
+    public static (ImmutableArray<DateTimeOffset> Run, ImmutableArray<ExcludedDue> Excluded) GetUpcoming(
         JobDefinition job,
         DateTimeOffset after,
         int most

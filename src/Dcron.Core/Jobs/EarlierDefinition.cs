@@ -9,10 +9,10 @@ namespace Dcron.Core.Jobs;
 /// <param name="Document">The job document in UTF-8. It is parsed only on request.</param>
 public sealed record EarlierDefinition(long Revision, DateTimeOffset Until, ImmutableArray<byte> Document)
 {
-    public const int MaxKept = 5;
+    public const int MaxCountPerJob = 5;
 
     // Earlier definitions are held in memory and in every snapshot, so their size is limited.
-    private const int MaxBytes = 64 * 1024;
+    private const int MaxBytesPerJob = 64 * 1024;
 
     public static EarlierDefinition Create(long revision, DateTimeOffset until, JobDefinition definition) =>
         new(revision, until, [.. Encoding.UTF8.GetBytes(JobDocument.ToJson(definition))]);
@@ -20,17 +20,17 @@ public sealed record EarlierDefinition(long Revision, DateTimeOffset Until, Immu
     /// <summary>
     /// A job's earlier definitions after an edit, latest first. The latest is kept regardless of its size.
     /// </summary>
-    internal static ImmutableArray<EarlierDefinition> AfterEdit(JobState before, JobEvent.Put edit)
+    internal static ImmutableArray<EarlierDefinition> GetHistoryAfterEdit(JobState before, JobEvent.Put edit)
     {
         if (DiffersOnlyInMetadata(before.Definition, edit.Definition))
             return before.EarlierDefinitions;
         var kept = ImmutableArray.CreateBuilder<EarlierDefinition>();
         kept.Add(Create(before.Revision, edit.At, before.Definition));
         var size = kept[0].Document.Length;
-        foreach (var earlier in before.EarlierDefinitions.Take(MaxKept - 1))
+        foreach (var earlier in before.EarlierDefinitions.Take(MaxCountPerJob - 1))
         {
             size += earlier.Document.Length;
-            if (size > MaxBytes)
+            if (size > MaxBytesPerJob)
                 break;
             kept.Add(earlier);
         }

@@ -7,7 +7,7 @@ public static class FailureStreak
 {
     public static bool IsFailure(Outcome outcome) => outcome is Outcome.Failed or Outcome.TimedOut or Outcome.Lost;
 
-    public static int Advance(int failures, Outcome outcome) =>
+    public static int ApplyOutcome(int failures, Outcome outcome) =>
         outcome switch
         {
             Outcome.Succeeded => 0,
@@ -16,16 +16,16 @@ public static class FailureStreak
         };
 
     /// <summary>Derives the count from the stored outcomes, for data from releases that did not store it.</summary>
-    public static int FromOutcomes(ImmutableArray<LastOutcome> last, RecentOutcomes recent)
+    public static int CountFromOutcomes(ImmutableArray<LastOutcome> last, RecentOutcomes recent)
     {
         var failures = 0;
         // The first release kept only the last outcomes.
         if (recent.Count < last.Length)
             for (var i = last.Length - 1; i >= 0; i--)
-                failures = Advance(failures, last[i].Outcome);
+                failures = ApplyOutcome(failures, last[i].Outcome);
         else
             for (var i = recent.Count - 1; i >= 0; i--)
-                failures = Advance(failures, recent[i]);
+                failures = ApplyOutcome(failures, recent[i]);
         return failures;
     }
 }

@@ -16,14 +16,14 @@ public static class InputInheritance
     /// <summary>Adds the values of the <paramref name="replaced"/> run that the request does not set.</summary>
     /// <param name="replaced">The original run's values as the caller sees them, possibly masked. Null if the run is
     /// not recorded.</param>
-    public static (RunOverrides Values, string? Refusal) ForRerun(
+    public static (RunOverrides Values, string? Refusal) ResolveRerunValues(
         JobDefinition job,
         RunOverrides? replaced,
         RunOverrides requested
     )
     {
         var declared = job.Inputs.Select(input => input.Variable).ToList();
-        if (replaced is null || replaced == RunOverrides.Omitted)
+        if (replaced is null || replaced == RunOverrides.TooLargePlaceholder)
         {
             var unknown = declared.Where(variable => !requested.Environment.ContainsKey(variable)).ToList();
             return (
@@ -39,7 +39,7 @@ public static class InputInheritance
         var inherited = replaced
             .Environment.Where(one =>
                 !requested.Environment.ContainsKey(one.Key)
-                && (!JobInput.IsVariable(one.Key) || declared.Contains(one.Key))
+                && (!JobInput.IsInputVariableName(one.Key) || declared.Contains(one.Key))
             )
             .ToList();
         var masked = inherited.Where(one => one.Value == SecretNames.Mask).Select(one => one.Key).ToList();
@@ -58,18 +58,18 @@ public static class InputInheritance
     }
 
     /// <summary>The upstream inputs that the job declares, or null if there are none.</summary>
-    public static RunOverrides? SelectDeclared(JobDefinition job, RunOverrides? upstream)
+    public static RunOverrides? SelectDeclaredInputs(JobDefinition job, RunOverrides? upstream)
     {
         if (upstream is null)
             return null;
         var values = upstream.Environment.RemoveRange(
             upstream.Environment.Keys.Except(job.Inputs.Select(input => input.Variable), StringComparer.Ordinal)
         );
-        return values.IsEmpty ? null : (upstream with { Environment = values }).WithSecretsOf(job);
+        return values.IsEmpty ? null : (upstream with { Environment = values }).WithSecretInputsFromJob(job);
     }
 
     /// <summary>
-    /// Why a dependent job cannot run with the inputs from <see cref="SelectDeclared"/>, or null if it can.
+    /// Why a dependent job cannot run with the inputs from <see cref="SelectDeclaredInputs"/>, or null if it can.
     /// </summary>
     internal static string? WhyNotInheritable(JobDefinition job, RunOverrides? inherited)
     {
@@ -87,7 +87,7 @@ public static class InputInheritance
     /// </summary>
     internal static RunOverrides? Merge(RunOverrides? earlier, RunOverrides? later)
     {
-        if (later?.OnlyInputs().Masked() is not { IsEmpty: false } added)
+        if (later?.WithOnlyInputVariables().WithSecretsMasked() is not { IsEmpty: false } added)
             return earlier;
         var all = earlier is null
             ? added
@@ -97,13 +97,13 @@ public static class InputInheritance
             };
         return all.Environment.Values.Sum(value => value.Length) <= MaxTotalLength
             ? all
-            : Mask(all, value => value.Length > MaxShortValueLength);
+            : MaskMatchingValues(all, value => value.Length > MaxShortValueLength);
     }
 
     internal static RunOverrides? MaskAllValues(RunOverrides? inputs) =>
-        inputs is null ? null : Mask(inputs, _ => true);
+        inputs is null ? null : MaskMatchingValues(inputs, _ => true);
 
-    private static RunOverrides Mask(RunOverrides inputs, Func<string, bool> hides) =>
+    private static RunOverrides MaskMatchingValues(RunOverrides inputs, Func<string, bool> hides) =>
         inputs with
         {
             Environment = inputs.Environment.SetItems(
@@ -117,7 +117,7 @@ public static class InputInheritance
         string.Join(
             ", ",
             variables.Select(name =>
-                JobInput.IsVariable(name) ? $"input '{JobInput.ToInputName(name)}'" : $"variable {name}"
+                JobInput.IsInputVariableName(name) ? $"input '{JobInput.ToInputName(name)}'" : $"variable {name}"
             )
         );
 }

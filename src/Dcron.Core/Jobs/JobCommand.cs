@@ -87,13 +87,14 @@ public abstract record JobCommand(JobId Job)
 
     /// <summary>Marks a due time as succeeded without running a command, because it was repaired elsewhere. The client
     /// must check that it failed, which only the history records.</summary>
-    /// <param name="InPlaceOf">As in <see cref="Run.InPlaceOf"/>.</param>
+    /// <param name="ReplacedExecution">As in <see cref="Run.InPlaceOf"/>.</param>
     /// <param name="Suffix">The suffix of the execution that records the mark. The client generates it, which makes the
     /// request idempotent.</param>
-    public sealed record MarkSucceeded(ExecutionId InPlaceOf, string Suffix, string Reason) : JobCommand(InPlaceOf.Job)
+    public sealed record MarkSucceeded(ExecutionId ReplacedExecution, string Suffix, string Reason)
+        : JobCommand(ReplacedExecution.Job)
     {
         /// <summary>Empty if unknown.</summary>
-        public string By { get; init; } = "";
+        public string RequestedBy { get; init; } = "";
 
         /// <summary>The ID of the backfill that ran the failed execution, or empty. Dependent jobs know the failure by
         /// this suffix.</summary>
@@ -103,7 +104,7 @@ public abstract record JobCommand(JobId Job)
         /// The time of the job's latest result when the client checked, or null if it had none. A later result for the
         /// due time invalidates the check.
         /// </summary>
-        public DateTimeOffset? CheckedThrough { get; init; }
+        public DateTimeOffset? LatestCheckedResultAt { get; init; }
     }
 
     /// <summary>
@@ -135,7 +136,7 @@ public abstract record JobCommand(JobId Job)
         long Revision,
         DateTimeOffset From,
         DateTimeOffset To,
-        ImmutableArray<DateTimeOffset> Due,
+        ImmutableArray<DateTimeOffset> DueTimes,
         int MaxParallel
     ) : JobCommand(Job);
 

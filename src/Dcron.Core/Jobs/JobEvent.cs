@@ -10,16 +10,16 @@ public abstract record JobEvent(JobId Job, DateTimeOffset At)
     /// <summary>The job was created or replaced. Due times up to <c>At</c> belong to the previous definition.</summary>
     public sealed record Put(JobId Job, DateTimeOffset At, JobDefinition Definition, long Revision) : JobEvent(Job, At)
     {
-        public bool Restored { get; init; }
+        public bool IsRestoredFromTrash { get; init; }
 
         /// <summary>The earlier definitions of a restored job.</summary>
-        public ImmutableArray<EarlierDefinition> Earlier { get; init; } = [];
+        public ImmutableArray<EarlierDefinition> EarlierDefinitions { get; init; } = [];
 
         /// <summary>The run statistics of a restored job, or null if it never ran.</summary>
-        public TrackRecord? Record { get; init; }
+        public TrackRecord? RunStatistics { get; init; }
 
         /// <summary>The job's state from a backup, if it is restored from one.</summary>
-        public JobState? Saved { get; init; }
+        public JobState? RestoredState { get; init; }
     }
 
     /// <summary>
@@ -56,16 +56,16 @@ public abstract record JobEvent(JobId Job, DateTimeOffset At)
         ImmutableArray<PlannedAttempt> Attempts
     ) : JobEvent(Job, At)
     {
-        public bool Forced { get; init; }
+        public bool IgnoresOverlapPolicy { get; init; }
 
         /// <summary>Null if the run has no overrides.</summary>
         public RunOverrides? Overrides { get; init; }
 
         /// <summary>The requester of a manual run, or empty if unknown.</summary>
-        public string By { get; init; } = "";
+        public string RequestedBy { get; init; } = "";
 
         /// <summary>As in <see cref="OpenExecution.InPlaceOf"/>.</summary>
-        public string? InPlaceOf { get; init; }
+        public string? ReplacedSuffix { get; init; }
     }
 
     /// <summary>The execution's running attempts must stop, and no further ones start.</summary>
@@ -105,7 +105,7 @@ public abstract record JobEvent(JobId Job, DateTimeOffset At)
         /// True if an outage, a missing node or an overlap caused the skip, rather than a pause, calendar or edit. The
         /// first release did not record this.
         /// </summary>
-        public bool Unintended { get; init; }
+        public bool IsUnintended { get; init; }
     }
 
     /// <summary>
@@ -146,14 +146,14 @@ public abstract record JobEvent(JobId Job, DateTimeOffset At)
 
     /// <summary>A due time counts as succeeded, although no command ran. Needs storage format 3.</summary>
     /// <param name="Execution">Records the mark in the history.</param>
-    /// <param name="InPlaceOf">As in <see cref="OpenExecution.InPlaceOf"/>.</param>
+    /// <param name="ReplacedSuffix">As in <see cref="OpenExecution.InPlaceOf"/>.</param>
     /// <param name="Reason">The reason as stored in the history.</param>
     public sealed record MarkedSucceeded(
         JobId Job,
         DateTimeOffset At,
         ExecutionId Execution,
-        string InPlaceOf,
-        string By,
+        string ReplacedSuffix,
+        string RequestedBy,
         string Reason
     ) : JobEvent(Job, At)
     {
@@ -192,9 +192,9 @@ public abstract record JobEvent(JobId Job, DateTimeOffset At)
     }
 
     /// <summary>
-    /// <paramref name="Dependent"/> has persisted all results up to <paramref name="Number"/>, or no longer exists.
+    /// <paramref name="Dependent"/> has persisted all results up to <paramref name="SequenceNumber"/>, or no longer exists.
     /// </summary>
-    public sealed record DependentNotified(JobId Job, DateTimeOffset At, JobId Dependent, long Number)
+    public sealed record DependentNotified(JobId Job, DateTimeOffset At, JobId Dependent, long SequenceNumber)
         : JobEvent(Job, At);
 
     /// <summary>A dependent job was skipped for a due time of its upstream jobs.</summary>
@@ -214,7 +214,7 @@ public abstract record JobEvent(JobId Job, DateTimeOffset At)
         public bool Again { get; init; }
 
         /// <summary>Such an execution has the outcome Skipped.</summary>
-        public bool IsExecution => Cause is { Expected: false };
+        public bool IsListedAsExecution => Cause is { Expected: false };
 
         public ExecutionId Execution => new(Job, Due, Suffix);
     }

@@ -5,13 +5,13 @@ public readonly record struct JobRate(DateTimeOffset Since, int Count)
 {
     public static readonly JobRate None;
 
-    private static readonly TimeSpan Period = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan WindowLength = TimeSpan.FromMinutes(1);
 
     /// <summary>
     /// Adds an execution, or subtracts a revoked one that will be planned again. Dependent runs are not counted,
     /// because the runaway guard already covers their upstream jobs.
     /// </summary>
-    internal JobRate Adjust(OpenExecution execution, DateTimeOffset at, int by)
+    internal JobRate AdjustCount(OpenExecution execution, DateTimeOffset at, int by)
     {
         if (execution.Trigger is Trigger.CatchUp or Trigger.Backfill or Trigger.After || execution.Forced)
             return this;
@@ -20,5 +20,5 @@ public readonly record struct JobRate(DateTimeOffset Since, int Count)
     }
 
     internal JobRate GetWindowAt(DateTimeOffset now) =>
-        now >= Since && now - Since < Period ? this : new JobRate(now, 0);
+        now >= Since && now - Since < WindowLength ? this : new JobRate(now, 0);
 }

@@ -214,7 +214,7 @@ public sealed record JobState
             JobEvent.AttemptFinished x => ApplyAttemptFinished(x),
             JobEvent.ExecutionEnded x => ApplyExecutionEnded(x),
             JobEvent.ParentEnded x => this with { DependentInbox = DependentInbox.RecordUpstreamResult(x, Parents) },
-            JobEvent.DependentNotified x => WithOutbox(ParentOutbox.RecordDelivery(x.Dependent, x.Number)),
+            JobEvent.DependentNotified x => WithOutbox(ParentOutbox.RecordDelivery(x.Dependent, x.SequenceNumber)),
             JobEvent.JoinSkipped x => ApplyJoinSkipped(x),
             JobEvent.MarkedSucceeded x => ApplyMarkedSucceeded(x),
             JobEvent.BackfillBegan x => this with { Backfill = x.Backfill },
@@ -225,7 +225,7 @@ public sealed record JobState
 
     private static JobState ApplyPut(JobState? state, JobEvent.Put e)
     {
-        if (e.Saved is { } saved)
+        if (e.RestoredState is { } saved)
             return saved;
         if (state is null or { Deleted: true })
         {
@@ -241,11 +241,11 @@ public sealed record JobState
                 EndedAhead = state?.EndedAhead ?? [],
                 Open = state is null ? [] : [.. state.Open.Select(o => o with { Withdrawn = true })],
                 ParentOutbox = state?.ParentOutbox ?? ParentOutbox.None,
-                EarlierDefinitions = e.Earlier,
-                Counters = e.Record?.Counters ?? Counters.None,
-                Last = e.Record?.Last ?? [],
-                Recent = e.Record?.Recent ?? RecentOutcomes.None,
-                ConsecutiveFailures = e.Record?.ConsecutiveFailures ?? 0,
+                EarlierDefinitions = e.EarlierDefinitions,
+                Counters = e.RunStatistics?.Counters ?? Counters.None,
+                Last = e.RunStatistics?.LastOutcomes ?? [],
+                Recent = e.RunStatistics?.RecentOutcomes ?? RecentOutcomes.None,
+                ConsecutiveFailures = e.RunStatistics?.ConsecutiveFailures ?? 0,
             };
             return created.AdvanceCursor(created.Cursor, e.At);
         }
@@ -255,7 +255,7 @@ public sealed record JobState
             Definition = e.Definition,
             Revision = e.Revision,
             UpdatedAt = e.At,
-            EarlierDefinitions = EarlierDefinition.AfterEdit(state, e),
+            EarlierDefinitions = EarlierDefinition.GetHistoryAfterEdit(state, e),
         };
         if (
             !state.DependentInbox.Equals(DependencyInbox.None)
@@ -306,18 +306,20 @@ public sealed record JobState
             attempts.Add(OpenAttempt.CreateArmed(e.Execution, attempt, e.At));
         var open = new OpenExecution(e.Execution, e.Trigger, Revision, attempts.MoveToImmutable())
         {
-            Forced = e.Forced,
+            Forced = e.IgnoresOverlapPolicy,
             Overrides = e.Overrides,
-            By = e.By,
-            InPlaceOf = e.InPlaceOf,
+            By = e.RequestedBy,
+            InPlaceOf = e.ReplacedSuffix,
             ChainInputs =
-                e.Trigger == Trigger.After ? DependentInbox.Find(e.Execution.Due, e.Execution.Suffix)?.Inputs : null,
+                e.Trigger == Trigger.After
+                    ? DependentInbox.FindJoin(e.Execution.Due, e.Execution.Suffix)?.Inputs
+                    : null,
         };
         var (cursor, endedAhead) = open.IsScheduled ? ComputeAdvancedCursor(open.Due, e.At) : (Cursor, EndedAhead);
         var next = this with
         {
             Open = Open.Add(open),
-            Rate = Rate.Adjust(open, e.At, 1),
+            Rate = Rate.AdjustCount(open, e.At, 1),
             Cursor = cursor,
             EndedAhead = endedAhead,
             RecentRuns = open.IsManual ? PrependRecentRun(e) : RecentRuns,
@@ -339,7 +341,11 @@ public sealed record JobState
 
     private ImmutableArray<RecentRun> PrependRecentRun(JobEvent.ExecutionPlanned e)
     {
-        var fingerprint = RecentRun.ComputeFingerprint(e.Forced, e.Overrides ?? RunOverrides.None, e.InPlaceOf);
+        var fingerprint = RecentRun.ComputeFingerprint(
+            e.IgnoresOverlapPolicy,
+            e.Overrides ?? RunOverrides.None,
+            e.ReplacedSuffix
+        );
         return RecentRun.Prepend(RecentRuns, new RecentRun(e.Execution, fingerprint) { At = e.At }, e.At);
     }
 
@@ -387,7 +393,7 @@ public sealed record JobState
 
     private JobState ApplyJoinSkipped(JobEvent.JoinSkipped e)
     {
-        var join = DependentInbox.Find(e.Due, e.Suffix);
+        var join = DependentInbox.FindJoin(e.Due, e.Suffix);
         var result = new UndeliveredEnd(0, e.Due, e.Suffix, Outcome.Skipped, e.At, e.Dependents)
         {
             Cause = e.Cause,
@@ -400,7 +406,7 @@ public sealed record JobState
             DependentInbox = join is null ? DependentInbox : DependentInbox.RecordSkipped(join, runsOnFailure, Parents),
             ParentOutbox = ParentOutbox.Enqueue(result),
         };
-        return e is { IsExecution: true, Again: false }
+        return e is { IsListedAsExecution: true, Again: false }
             ? next.RecordOutcome(new LastOutcome(e.Execution, Outcome.Skipped, e.Reason, e.At), Open, EndedAhead)
             : next;
     }
@@ -410,7 +416,7 @@ public sealed record JobState
     private JobState ApplyMarkedSucceeded(JobEvent.MarkedSucceeded e)
     {
         var due = e.Execution.Due;
-        var suffix = e.BackfillId.Length > 0 ? e.BackfillId : e.InPlaceOf;
+        var suffix = e.BackfillId.Length > 0 ? e.BackfillId : e.ReplacedSuffix;
         var result = new UndeliveredEnd(0, due, suffix, Outcome.Succeeded, e.At, e.Dependents) { Again = true };
         return RecordOutcome(new LastOutcome(e.Execution, Outcome.Succeeded, e.Reason, e.At), Open, EndedAhead) with
         {
@@ -431,8 +437,8 @@ public sealed record JobState
             Open = open,
             EndedAhead = endedAhead,
             Last = [last, .. Last.AsSpan(0, Math.Min(Last.Length, MaxLastOutcomes - 1))],
-            Recent = Recent.With(last.Outcome),
-            ConsecutiveFailures = FailureStreak.Advance(ConsecutiveFailures, last.Outcome),
+            Recent = Recent.Prepend(last.Outcome),
+            ConsecutiveFailures = FailureStreak.ApplyOutcome(ConsecutiveFailures, last.Outcome),
         };
 
     // The end is capped at the time of its report, so that a node whose clock is far ahead cannot block the job.
@@ -544,7 +550,7 @@ public sealed record JobState
             ? this with
             {
                 Open = Open.Remove(open),
-                Rate = Rate.Adjust(open, at, -1),
+                Rate = Rate.AdjustCount(open, at, -1),
             }
             : this;
     }

@@ -5,29 +5,29 @@ using Dcron.Core.Schedules;
 namespace Dcron.Core.Jobs;
 
 /// <summary>A job as shown to users: its definition and its runtime state.</summary>
-/// <param name="Cursor">Every due time up to here is settled or has an execution.</param>
-/// <param name="Next">The next few due times that will run. Empty if the job is paused or has no more due
+/// <param name="ScheduleCursor">Every due time up to here is settled or has an execution.</param>
+/// <param name="NextDueTimes">The next few due times that will run. Empty if the job is paused or has no more due
 /// times.</param>
-/// <param name="Open">Executions that are armed, running or waiting for a retry.</param>
+/// <param name="OpenExecutions">Executions that are armed, running or waiting for a retry.</param>
 public sealed record JobView(
     JobDefinition Definition,
     long Revision,
     DateTimeOffset CreatedAt,
     DateTimeOffset UpdatedAt,
     Pause? Pause,
-    DateTimeOffset Cursor,
-    ImmutableArray<DateTimeOffset> Next,
-    ImmutableArray<ExecutionView> Open,
-    ImmutableArray<LastOutcome> Last
+    DateTimeOffset ScheduleCursor,
+    ImmutableArray<DateTimeOffset> NextDueTimes,
+    ImmutableArray<ExecutionView> OpenExecutions,
+    ImmutableArray<LastOutcome> LastOutcomes
 )
 {
     /// <summary>All values of <see cref="State"/>, most urgent first.</summary>
-    public static readonly ImmutableArray<string> States = ["quarantined", "running", "active", "paused", "idle"];
+    public static readonly ImmutableArray<string> StateNames = ["quarantined", "running", "active", "paused", "idle"];
 
     public Counters Counters { get; init; } = Counters.None;
 
-    /// <summary>The recent outcomes. <see cref="Last"/> has details for the latest few.</summary>
-    public RecentOutcomes Recent { get; init; } = RecentOutcomes.None;
+    /// <summary>The recent outcomes. <see cref="LastOutcomes"/> has details for the latest few.</summary>
+    public RecentOutcomes RecentOutcomes { get; init; } = RecentOutcomes.None;
 
     /// <inheritdoc cref="JobState.ConsecutiveFailures"/>
     public int ConsecutiveFailures { get; init; }
@@ -38,8 +38,8 @@ public sealed record JobView(
     /// <summary>The job's firing alerts.</summary>
     public ImmutableArray<JobAlert> Alerts { get; init; } = [];
 
-    /// <summary>The first few due times that calendars exclude, up to the last of <see cref="Next"/>.</summary>
-    public ImmutableArray<ExcludedDue> NextExcluded { get; init; } = [];
+    /// <summary>The first few due times that calendars exclude, up to the last of <see cref="NextDueTimes"/>.</summary>
+    public ImmutableArray<ExcludedDue> NextExcludedDueTimes { get; init; } = [];
 
     /// <summary>As in <see cref="JobState.CooldownUntil"/>; it may have passed.</summary>
     public DateTimeOffset? CooldownUntil { get; init; }
@@ -48,19 +48,19 @@ public sealed record JobView(
     public ImmutableArray<JobId> Dependents { get; init; } = [];
 
     /// <summary>The latest few due times that have some upstream results but have not run yet.</summary>
-    public ImmutableArray<WaitingJoin> Waiting { get; init; } = [];
+    public ImmutableArray<WaitingJoin> WaitingJoins { get; init; } = [];
 
     /// <summary>The latest backfill, running or finished. Null if there has been none.</summary>
     public Backfill? Backfill { get; init; }
 
     /// <summary>Null unless the job is quarantined and therefore no longer planned.</summary>
-    public string? Fault { get; init; }
+    public string? QuarantineReason { get; init; }
 
     public bool IsRunning
     {
         get
         {
-            foreach (var execution in Open)
+            foreach (var execution in OpenExecutions)
             foreach (var attempt in execution.Attempts)
                 if (attempt.State == AttemptState.Running)
                     return true;
@@ -75,14 +75,15 @@ public sealed record JobView(
     {
         get
         {
-            if (Fault is not null)
+            if (QuarantineReason is not null)
                 return "quarantined";
             if (Pause is not null)
                 return "paused";
             if (IsRunning)
                 return "running";
 
-            var hasNoUpcomingRuns = Next.IsEmpty && Open.IsEmpty && Definition.Schedule is not AfterSchedule;
+            var hasNoUpcomingRuns =
+                NextDueTimes.IsEmpty && OpenExecutions.IsEmpty && Definition.Schedule is not AfterSchedule;
             return hasNoUpcomingRuns ? "idle" : "active";
         }
     }

@@ -4,8 +4,8 @@ namespace Dcron.Core.Jobs;
 
 /// <summary>An execution of a per-node crontab line, as reported by the node that planned it.</summary>
 /// <param name="StartedAt">The start time of the running attempt, or null if none is running.</param>
-/// <param name="End">Null until the execution has ended.</param>
-public sealed record LocalRun(OpenExecution Execution, DateTimeOffset? StartedAt, LastOutcome? End)
+/// <param name="FinalOutcome">Null until the execution has ended.</param>
+public sealed record LocalRun(OpenExecution Execution, DateTimeOffset? StartedAt, LastOutcome? FinalOutcome)
 {
     public JobId Job => Execution.Id.Job;
 }

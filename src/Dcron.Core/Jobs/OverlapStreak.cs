@@ -7,7 +7,7 @@ namespace Dcron.Core.Jobs;
 public static class OverlapStreak
 {
     private const int MinLength = 3;
-    private static readonly string Prefix = $"{MinLength} or more runs in a row were";
+    private static readonly string DescriptionPrefix = $"{MinLength} or more runs in a row were";
 
     /// <summary>Whether the overlap policy skipped or replaced an execution.</summary>
     public static bool IsOverlapResult(Outcome outcome, string reason) =>
@@ -16,7 +16,7 @@ public static class OverlapStreak
             : outcome == Outcome.Cancelled && StoredReason.IsReplaced(reason);
 
     /// <summary>Whether the text came from <see cref="Describe"/>.</summary>
-    public static bool IsDescription(string text) => text.StartsWith(Prefix, StringComparison.Ordinal);
+    public static bool IsStreakDescription(string text) => text.StartsWith(DescriptionPrefix, StringComparison.Ordinal);
 
     /// <param name="last">The job's latest outcomes, newest first.</param>
     /// <returns>Null if the latest outcomes are not a streak.</returns>
@@ -25,7 +25,7 @@ public static class OverlapStreak
         if (last.TakeWhile(end => IsOverlapResult(end.Outcome, end.Reason)).Count() < MinLength)
             return null;
         return last[0].Outcome == Outcome.Skipped
-            ? $"{Prefix} skipped because an earlier run has not finished"
-            : $"{Prefix} replaced before they finished";
+            ? $"{DescriptionPrefix} skipped because an earlier run has not finished"
+            : $"{DescriptionPrefix} replaced before they finished";
     }
 }

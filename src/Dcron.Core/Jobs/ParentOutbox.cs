@@ -54,7 +54,7 @@ public sealed record ParentOutbox(long Epoch, long Number, ImmutableArray<Undeli
     {
         if (e.NotifiedDueTimes.IsEmpty)
             return this;
-        var cause = Cause.FromSkip(e.Job, e.Reason) with { Expected = !e.Unintended };
+        var cause = Cause.FromSkip(e.Job, e.Reason) with { Expected = !e.IsUnintended };
         return e.NotifiedDueTimes.Aggregate(this, (outbox, due) =>
             outbox.Enqueue(new UndeliveredEnd(0, due, "", Outcome.Skipped, e.At, e.Dependents) { Cause = cause })
         );

@@ -11,7 +11,7 @@ namespace Dcron.Core.Jobs;
 /// <param name="Until">When the pause expires, or null if it lasts until it is removed.</param>
 public sealed record PauseRule(JobLabel? Label, string Reason, string By, DateTimeOffset At, DateTimeOffset? Until)
 {
-    public const string AllJobs = "all";
+    public const string AllJobsRuleId = "all";
 
     /// <summary>Whether an authenticated administrator set the rule.</summary>
     public bool ByAdministrator { get; init; }
@@ -25,7 +25,7 @@ public sealed record PauseRule(JobLabel? Label, string Reason, string By, DateTi
     public static string GetId(JobLabel? label) =>
         label is { } l
             ? StableHash.Compute($"{l.Name}\0{l.Value}").ToString("x16", CultureInfo.InvariantCulture)
-            : AllJobs;
+            : AllJobsRuleId;
 
     public bool AppliesTo(JobDefinition job) => Label is not { } label || label.IsSetOn(job);
 }

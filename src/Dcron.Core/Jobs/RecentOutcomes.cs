@@ -31,9 +31,9 @@ public readonly record struct RecentOutcomes(long Packed) : IReadOnlyList<Outcom
 
     /// <param name="outcomes">Newest first.</param>
     public static RecentOutcomes FromOutcomes(IEnumerable<Outcome> outcomes) =>
-        outcomes.Take(Capacity).Reverse().Aggregate(None, (recent, outcome) => recent.With(outcome));
+        outcomes.Take(Capacity).Reverse().Aggregate(None, (recent, outcome) => recent.Prepend(outcome));
 
-    public RecentOutcomes With(Outcome latest) => new(((Packed << BitsPerOutcome) | (long)latest) & PackedMask);
+    public RecentOutcomes Prepend(Outcome latest) => new(((Packed << BitsPerOutcome) | (long)latest) & PackedMask);
 
     public int CountFailures() => this.Count(IsFailure);
 

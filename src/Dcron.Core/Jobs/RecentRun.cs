@@ -23,11 +23,11 @@ public sealed record RecentRun(ExecutionId Execution, long Fingerprint)
     {
         var hash = StableHash.Compute(force ? "force" : "");
         foreach (var (name, value) in overrides.Environment.OrderBy(e => e.Key, StringComparer.Ordinal))
-            hash = Mix(Mix(hash, name), value);
+            hash = CombineHash(CombineHash(hash, name), value);
         foreach (var argument in overrides.Arguments)
-            hash = Mix(hash, "\0" + argument);
+            hash = CombineHash(hash, "\0" + argument);
         if (inPlaceOf is not null)
-            hash = Mix(hash, "\0\0" + inPlaceOf);
+            hash = CombineHash(hash, "\0\0" + inPlaceOf);
         return unchecked((long)hash);
     }
 
@@ -38,6 +38,6 @@ public sealed record RecentRun(ExecutionId Execution, long Fingerprint)
         DateTimeOffset now
     ) => [added, .. runs.Where(r => r.At > now - MaxAge).Take(MaxCount - 1)];
 
-    private static ulong Mix(ulong hash, string text) =>
+    private static ulong CombineHash(ulong hash, string text) =>
         unchecked(hash * 1_099_511_628_211UL) ^ StableHash.Compute(text);
 }

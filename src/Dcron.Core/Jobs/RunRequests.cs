@@ -11,7 +11,7 @@ public static class RunRequests
     {
         var place = open.IsManual ? open.InPlaceOf : null;
         return open.Forced || open.By.Length > 0 || open.Overrides is { IsEmpty: false } || place is not null
-            ? new RunRequest(open.Forced, (open.Overrides ?? RunOverrides.None).Masked())
+            ? new RunRequest(open.Forced, (open.Overrides ?? RunOverrides.None).WithSecretsMasked())
             {
                 By = open.By,
                 InPlaceOf = place,

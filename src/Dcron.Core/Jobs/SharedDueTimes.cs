@@ -8,11 +8,11 @@ namespace Dcron.Core.Jobs;
 public sealed class SharedDueTimes(DateTimeOffset after, DateTimeOffset through)
 {
     // These limits bound memory use.
-    private const int MaxPerJob = 500_000;
-    private const int MaxTotal = 8_000_000;
+    private const int MaxDueTimesPerJob = 500_000;
+    private const int MaxTotalDueTimes = 8_000_000;
 
-    private readonly Dictionary<JobDefinition, long[]?> known = new(new DueTimesComparer());
-    private int computed;
+    private readonly Dictionary<JobDefinition, long[]?> dueTimesCache = new(new DueTimesComparer());
+    private int computedCount;
 
     /// <summary>
     /// Like <see cref="DueTimes.Between"/>, in Unix seconds. Null if there are too many, or a calendar may move them.
@@ -21,25 +21,29 @@ public sealed class SharedDueTimes(DateTimeOffset after, DateTimeOffset through)
     {
         if (job.OnExcluded != OnExcluded.Skip)
             return null;
-        if (known.TryGetValue(job, out var shared))
+        if (dueTimesCache.TryGetValue(job, out var shared))
             return shared;
-        if (computed > MaxTotal)
+        if (computedCount > MaxTotalDueTimes)
             return null;
 
         var found = new List<long>();
-        foreach (var due in DueTimes.Between(job, after, through).Take(MaxPerJob + 1))
+        foreach (var due in DueTimes.Between(job, after, through).Take(MaxDueTimesPerJob + 1))
             found.Add(due.ToUnixTimeSeconds());
-        computed += found.Count;
-        return known[job] = found.Count > MaxPerJob ? null : [.. found];
+        computedCount += found.Count;
+        return dueTimesCache[job] = found.Count > MaxDueTimesPerJob ? null : [.. found];
     }
 
     /// <summary>Treats jobs as equal if they have the same due times, ignoring calendars.</summary>
     internal sealed class DueTimesComparer : IEqualityComparer<JobDefinition>
     {
         public bool Equals(JobDefinition? x, JobDefinition? y) =>
-            x!.StartsAt == y!.StartsAt && x.ExpiresAt == y.ExpiresAt && x.Schedule.HasSameTimesAs(y.Schedule);
+            x!.StartsAt == y!.StartsAt && x.ExpiresAt == y.ExpiresAt && x.Schedule.HasSameDueTimesAs(y.Schedule);
 
         public int GetHashCode(JobDefinition job) =>
-            HashCode.Combine(job.Schedule.HashOfTimes(), job.StartsAt?.UtcTicks ?? 0, job.ExpiresAt?.UtcTicks ?? 0);
+            HashCode.Combine(
+                job.Schedule.GetDueTimesHashCode(),
+                job.StartsAt?.UtcTicks ?? 0,
+                job.ExpiresAt?.UtcTicks ?? 0
+            );
     }
 }

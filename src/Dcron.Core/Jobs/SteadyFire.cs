@@ -7,7 +7,13 @@ namespace Dcron.Core.Jobs;
 /// A single-attempt execution of a <see cref="SteadyJob"/>. Times are ticks, to keep it at 40 bytes, because a million
 /// may be armed.
 /// </summary>
-public readonly record struct SteadyFire(string Node, Incarnation On, long Due, long StartAt, long PlannedAt)
+public readonly record struct SteadyFire(
+    string Node,
+    Incarnation ExecutorProcess,
+    long DueTicks,
+    long StartAtTicks,
+    long PlannedAtTicks
+)
 {
     internal static SteadyFire FromAttempt(OpenAttempt attempt) =>
         new(
@@ -19,9 +25,12 @@ public readonly record struct SteadyFire(string Node, Incarnation On, long Due, 
         );
 
     internal bool Matches(Incarnation on, AttemptId id) =>
-        Due == id.Execution.Due.UtcTicks && On == on && Node == id.Node && id is { Number: 1, Execution.Suffix: "" };
+        DueTicks == id.Execution.Due.UtcTicks
+        && ExecutorProcess == on
+        && Node == id.Node
+        && id is { Number: 1, Execution.Suffix: "" };
 
-    internal AttemptId GetAttemptId(JobId job) => new(ExecutionId.Scheduled(job, FromTicks(Due)), Node, 1);
+    internal AttemptId GetAttemptId(JobId job) => new(ExecutionId.Scheduled(job, FromTicks(DueTicks)), Node, 1);
 
     internal OpenExecution ToExecution(JobId job, long revision, AttemptResult? result)
     {
@@ -31,7 +40,12 @@ public readonly record struct SteadyFire(string Node, Incarnation On, long Due, 
             id.Execution,
             Trigger.Schedule,
             revision,
-            [new OpenAttempt(id, On, FromTicks(StartAt), phase, result) { PlannedAt = FromTicks(PlannedAt) }]
+            [
+                new OpenAttempt(id, ExecutorProcess, FromTicks(StartAtTicks), phase, result)
+                {
+                    PlannedAt = FromTicks(PlannedAtTicks),
+                },
+            ]
         );
     }
 
@@ -42,19 +56,19 @@ public readonly record struct SteadyFire(string Node, Incarnation On, long Due, 
 public readonly record struct SteadyEnd(
     JobId Job,
     long Revision,
-    SteadyFire Fire,
+    SteadyFire ArmedAttempt,
     AttemptResult Result,
-    DateTimeOffset At
+    DateTimeOffset EndedAt
 )
 {
-    public AttemptId Attempt => Fire.GetAttemptId(Job);
+    public AttemptId Attempt => ArmedAttempt.GetAttemptId(Job);
 
     /// <summary>The journal events for this result, in write order.</summary>
     public (JobEvent.AttemptFinished Finished, JobEvent.ExecutionEnded Ended) ToEvents()
     {
         var attempt = Attempt;
-        return (new(Job, At, attempt, Result), new(Job, At, attempt.Execution, Outcome.Succeeded, ""));
+        return (new(Job, EndedAt, attempt, Result), new(Job, EndedAt, attempt.Execution, Outcome.Succeeded, ""));
     }
 
-    public OpenExecution ToExecution() => Fire.ToExecution(Job, Revision, Result);
+    public OpenExecution ToExecution() => ArmedAttempt.ToExecution(Job, Revision, Result);
 }

@@ -9,8 +9,8 @@ namespace Dcron.Core.Jobs;
 public sealed record StoreRollback(DateTimeOffset At, DateTimeOffset Through)
 {
     // Allows for clock skew between nodes, and for attempts that the scheduler armed while it was stopping.
-    private static readonly TimeSpan Margin = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan SafetyMargin = TimeSpan.FromSeconds(2);
 
     public static StoreRollback Create(DateTimeOffset at, TimeSpan armAhead) =>
-        new(at, JobState.TruncateToSecond(at + armAhead + Margin));
+        new(at, JobState.TruncateToSecond(at + armAhead + SafetyMargin));
 }

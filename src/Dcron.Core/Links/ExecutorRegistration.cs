@@ -8,7 +8,12 @@ namespace Dcron.Core.Links;
 /// This class does no I/O.
 /// </summary>
 /// <param name="localGateway">The gateway on the active scheduler's node.</param>
-public sealed class ExecutorRegistration(Incarnation localGateway, long term, TimeSpan lease, LinkTimeouts timeouts)
+public sealed class ExecutorRegistration(
+    Incarnation localGateway,
+    long term,
+    TimeSpan leaseDuration,
+    LinkTimeouts timeouts
+)
 {
     /// <summary>
     /// A gateway that has been silent for more seconds than this may have executors that no other gateway reaches.
@@ -16,10 +21,10 @@ public sealed class ExecutorRegistration(Incarnation localGateway, long term, Ti
     private const int MaxReportAgeSeconds = 2;
 
     private readonly Dictionary<Incarnation, GatewayState> gateways = [];
-    private readonly Dictionary<Incarnation, Incarnation?> routes = [];
+    private readonly Dictionary<Incarnation, Incarnation?> gatewayByExecutor = [];
     private readonly Dictionary<Incarnation, long> absentSince = [];
     private readonly Dictionary<Incarnation, long> barredInVersion = [];
-    private readonly Dictionary<Incarnation, TimeSpan> unconfirmedSince = [];
+    private readonly Dictionary<Incarnation, TimeSpan> renewalsStoppedAt = [];
     private long elapsedSeconds;
 
     public ExecutorRegistry Registry { get; private set; } = ExecutorRegistry.Empty;
@@ -27,15 +32,15 @@ public sealed class ExecutorRegistration(Incarnation localGateway, long term, Ti
     /// <summary>Applies a change that has been written to the journal.</summary>
     public void Apply(RegistryChange change)
     {
-        Registry = Registry.With(change);
+        Registry = Registry.WithChange(change);
         foreach (var bar in change.Barred)
             barredInVersion[bar.Process] = change.Version;
         foreach (var process in change.Gone)
         {
-            routes.Remove(process);
+            gatewayByExecutor.Remove(process);
             absentSince.Remove(process);
             barredInVersion.Remove(process);
-            unconfirmedSince.Remove(process);
+            renewalsStoppedAt.Remove(process);
         }
     }
 
@@ -69,12 +74,12 @@ public sealed class ExecutorRegistration(Incarnation localGateway, long term, Ti
     public List<(LinkedNode Node, Incarnation? Hub)> TakeChangedRoutes()
     {
         List<(LinkedNode, Incarnation?)> changed = [];
-        foreach (var node in Registry.Admitted.Values)
+        foreach (var node in Registry.AdmittedByName.Values)
         {
             var hub = FindGateway(node);
-            if (routes.TryGetValue(node.Process, out var before) && before == hub)
+            if (gatewayByExecutor.TryGetValue(node.Process, out var before) && before == hub)
                 continue;
-            routes[node.Process] = hub;
+            gatewayByExecutor[node.Process] = hub;
             changed.Add((node, hub));
         }
 
@@ -93,14 +98,14 @@ public sealed class ExecutorRegistration(Incarnation localGateway, long term, Ti
             var isHeard = FindGateway(node) is not null;
             if (isHeard)
                 absentSince.Remove(node.Process);
-            if (Registry.Barred.ContainsKey(node.Process))
+            if (Registry.BarReasonsByProcess.ContainsKey(node.Process))
             {
                 if (HasLeaseExpired(node, now))
                     gone.Add(new Absence(node.Process));
             }
             else if (!isHeard && FindConfirmedStop(node) is { } end)
                 gone.Add(end);
-            else if (!isHeard && IsOverdue(node))
+            else if (!isHeard && IsAbsentTooLong(node))
                 bars[node.Process] = "no scheduler node received its heartbeats";
         }
 
@@ -127,7 +132,7 @@ public sealed class ExecutorRegistration(Incarnation localGateway, long term, Ti
     private List<LinkedNode> ProcessAdmissionRequests(Dictionary<Incarnation, string> bars)
     {
         var added = new List<LinkedNode>();
-        var bytes = Registry.Bytes;
+        var bytes = Registry.EstimatedBytes;
         var calls = gateways
             .Values.Where(hub => hub.Report.Version == Registry.Version)
             .SelectMany(hub => hub.Report.Calls);
@@ -142,11 +147,12 @@ public sealed class ExecutorRegistration(Incarnation localGateway, long term, Ti
                 continue;
             if (node.Ticket != 0)
                 bars[node.Process] = "the cluster continued without it";
-            else if (Registry.Admitted.TryGetValue(node.Name, out var earlier))
+            else if (Registry.AdmittedByName.TryGetValue(node.Name, out var earlier))
             {
                 if (
                     !gateways.Values.All(hub =>
-                        ReportsAbsent(hub, earlier) || elapsedSeconds - (hub.ReportedAt ?? 0) > timeouts.Silent
+                        ReportsAbsent(hub, earlier)
+                        || elapsedSeconds - (hub.ReportedAt ?? 0) > timeouts.UnavailableAfterSeconds
                     )
                 )
                     continue;
@@ -160,13 +166,13 @@ public sealed class ExecutorRegistration(Incarnation localGateway, long term, Ti
     }
 
     private bool IsAdmitted(Incarnation process) =>
-        Registry.Nodes.ContainsKey(process) && !Registry.Barred.ContainsKey(process);
+        Registry.Nodes.ContainsKey(process) && !Registry.BarReasonsByProcess.ContainsKey(process);
 
     private Incarnation? FindGateway(LinkedNode node)
     {
         if (IsConnectedVia(localGateway, node))
             return localGateway;
-        if (routes.GetValueOrDefault(node.Process) is { } present && IsConnectedVia(present, node))
+        if (gatewayByExecutor.GetValueOrDefault(node.Process) is { } present && IsConnectedVia(present, node))
             return present;
         foreach (var hub in gateways.Keys)
             if (IsConnectedVia(hub, node))
@@ -176,18 +182,19 @@ public sealed class ExecutorRegistration(Incarnation localGateway, long term, Ti
 
     private bool IsConnectedVia(Incarnation process, LinkedNode node) =>
         gateways.TryGetValue(process, out var hub)
-        && elapsedSeconds - hub.ReportedAt <= timeouts.Silent
+        && elapsedSeconds - hub.ReportedAt <= timeouts.UnavailableAfterSeconds
         && hub.Report.Version >= node.Ticket
         && !ReportsAbsent(hub, node);
 
-    private static bool ReportsAbsent(GatewayState hub, LinkedNode node) => hub.Absent.ContainsKey(node.Process);
+    private static bool ReportsAbsent(GatewayState hub, LinkedNode node) =>
+        hub.AbsentExecutors.ContainsKey(node.Process);
 
     // An executor has stopped if it announced its shutdown, or if most gateways find its port closed and none is
     // connected to it.
     private Absence? FindConfirmedStop(LinkedNode node)
     {
         var ends = gateways
-            .Values.Select(hub => hub.Absent.GetValueOrDefault(node.Process))
+            .Values.Select(hub => hub.AbsentExecutors.GetValueOrDefault(node.Process))
             .Where(absence => absence?.StoppedBy is not null)
             .ToList();
         if (ends.Find(end => end!.HasLeft) is { } left)
@@ -199,26 +206,26 @@ public sealed class ExecutorRegistration(Incarnation localGateway, long term, Ti
 
     // Requires fresh reports from all gateways, so that an isolated scheduler does not down every executor just before
     // it stops.
-    private bool IsOverdue(LinkedNode node)
+    private bool IsAbsentTooLong(LinkedNode node)
     {
         absentSince.TryAdd(node.Process, elapsedSeconds);
         return elapsedSeconds - absentSince[node.Process]
-                > timeouts.Absent + 2 * LinkTimeouts.GetReconnectWindow(Registry.Nodes.Count).TotalSeconds
+                > timeouts.DownAfterSeconds + 2 * LinkTimeouts.GetReconnectWindow(Registry.Nodes.Count).TotalSeconds
             && gateways.Values.All(hub => elapsedSeconds - hub.ReportedAt <= MaxReportAgeSeconds);
     }
 
     private bool HasLeaseExpired(LinkedNode node, TimeSpan now)
     {
         if (gateways.Values.All(hub => hub.Report.Version >= barredInVersion[node.Process]))
-            unconfirmedSince.TryAdd(node.Process, now);
-        return unconfirmedSince.TryGetValue(node.Process, out var since)
-            && now - since >= lease
+            renewalsStoppedAt.TryAdd(node.Process, now);
+        return renewalsStoppedAt.TryGetValue(node.Process, out var since)
+            && now - since >= leaseDuration
             && now - since >= node.Lease;
     }
 
     private sealed record GatewayState(
         ConnectionsReport Report,
-        Dictionary<Incarnation, Absence> Absent,
+        Dictionary<Incarnation, Absence> AbsentExecutors,
         long? ReportedAt
     );
 }

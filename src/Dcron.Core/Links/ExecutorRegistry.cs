@@ -15,7 +15,7 @@ public sealed class ExecutorRegistry
     public static readonly ExecutorRegistry Empty = new(0, [], []);
 
     private readonly Dictionary<Incarnation, LinkedNode> nodes;
-    private readonly Dictionary<Incarnation, string> barred;
+    private readonly Dictionary<Incarnation, string> barReasonsByProcess;
 
     private ExecutorRegistry(
         long version,
@@ -25,7 +25,7 @@ public sealed class ExecutorRegistry
     {
         Version = version;
         this.nodes = nodes;
-        this.barred = barred;
+        this.barReasonsByProcess = barred;
     }
 
     public long Version { get; }
@@ -34,26 +34,32 @@ public sealed class ExecutorRegistry
     public IReadOnlyDictionary<Incarnation, LinkedNode> Nodes => nodes;
 
     /// <summary>The barred executors, each with the reason why it was downed.</summary>
-    public IReadOnlyDictionary<Incarnation, string> Barred => barred;
+    public IReadOnlyDictionary<Incarnation, string> BarReasonsByProcess => barReasonsByProcess;
 
-    public IReadOnlyDictionary<string, LinkedNode> Admitted =>
-        field ??= nodes.Values.Where(n => !barred.ContainsKey(n.Process)).ToDictionary(n => n.Name);
+    public IReadOnlyDictionary<string, LinkedNode> AdmittedByName =>
+        field ??= nodes.Values.Where(n => !barReasonsByProcess.ContainsKey(n.Process)).ToDictionary(n => n.Name);
 
-    public int Bytes { get; private init; }
+    public int EstimatedBytes { get; private init; }
 
     /// <summary>The whole registry as a change from the empty one.</summary>
     public RegistryChange ToFullChange() =>
-        new(0, Version, [.. nodes.Values], [.. barred.Select(b => new BarredExecutor(b.Key, b.Value))], []);
+        new(
+            0,
+            Version,
+            [.. nodes.Values],
+            [.. barReasonsByProcess.Select(b => new BarredExecutor(b.Key, b.Value))],
+            []
+        );
 
     /// <summary>Applies a change. Returns this registry unchanged if the change is for another version.</summary>
-    public ExecutorRegistry With(RegistryChange change)
+    public ExecutorRegistry WithChange(RegistryChange change)
     {
         if (change.Version == Version || (change.Since != 0 && change.Since != Version))
             return this;
         var from = change.Since == 0 ? Empty : this;
         var next = from.nodes.ToDictionary();
-        var nextBarred = from.barred.ToDictionary();
-        var bytes = from.Bytes + change.Added.Sum(n => n.EstimateSize());
+        var nextBarred = from.barReasonsByProcess.ToDictionary();
+        var bytes = from.EstimatedBytes + change.Added.Sum(n => n.EstimateSize());
         foreach (var node in change.Added)
             next[node.Process] = node;
         foreach (var bar in change.Barred)
@@ -65,7 +71,7 @@ public sealed class ExecutorRegistry
             nextBarred.Remove(process);
         }
 
-        return new ExecutorRegistry(change.Version, next, nextBarred) { Bytes = bytes };
+        return new ExecutorRegistry(change.Version, next, nextBarred) { EstimatedBytes = bytes };
     }
 }
 

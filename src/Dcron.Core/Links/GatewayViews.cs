@@ -8,30 +8,31 @@ namespace Dcron.Core.Links;
 public sealed class GatewayViews
 {
     private readonly Dictionary<string, GatewayView> connectedViews = [];
-    private GatewayView? latest;
+    private GatewayView? latestTermView;
 
     /// <summary>The gateways' addresses, lowest first.</summary>
     public ImmutableArray<string> Gateways { get; private set; } = [];
 
     public ImmutableArray<string> JoiningGateways { get; private set; } = [];
 
-    public TimeSpan ReconnectWindow => latest?.Spread ?? TimeSpan.Zero;
+    public TimeSpan ReconnectWindow => latestTermView?.Spread ?? TimeSpan.Zero;
 
     public void RecordView(GatewayView view)
     {
         connectedViews[view.Self] = view;
-        if (latest is null || view.Term >= latest.Term)
-            latest = view;
-        MergeViews(latest);
+        if (latestTermView is null || view.Term >= latestTermView.Term)
+            latestTermView = view;
+        MergeViews(latestTermView);
     }
 
     public void OnConnectionClosed(string hub)
     {
-        if (!connectedViews.Remove(hub) || latest is null)
+        if (!connectedViews.Remove(hub) || latestTermView is null)
             return;
         // Prefer a connected gateway's view to the last view of one that has died.
-        latest = connectedViews.Values.FirstOrDefault(view => view.Term == latest.Term) ?? latest;
-        MergeViews(latest);
+        latestTermView = connectedViews.Values.FirstOrDefault(view => view.Term == latestTermView.Term)
+            ?? latestTermView;
+        MergeViews(latestTermView);
     }
 
     private void MergeViews(GatewayView first)

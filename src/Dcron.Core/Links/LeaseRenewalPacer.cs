@@ -2,16 +2,17 @@ namespace Dcron.Core.Links;
 
 /// <summary>Decides when a linked executor renews its execution lease. Renewals are the only cost of an idle link, so a
 /// longer lease makes thousands of links cheap.</summary>
-public sealed class LeaseRenewalPacer(int seconds)
+public sealed class LeaseRenewalPacer(int intervalSeconds)
 {
-    private const int MaxSeconds = 10;
-    private const int ClockJumpMilliseconds = 50;
+    private const int MaxIntervalSeconds = 10;
+    private const int ClockJumpThresholdMilliseconds = 50;
 
-    private int secondsLeft;
+    private int secondsUntilRenewal;
     private long reportedClockOffset;
 
     /// <summary>Three renewals per lease period, so that one may be lost.</summary>
-    public static int GetIntervalSeconds(TimeSpan lease) => (int)Math.Clamp(lease.TotalSeconds / 3, 1, MaxSeconds);
+    public static int GetIntervalSeconds(TimeSpan lease) =>
+        (int)Math.Clamp(lease.TotalSeconds / 3, 1, MaxIntervalSeconds);
 
     /// <summary>
     /// Called each second. A clock jump is reported at once, because after a crash the reported clock determines which
@@ -21,9 +22,13 @@ public sealed class LeaseRenewalPacer(int seconds)
     public bool TryBeginRenewal(bool hasLease, DateTimeOffset now, long stamp)
     {
         var offset = now.ToUnixTimeMilliseconds() - stamp;
-        if (--secondsLeft > 0 && hasLease && Math.Abs(offset - reportedClockOffset) < ClockJumpMilliseconds)
+        if (
+            --secondsUntilRenewal > 0
+            && hasLease
+            && Math.Abs(offset - reportedClockOffset) < ClockJumpThresholdMilliseconds
+        )
             return false;
-        secondsLeft = seconds;
+        secondsUntilRenewal = intervalSeconds;
         reportedClockOffset = offset;
         return true;
     }

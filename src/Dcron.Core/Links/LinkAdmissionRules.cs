@@ -7,10 +7,10 @@ namespace Dcron.Core.Links;
 public static class LinkAdmissionRules
 {
     private const int MaxNameLength = 64;
-    private const int MaxBytes = 16_000;
+    private const int MaxNodeBytes = 16_000;
     private const string ControlCharactersReason = "its tags contain control characters";
 
-    private static readonly string TooLargeReason = $"its tags exceed {MaxBytes} bytes; shorten dcron.node.tags";
+    private static readonly string TooLargeReason = $"its tags exceed {MaxNodeBytes} bytes; shorten dcron.node.tags";
 
     /// <summary>Validates the identity and tags that the executor presents.</summary>
     /// <param name="certified">The identity in its certificate, or null if the cluster does not use
@@ -28,7 +28,7 @@ public static class LinkAdmissionRules
             return "its certificate lacks the executor role";
         if (node.Process.Value < LinkedNode.MinProcessId)
             return "it claims the identity of another node";
-        if (node.EstimateSize() > MaxBytes)
+        if (node.EstimateSize() > MaxNodeBytes)
             return TooLargeReason;
         if (node.Version.Any(char.IsControl))
             return ControlCharactersReason;
@@ -39,7 +39,7 @@ public static class LinkAdmissionRules
     /// <summary>Also used for the tags that a node reports after a reload.</summary>
     public static string? WhyInvalidTags(ImmutableSortedDictionary<string, string> tags)
     {
-        if (LinkedNode.EstimateTagsSize(tags) > MaxBytes)
+        if (LinkedNode.EstimateTagsSize(tags) > MaxNodeBytes)
             return TooLargeReason;
 
         var hasControlCharacters = tags.Keys.Concat(tags.Values).Any(text => text.Any(char.IsControl));
@@ -59,7 +59,7 @@ public static class LinkAdmissionRules
         Func<string, bool> isNameInUse
     )
     {
-        if (registry.Barred.TryGetValue(node.Process, out var why))
+        if (registry.BarReasonsByProcess.TryGetValue(node.Process, out var why))
             return new LinkRefused($"it was removed from the cluster: {why}", IsFinal: true);
         if (registry.Nodes.TryGetValue(node.Process, out var listed))
             return listed.Name == node.Name
@@ -72,7 +72,7 @@ public static class LinkAdmissionRules
             return null;
         if (isNameInUse(node.Name))
             return CreateNameTakenRefusal(node.Name);
-        return registry.Bytes + node.EstimateSize() <= ExecutorRegistry.MaxBytes
+        return registry.EstimatedBytes + node.EstimateSize() <= ExecutorRegistry.MaxBytes
             ? null
             : new LinkRefused(
                 $"the cluster is full: the names and tags of its {registry.Nodes.Count} linked executors have reached the limit of {ExecutorRegistry.MaxBytes} bytes",

@@ -4,14 +4,14 @@ namespace Dcron.Core.Links;
 /// Link timeouts in seconds. They are counted in ticks, so the time during which the local process was suspended does
 /// not count.
 /// </summary>
-/// <param name="Silent">A connection that is silent for longer counts as unavailable.</param>
-/// <param name="Absent">An executor without an available connection for longer is downed.</param>
-public sealed record LinkTimeouts(int Silent, int Absent)
+/// <param name="UnavailableAfterSeconds">A connection that is silent for longer counts as unavailable.</param>
+/// <param name="DownAfterSeconds">An executor without an available connection for longer is downed.</param>
+public sealed record LinkTimeouts(int UnavailableAfterSeconds, int DownAfterSeconds)
 {
     /// <summary>
     /// A connection that is silent for longer is closed, because reconnecting is faster than TCP retransmission.
     /// </summary>
-    public int Broken => Silent + 2;
+    public int CloseAfterSeconds => UnavailableAfterSeconds + 2;
 
     /// <summary>
     /// The period over which executors connect to a new scheduler node, which allows it 2 ms per handshake.

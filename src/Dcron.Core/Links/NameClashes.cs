@@ -11,16 +11,16 @@ public sealed class NameClashes(LinkTimeouts timeouts)
     /// <summary>A rejected executor retries every second, so a clash ends after this long without a retry.</summary>
     private const int ExpirySeconds = 10;
 
-    private readonly Dictionary<string, Clash> byName = [];
-    private long seconds;
+    private readonly Dictionary<string, Clash> clashesByName = [];
+    private long elapsedSeconds;
 
     /// <summary>
     /// The problems by node name. Brief clashes are ignored, because a crashed process's successor is also rejected
     /// until the old connection times out.
     /// </summary>
     public ImmutableDictionary<string, string> Problems =>
-        byName
-            .Where(one => one.Value.Last - one.Value.First > timeouts.Broken)
+        clashesByName
+            .Where(one => one.Value.LastRefusedAtSecond - one.Value.FirstRefusedAtSecond > timeouts.CloseAfterSeconds)
             .ToImmutableDictionary(
                 one => one.Key,
                 one =>
@@ -30,20 +30,20 @@ public sealed class NameClashes(LinkTimeouts timeouts)
 
     public void RecordRefusal(string name, string host)
     {
-        if (byName.TryGetValue(name, out var known))
-            byName[name] = known with { Host = host, Last = seconds };
-        else if (byName.Count < NodeProblems.MaxCauses)
-            byName[name] = new Clash(host, seconds, seconds);
+        if (clashesByName.TryGetValue(name, out var known))
+            clashesByName[name] = known with { Host = host, LastRefusedAtSecond = elapsedSeconds };
+        else if (clashesByName.Count < NodeProblems.MaxNodesWithDetails)
+            clashesByName[name] = new Clash(host, elapsedSeconds, elapsedSeconds);
     }
 
     /// <summary>Called once per second.</summary>
     public void Tick()
     {
-        seconds++;
-        foreach (var (name, clash) in byName)
-            if (seconds - clash.Last > ExpirySeconds)
-                byName.Remove(name);
+        elapsedSeconds++;
+        foreach (var (name, clash) in clashesByName)
+            if (elapsedSeconds - clash.LastRefusedAtSecond > ExpirySeconds)
+                clashesByName.Remove(name);
     }
 
-    private sealed record Clash(string Host, long First, long Last);
+    private sealed record Clash(string Host, long FirstRefusedAtSecond, long LastRefusedAtSecond);
 }

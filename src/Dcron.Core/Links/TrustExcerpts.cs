@@ -7,16 +7,23 @@ namespace Dcron.Core.Links;
 /// The part of the cluster's trust list that a linked executor needs: everything except other executors that are not
 /// revoked.
 /// </summary>
-public sealed class TrustExcerpts(ClusterTrust whole)
+public sealed class TrustExcerpts(ClusterTrust fullTrustList)
 {
-    private readonly ImmutableArray<TrustedNode> common = [.. whole.Nodes.Where(IsRelevantToAllNodes)];
-    private readonly ILookup<string, TrustedNode> others = whole
+    private readonly ImmutableArray<TrustedNode> nodesRelevantToAll =
+    [
+        .. fullTrustList.Nodes.Where(IsRelevantToAllNodes),
+    ];
+    private readonly ILookup<string, TrustedNode> executorsByName = fullTrustList
         .Nodes.Where(node => !IsRelevantToAllNodes(node))
         .ToLookup(node => node.Name);
 
-    public long Version => whole.Version;
+    public long Version => fullTrustList.Version;
 
-    public ClusterTrust ForNode(string node) => whole with { Nodes = [.. common, .. others[node]] };
+    public ClusterTrust ForNode(string node) =>
+        fullTrustList with
+        {
+            Nodes = [.. nodesRelevantToAll, .. executorsByName[node]],
+        };
 
     private static bool IsRelevantToAllNodes(TrustedNode node) =>
         node.RevokedAt is not null || node.Roles is not [NodeRoles.Executor];

@@ -34,9 +34,9 @@ internal sealed class ClusterDiscovery(
     private ImmutableArray<string> lastJoinAddresses = [];
     private TimeSpan? observingSince;
     private long? lastTableVersion;
-    private TimeSpan? joinedAt;
+    private TimeSpan? lastJoinAttemptAt;
 
-    public SearchStep? NextStep(
+    public SearchStep? DecideNextStep(
         MemberList? list,
         MembershipObservation observation,
         HeartbeatMonitor beats,
@@ -55,11 +55,13 @@ internal sealed class ClusterDiscovery(
         var lately = now - MembershipCoordinator.MaxObservationAge - observation.Duration;
         // A revoked node of release 0.2.0 does not stop by itself. It can be neither joined nor waited for.
         var members = beats
-            .All.Where(b => b.IsInCluster && b.Node.Process != self.Process && !revoked.Names.Contains(b.Node.Name))
+            .Heartbeats.Where(b =>
+                b.IsInCluster && b.Node.Process != self.Process && !revoked.Names.Contains(b.Node.Name)
+            )
             .ToList();
         var living = members.FindAll(b => beats.LastAdvancedAt(b.Node.Process) > lately);
         // A downed node keeps sending heartbeats until it reads that it was downed.
-        living.RemoveAll(b => list?.FindDowning(b.Node.Process) is not null);
+        living.RemoveAll(b => list?.FindDowningChange(b.Node.Process) is not null);
         if (living.Find(b => b.Node.Address == self.Address) is { } twin)
             return new SearchStep.GiveUp(
                 $"node {twin.Node.Name} is already a member of this cluster with the same address, {self.Address}. Set "
@@ -70,21 +72,24 @@ internal sealed class ClusterDiscovery(
         if (living.Count > 0)
             return JoinIfDue([.. living.Select(b => b.Node.Address)], now);
 
-        var quiet = observation.StartedAt - LastMemberHeartbeat(members, beats, observingSince.Value);
-        if (list?.MayHaveRolledBack ?? !observation.StoreIsNew)
+        var quiet = observation.StartedAt - GetLastMemberHeartbeatTime(members, beats, observingSince.Value);
+        if (list?.MayBeRunningLegacyRelease ?? !observation.StoreIsNew)
         {
             var others = seeds.Remove(self.Address);
             var seedTimeout = acceptablePause > SeedTimeout ? acceptablePause : SeedTimeout;
             if (quiet < (others.All(a => IsAddressReused(a, default, beats)) ? ReplacedNodeTimeout : seedTimeout))
                 return others.IsEmpty ? null : JoinIfDue(others, now);
             if (list is null)
-                return new SearchStep.FormCluster("no other scheduler node responded", AllAreDead: false);
+                return new SearchStep.FormCluster(
+                    "no other scheduler node responded",
+                    AllPreviousSchedulersDead: false
+                );
         }
 
         if (list is null || list.Members.IsEmpty)
             return new SearchStep.FormCluster(
                 list is null ? "the store is new" : "all previous members had left",
-                AllAreDead: true
+                AllPreviousSchedulersDead: true
             );
         var areDead = list.Members.All(m => IsAddressReused(m.Address, m.Process, beats));
         return quiet >= (areDead ? ReplacedNodeTimeout : HeartbeatTimeout)
@@ -92,8 +97,11 @@ internal sealed class ClusterDiscovery(
             : null;
     }
 
-    private static TimeSpan LastMemberHeartbeat(List<StoreHeartbeat> members, HeartbeatMonitor beats, TimeSpan since) =>
-        members.Select(b => beats.LastAdvancedAt(b.Node.Process) ?? since).Append(since).Max();
+    private static TimeSpan GetLastMemberHeartbeatTime(
+        List<StoreHeartbeat> members,
+        HeartbeatMonitor beats,
+        TimeSpan since
+    ) => members.Select(b => beats.LastAdvancedAt(b.Node.Process) ?? since).Append(since).Max();
 
     // If another process is searching for a cluster from that address, the previous one must have released its port.
     private bool IsAddressReused(string address, Incarnation by, HeartbeatMonitor beats)
@@ -101,7 +109,7 @@ internal sealed class ClusterDiscovery(
         if (address == self.Address)
             return true;
 
-        var newcomers = beats.All.Where(beat =>
+        var newcomers = beats.Heartbeats.Where(beat =>
             !beat.IsInCluster && beat.Node.Address == address && beat.Node.Process != by
         );
         return newcomers.Any(beat => beats.LastAdvancedAt(beat.Node.Process) is not null);
@@ -109,9 +117,12 @@ internal sealed class ClusterDiscovery(
 
     private SearchStep.Join? JoinIfDue(ImmutableArray<string> addresses, TimeSpan now)
     {
-        if (now - joinedAt < (addresses.All(lastJoinAddresses.Contains) ? JoinRetryInterval : NewAddressJoinInterval))
+        if (
+            now - lastJoinAttemptAt
+            < (addresses.All(lastJoinAddresses.Contains) ? JoinRetryInterval : NewAddressJoinInterval)
+        )
             return null;
-        joinedAt = now;
+        lastJoinAttemptAt = now;
         lastJoinAddresses = addresses;
         return new SearchStep.Join(addresses);
     }
@@ -121,8 +132,8 @@ internal abstract record SearchStep
 {
     public sealed record Join(ImmutableArray<string> Addresses) : SearchStep;
 
-    /// <param name="AllAreDead">True only if that is known for certain.</param>
-    public sealed record FormCluster(string Why, bool AllAreDead) : SearchStep;
+    /// <param name="AllPreviousSchedulersDead">True only if that is known for certain.</param>
+    public sealed record FormCluster(string Reason, bool AllPreviousSchedulersDead) : SearchStep;
 
-    public sealed record GiveUp(string Why) : SearchStep;
+    public sealed record GiveUp(string Reason) : SearchStep;
 }

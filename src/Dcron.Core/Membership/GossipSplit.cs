@@ -8,14 +8,14 @@ namespace Dcron.Core.Membership;
 internal sealed class GossipSplit(ListedNode self)
 {
     /// <summary>Gossip would have introduced a new member long before this.</summary>
-    private static readonly TimeSpan UnseenTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan MissingFromGossipTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>A last resort, so it allows time for the other rules and for slow convergence in a large
     /// cluster.</summary>
     private static readonly TimeSpan JoiningTimeout = TimeSpan.FromSeconds(30);
 
-    private TimeSpan? apartSince;
-    private TimeSpan? unseenSince;
+    private TimeSpan? splitFromOldestMemberSince;
+    private TimeSpan? membersMissingFromGossipSince;
     private TimeSpan? joiningSince;
 
     /// <summary>Why this node, which is in the membership table, must shut down. Null if it can stay.</summary>
@@ -24,9 +24,11 @@ internal sealed class GossipSplit(ListedNode self)
     {
         var own = gossip.Find(self.Process);
         var first = list.Members.FirstOrDefault(m => gossip.Find(m.Process) is not null || IsAlive(m, beats, now));
-        apartSince =
-            own is not null && first is not null && gossip.Find(first.Process) is null ? apartSince ?? now : null;
-        if (now - apartSince > UnseenTimeout)
+        splitFromOldestMemberSince =
+            own is not null && first is not null && gossip.Find(first.Process) is null
+                ? splitFromOldestMemberSince ?? now
+                : null;
+        if (now - splitFromOldestMemberSince > MissingFromGossipTimeout)
             return "the cluster has split, and the first node in the membership table is on the other side";
 
         joiningSince = TrackConditionStart(joiningSince, isStable && own is { Status: SeenStatus.Joining }, beats, now);
@@ -39,7 +41,7 @@ internal sealed class GossipSplit(ListedNode self)
     /// The live nodes of the table that this node is to remove because gossip has never shown them. Call it after
     /// <see cref="WhyMustStop"/>.
     /// </summary>
-    public ImmutableArray<ListedNode> FindUnseenNodes(
+    public ImmutableArray<ListedNode> FindNodesMissingFromGossip(
         MemberList list,
         GossipView gossip,
         HeartbeatMonitor beats,
@@ -53,13 +55,13 @@ internal sealed class GossipSplit(ListedNode self)
         ];
         // Only the oldest member's side survives. The other side may know that member too, and would then not shut down
         // by itself.
-        unseenSince = TrackConditionStart(
-            unseenSince,
-            !unseen.IsEmpty && apartSince is null && isStable && gossip.Unreachable.IsEmpty,
+        membersMissingFromGossipSince = TrackConditionStart(
+            membersMissingFromGossipSince,
+            !unseen.IsEmpty && splitFromOldestMemberSince is null && isStable && gossip.Unreachable.IsEmpty,
             beats,
             now
         );
-        return now - unseenSince > UnseenTimeout ? unseen : [];
+        return now - membersMissingFromGossipSince > MissingFromGossipTimeout ? unseen : [];
     }
 
     private static bool IsAlive(ListedNode node, HeartbeatMonitor beats, TimeSpan now) =>
@@ -70,7 +72,7 @@ internal sealed class GossipSplit(ListedNode self)
     {
         if (!holds)
             return null;
-        if (since is null || since < beats.ResumedAt)
+        if (since is null || since < beats.ReadsResumedAt)
             return now;
 
         return since;

@@ -4,9 +4,9 @@ namespace Dcron.Core.Membership;
 
 /// <summary>The cluster members as this node sees them through gossip.</summary>
 /// <param name="Nodes">The nodes of all roles, including this one. Empty if this node is not in a cluster.</param>
-/// <param name="Silent">The nodes that this node's part of the cluster has been unable to reach for a while. Null if
+/// <param name="PersistentlyUnreachable">The nodes that this node's part of the cluster has been unable to reach for a while. Null if
 /// this node is itself unreachable and belongs to no part.</param>
-public sealed record GossipView(ImmutableArray<SeenNode> Nodes, ImmutableHashSet<Incarnation>? Silent)
+public sealed record GossipView(ImmutableArray<SeenNode> Nodes, ImmutableHashSet<Incarnation>? PersistentlyUnreachable)
 {
     public static readonly GossipView None = new([], []);
 

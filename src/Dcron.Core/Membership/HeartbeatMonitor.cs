@@ -7,30 +7,30 @@ internal sealed class HeartbeatMonitor
 {
     private const int MaxObservations = 100;
 
-    private readonly Dictionary<Incarnation, (StoreHeartbeat Beat, TimeSpan? MovedAt)> seen = [];
+    private readonly Dictionary<Incarnation, (StoreHeartbeat Beat, TimeSpan? MovedAt)> heartbeatsByProcess = [];
     private readonly List<TimeSpan> observationTimes = [];
-    private TimeSpan? answeredAt;
+    private TimeSpan? lastReadCompletedAt;
 
     /// <summary>The time of the first observation after the latest gap, or null if there has been no gap.</summary>
-    public TimeSpan? ResumedAt { get; private set; }
+    public TimeSpan? ReadsResumedAt { get; private set; }
 
-    public IEnumerable<StoreHeartbeat> All => seen.Values.Select(s => s.Beat);
+    public IEnumerable<StoreHeartbeat> Heartbeats => heartbeatsByProcess.Values.Select(s => s.Beat);
 
     /// <summary>The nodes whose heartbeats have not advanced in any retained observation.</summary>
     public IEnumerable<string> StaleNodeNames =>
         observationTimes.Count < MaxObservations
             ? []
-            : seen.Values.Where(s => !(s.MovedAt > observationTimes[0])).Select(s => s.Beat.Node.Name);
+            : heartbeatsByProcess.Values.Where(s => !(s.MovedAt > observationTimes[0])).Select(s => s.Beat.Node.Name);
 
     public void RecordObservation(MembershipObservation observation)
     {
-        var before = new Dictionary<Incarnation, (StoreHeartbeat Beat, TimeSpan? MovedAt)>(seen);
-        seen.Clear();
-        foreach (var beat in observation.Beats)
+        var before = new Dictionary<Incarnation, (StoreHeartbeat Beat, TimeSpan? MovedAt)>(heartbeatsByProcess);
+        heartbeatsByProcess.Clear();
+        foreach (var beat in observation.Heartbeats)
         {
             var isKnown = before.TryGetValue(beat.Node.Process, out var known);
             var hasMoved = isKnown && known.Beat.Count != beat.Count;
-            seen[beat.Node.Process] = (
+            heartbeatsByProcess[beat.Node.Process] = (
                 beat,
                 hasMoved ? observation.StartedAt
                 : isKnown ? known.MovedAt
@@ -38,9 +38,9 @@ internal sealed class HeartbeatMonitor
             );
         }
 
-        if (observation.StartedAt - answeredAt > MembershipCoordinator.MaxObservationAge)
-            ResumedAt = observation.StartedAt;
-        answeredAt = observation.StartedAt + observation.Duration;
+        if (observation.StartedAt - lastReadCompletedAt > MembershipCoordinator.MaxObservationAge)
+            ReadsResumedAt = observation.StartedAt;
+        lastReadCompletedAt = observation.StartedAt + observation.Duration;
         observationTimes.Add(observation.StartedAt);
         if (observationTimes.Count > MaxObservations)
             observationTimes.RemoveAt(0);
@@ -50,7 +50,7 @@ internal sealed class HeartbeatMonitor
     /// The time of the last observation in which the heartbeat had advanced, or null if there is none.
     /// </summary>
     public TimeSpan? LastAdvancedAt(Incarnation process) =>
-        seen.TryGetValue(process, out var known) ? known.MovedAt : null;
+        heartbeatsByProcess.TryGetValue(process, out var known) ? known.MovedAt : null;
 
     /// <summary>
     /// Whether observations that began at or after <paramref name="from"/> show no heartbeat for at least

@@ -19,12 +19,12 @@ public interface IMemberStore : IAsyncDisposable
     Task<bool> TryReplaceAsync(MemberList next, ImmutableArray<string> forgotten, CancellationToken cancel);
 }
 
-/// <param name="IsNew">Whether nothing has ever been scheduled from this store. Set only if there is no membership
+/// <param name="IsNewStore">Whether nothing has ever been scheduled from this store. Set only if there is no membership
 /// table.</param>
-/// <param name="OwnBeats">The store's count of heartbeats under the calling node's name.</param>
+/// <param name="OwnHeartbeatCount">The store's count of heartbeats under the calling node's name.</param>
 public sealed record StoredMembers(
-    MemberList? List,
-    ImmutableArray<StoreHeartbeat> Beats,
-    bool IsNew,
-    long OwnBeats = 0
+    MemberList? Table,
+    ImmutableArray<StoreHeartbeat> Heartbeats,
+    bool IsNewStore,
+    long OwnHeartbeatCount = 0
 );

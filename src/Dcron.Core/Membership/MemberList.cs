@@ -21,12 +21,12 @@ public sealed record MemberList(
     public const int MaxChanges = 20;
 
     // These reasons are stored and compared later, so their text must not change.
-    internal const string AdoptedReason = "all scheduler nodes know the list now";
+    internal const string CreatedAfterUpgradeReason = "all scheduler nodes know the list now";
     internal const string MixedReleasesReason = "beside nodes of a release that keeps no list";
 
     /// <summary>Creates a cluster's first membership table.</summary>
     public static MemberList CreateInitial(string cluster, string name, ListChange founded) =>
-        new MemberList(cluster, name, 0, [], []).With(founded);
+        new MemberList(cluster, name, 0, [], []).WithChange(founded);
 
     /// <summary>The error for a node whose store belongs to another cluster.</summary>
     public static string DescribeClusterMismatch(string name, string own) =>
@@ -35,16 +35,16 @@ public sealed record MemberList(
         + "akka.persistence.etcd.key-prefix or PostgreSQL database, or use the same name if this is the same cluster";
 
     /// <summary>The change that last formed the cluster, or null if it is no longer retained.</summary>
-    public ListChange? Founding => Changes.LastOrDefault(c => c.Kind == ListChangeKind.Founded);
+    public ListChange? LastFoundingChange => Changes.LastOrDefault(c => c.Kind == ListChangeKind.Founded);
 
     /// <summary>
     /// Whether the cluster may still be running a release without a membership table, which writes no heartbeats. That
     /// is possible if such nodes were members at the last write, or if all nodes have stopped for the first time since
     /// the upgrade.
     /// </summary>
-    internal bool MayHaveRolledBack =>
+    internal bool MayBeRunningLegacyRelease =>
         Changes.LastOrDefault(c => c.Kind != ListChangeKind.TakenOut)?.Why == MixedReleasesReason
-        || (Members.IsEmpty && Founding?.Why is AdoptedReason or MixedReleasesReason);
+        || (Members.IsEmpty && LastFoundingChange?.Why is CreatedAfterUpgradeReason or MixedReleasesReason);
 
     public bool Contains(Incarnation process)
     {
@@ -55,10 +55,10 @@ public sealed record MemberList(
     }
 
     /// <summary>The change that downed a node of any role, or null if no retained change did.</summary>
-    public ListChange? FindDowning(Incarnation process)
+    public ListChange? FindDowningChange(Incarnation process)
     {
         foreach (var change in Changes)
-            if (change.Kind == ListChangeKind.TakenOut && change.Includes(process))
+            if (change.Kind == ListChangeKind.TakenOut && change.IncludesProcess(process))
                 return change;
         return null;
     }
@@ -70,7 +70,7 @@ public sealed record MemberList(
     /// </summary>
     public bool CanReassignWork(Incarnation process)
     {
-        if (FindDowning(process) is { } change)
+        if (FindDowningChange(process) is { } change)
             return change.Free;
         foreach (var earlier in Changes)
             if (earlier is { Kind: ListChangeKind.Founded, Free: false })
@@ -79,13 +79,13 @@ public sealed record MemberList(
     }
 
     /// <summary>The next version of the table, with the change applied.</summary>
-    public MemberList With(ListChange change)
+    public MemberList WithChange(ListChange change)
     {
         ImmutableArray<ListedNode> members = change.Kind switch
         {
             ListChangeKind.Founded => change.Nodes,
             ListChangeKind.Joined => [.. Members, .. change.Nodes.Where(n => !Contains(n.Process))],
-            _ => Members.RemoveAll(m => change.Includes(m.Process)),
+            _ => Members.RemoveAll(m => change.IncludesProcess(m.Process)),
         };
         return this with
         {
@@ -137,7 +137,7 @@ public sealed record ListChange(
             _ => kind.ToString(),
         };
 
-    public bool Includes(Incarnation process)
+    public bool IncludesProcess(Incarnation process)
     {
         foreach (var node in Nodes)
             if (node.Process == process)

@@ -30,26 +30,26 @@ public sealed class MembershipCoordinator(
     /// <summary>
     /// A member that is still not in the table after this long has joined the losing side of a cluster split.
     /// </summary>
-    public static readonly TimeSpan UnlistedTimeout = TimeSpan.FromSeconds(10);
+    public static readonly TimeSpan NotInTableTimeout = TimeSpan.FromSeconds(10);
 
     // Staggers writes, so that the oldest member normally writes a change.
-    private static readonly TimeSpan WriteStagger = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan WriteDelayPerOlderMember = TimeSpan.FromSeconds(1);
 
     // Heartbeats are written without a disk flush, so a store crash may lose this many.
     private const int MaxUnflushedHeartbeats = 3;
 
     private readonly HeartbeatMonitor heartbeats = new();
-    private readonly Removals removals = new();
-    private readonly GossipSplit split = new(self);
+    private readonly DowningPolicy downingPolicy = new();
+    private readonly GossipSplit splitDetector = new(self);
     private readonly RevocationCheck revocations = new();
     private readonly ClusterDiscovery discovery = new(self, clusterName, seeds, toleratedPause);
     private readonly HashSet<Incarnation> seenInGossip = [];
     private GossipView gossip = GossipView.None;
-    private MembershipObservation? observation;
-    private MemberList? pending;
+    private MembershipObservation? lastStoreRead;
+    private MemberList? pendingTableWrite;
     private bool isWriteInFlight;
     private string? storeRollbackReason;
-    private bool wasListed;
+    private bool wasInTable;
     private bool hasLegacySchedulers;
     private bool isLeaving;
     private bool hasLeft;
@@ -58,7 +58,7 @@ public sealed class MembershipCoordinator(
     private TimeSpan? changeNeededSince;
 
     /// <summary>The latest known membership table, or null if none has been read.</summary>
-    public MemberList? List { get; private set; }
+    public MemberList? Table { get; private set; }
 
     /// <summary>The node has a certificate, so it reads the revocations before it founds or joins a cluster.</summary>
     public bool ChecksRevocations { get; init; }
@@ -69,10 +69,10 @@ public sealed class MembershipCoordinator(
     /// Whether the table decides membership. While a scheduler node of an older release is a member, the majority rule
     /// applies instead.
     /// </summary>
-    public bool IsTableAuthoritative => List is not null && gossip.AllUseMembershipTable;
+    public bool IsTableAuthoritative => Table is not null && gossip.AllUseMembershipTable;
 
     /// <summary>While true, the store should be polled more often.</summary>
-    public bool IsBusy => !IsMember || pending is not null || !removals.AllReachable;
+    public bool IsMembershipChanging => !IsMember || pendingTableWrite is not null || !downingPolicy.AllReachable;
 
     private string MixedClusterReason => hasLegacySchedulers ? MemberList.MixedReleasesReason : "";
 
@@ -84,7 +84,7 @@ public sealed class MembershipCoordinator(
         memberSince = IsMember ? memberSince ?? now : null;
         if (IsMember && !isLeaving)
             hasLegacySchedulers = !seen.AllUseMembershipTable;
-        removals.RecordGossip(seen, now);
+        downingPolicy.RecordGossip(seen, now);
     }
 
     public void RecordObservation(MembershipObservation seen)
@@ -96,29 +96,29 @@ public sealed class MembershipCoordinator(
         // The table may be unchanged for months, so detect a rollback by this node's heartbeat count. Only unlisted
         // nodes' heartbeats are ever deleted.
         var missing =
-            List?.Contains(self.Process) == true && seen.List?.Number == List.Number
-                ? observation!.OwnBeats - seen.OwnBeats
+            Table?.Contains(self.Process) == true && seen.Table?.Number == Table.Number
+                ? lastStoreRead!.OwnHeartbeatCount - seen.OwnHeartbeatCount
                 : 0;
         if (missing > MaxUnflushedHeartbeats)
             storeRollbackReason ??=
                 $"the store has reverted to an older state, possibly after a restore: about {missing} s of data is missing";
-        observation = seen;
+        lastStoreRead = seen;
         heartbeats.RecordObservation(seen);
         if (
-            List is { } known
-            && (seen.List is null || seen.List.Cluster != known.Cluster || seen.List.Number < known.Number)
+            Table is { } known
+            && (seen.Table is null || seen.Table.Cluster != known.Cluster || seen.Table.Number < known.Number)
         )
         {
-            var found = seen.List is null
+            var found = seen.Table is null
                 ? "no membership table"
-                : $"membership table version {seen.List.Number} of cluster '{seen.List.Name}'";
+                : $"membership table version {seen.Table.Number} of cluster '{seen.Table.Name}'";
             storeRollbackReason ??=
                 $"the store has reverted to an older state or belongs to another cluster: found {found}, expected version {known.Number}";
             return;
         }
 
-        List = seen.List;
-        wasListed |= List?.Contains(self.Process) == true;
+        Table = seen.Table;
+        wasInTable |= Table?.Contains(self.Process) == true;
     }
 
     /// <summary>
@@ -129,8 +129,8 @@ public sealed class MembershipCoordinator(
     /// <summary>
     /// Records that a node refuses connections. This is certain if a majority has observed it, and not only this node.
     /// </summary>
-    public void RecordRefusal(Incarnation process, bool isCertain, TimeSpan now) =>
-        removals.RecordRefusal(process, isCertain, now);
+    public void RecordConnectionRefusal(Incarnation process, bool isCertain, TimeSpan now) =>
+        downingPolicy.RecordConnectionRefusal(process, isCertain, now);
 
     /// <summary>
     /// Whether store reads since <paramref name="from"/> have shown no heartbeat of the node for
@@ -140,7 +140,7 @@ public sealed class MembershipCoordinator(
         heartbeats.IsStalledFor(process, from, length);
 
     /// <summary>Begins a graceful leave, after which removal from the table is expected.</summary>
-    public void Leave() => isLeaving = true;
+    public void BeginLeaving() => isLeaving = true;
 
     /// <summary>
     /// Records that this node has left. It then removes itself from the table, so the next node need not wait for it.
@@ -163,44 +163,44 @@ public sealed class MembershipCoordinator(
     {
         isWriteInFlight = false;
         if (isStored is not null)
-            pending = null;
+            pendingTableWrite = null;
     }
 
-    public ImmutableArray<MembershipStep> Decide(TimeSpan now, DateTimeOffset at)
+    public ImmutableArray<MembershipStep> DecideNextSteps(TimeSpan now, DateTimeOffset at)
     {
-        if (observation is null || now - observation.StartedAt > MaxObservationAge + observation.Duration)
+        if (lastStoreRead is null || now - lastStoreRead.StartedAt > MaxObservationAge + lastStoreRead.Duration)
             return [];
         if (GetShutdownReason(now) is { } why)
             return [new MembershipStep.StopProcess(why, StoreRolledBack: storeRollbackReason is not null)];
         if (isWriteInFlight)
             return [];
         if (hasLeft)
-            return List?.Contains(self.Process) == true
-                ? Write(List.With(CreateChange(ListChangeKind.Left, MixedClusterReason, [self], at)))
+            return Table?.Contains(self.Process) == true
+                ? BeginTableWrite(Table.WithChange(CreateChange(ListChangeKind.Left, MixedClusterReason, [self], at)))
                 : [];
         if (!IsMember)
             return isLeaving ? [] : JoinOrFoundCluster(now, at);
-        if (List is null)
-            return Write(CreateTableAfterUpgrade(now, at));
-        var steps = PropagateRemovals(List);
-        if (!List.Contains(self.Process))
-            return Write(ResumeAbandonedTable(List, now, at));
+        if (Table is null)
+            return BeginTableWrite(CreateTableAfterUpgrade(now, at));
+        var steps = PropagateRemovals(Table);
+        if (!Table.Contains(self.Process))
+            return BeginTableWrite(ResumeAbandonedTable(Table, now, at));
         // The pending write may still be applied. Resend only that write until a store read shows its result.
-        if (pending is { } sent && sent.Number == List.Number + 1)
-            return steps.AddRange(Write(sent));
-        pending = null;
-        return steps.AddRange(Write(ComputeNextTable(List, now, at)));
+        if (pendingTableWrite is { } sent && sent.Number == Table.Number + 1)
+            return steps.AddRange(BeginTableWrite(sent));
+        pendingTableWrite = null;
+        return steps.AddRange(BeginTableWrite(ComputeNextTable(Table, now, at)));
     }
 
     /// <summary>This node's answer to an executor's request for an execution lease.</summary>
     public MembershipVerdict GetLeaseVerdict(Incarnation executor, TimeSpan now)
     {
-        if (List is not { } list || !IsTableAuthoritative)
-            return MembershipVerdict.NoList;
+        if (Table is not { } list || !IsTableAuthoritative)
+            return MembershipVerdict.NoMembershipTable;
         var isIn =
             gossip.Find(executor) is { Status: not SeenStatus.Down }
-            && list.FindDowning(executor) is null
-            && pending?.FindDowning(executor) is null;
+            && list.FindDowningChange(executor) is null
+            && pendingTableWrite?.FindDowningChange(executor) is null;
         // Being in the table is enough: gossip moves no node to Up while a member is unreachable, which is when this
         // verdict is needed.
         var isSure =
@@ -208,25 +208,25 @@ public sealed class MembershipCoordinator(
             && storeRollbackReason is null
             && list.Contains(self.Process)
             && gossip.Find(self.Process) is { Status: not SeenStatus.Down };
-        return new MembershipVerdict(true, isIn, isSure ? now - observation!.StartedAt : null);
+        return new MembershipVerdict(true, isIn, isSure ? now - lastStoreRead!.StartedAt : null);
     }
 
     private string? GetShutdownReason(TimeSpan now)
     {
         if (storeRollbackReason is not null)
             return storeRollbackReason;
-        if (revocations.Known.IncludesSelf)
+        if (revocations.KnownRevocations.IncludesSelf)
             return "its certificate is revoked";
-        if (List is null || isLeaving)
+        if (Table is null || isLeaving)
             return null;
-        if (List.Contains(self.Process))
-            return split.WhyMustStop(List, gossip, heartbeats, removals.AllReachable, now);
+        if (Table.Contains(self.Process))
+            return splitDetector.WhyMustStop(Table, gossip, heartbeats, downingPolicy.AllReachable, now);
         // This applies even before the join completes, because the other nodes already ignore this process.
-        if (List.FindDowning(self.Process) is { } change)
+        if (Table.FindDowningChange(self.Process) is { } change)
             return $"node {change.By} removed it from the cluster: {change.Why}";
-        if (wasListed)
+        if (wasInTable)
             return "it is no longer in the membership table";
-        return memberSince is { } since && now - since > UnlistedTimeout
+        return memberSince is { } since && now - since > NotInTableTimeout
             ? "it joined the losing side of a cluster split"
             : null;
     }
@@ -256,15 +256,16 @@ public sealed class MembershipCoordinator(
             return wanted;
         if (
             gossip.AllUseMembershipTable
-            && removals.FindNodesToDown(list, self.Process, heartbeats, observation!, now) is { } removal
+            && downingPolicy.FindNodesToDown(list, self.Process, heartbeats, lastStoreRead!, now) is { } removal
         )
             return WithDownedNodes(list, removal.Why, removal.Nodes, at);
         // Not marked Free: those nodes may not know this one, so they may start work without its lease confirmation.
         if (
-            split.FindUnseenNodes(list, gossip, heartbeats, removals.AllReachable, now) is { IsEmpty: false } unseen
+            splitDetector.FindNodesMissingFromGossip(list, gossip, heartbeats, downingPolicy.AllReachable, now)
+                is { IsEmpty: false } unseen
             && gossip.AllUseMembershipTable
         )
-            return list.With(CreateChange(ListChangeKind.TakenOut, ListChange.LostContactReason, unseen, at));
+            return list.WithChange(CreateChange(ListChangeKind.TakenOut, ListChange.LostContactReason, unseen, at));
 
         ImmutableArray<ListedNode> gone = [.. list.Members.Where(HasLeft)];
         ImmutableArray<ListedNode> come = [.. gossip.Nodes.Where(n => ShouldAddToTable(n, list)).Select(n => n.Node)];
@@ -277,13 +278,13 @@ public sealed class MembershipCoordinator(
         changeNeededSince ??= now;
         var before = list
             .Members.TakeWhile(m => m.Process != self.Process)
-            .Count(m => gossip.Find(m.Process) is not null && !removals.IsSuspected(m.Process));
-        if (now - changeNeededSince < before * WriteStagger)
+            .Count(m => gossip.Find(m.Process) is not null && !downingPolicy.IsSuspected(m.Process));
+        if (now - changeNeededSince < before * WriteDelayPerOlderMember)
             return null;
         changeNeededSince = null;
         return gone.IsEmpty
-            ? list.With(CreateChange(ListChangeKind.Joined, MixedClusterReason, come, at))
-            : list.With(CreateChange(ListChangeKind.Left, MixedClusterReason, gone, at));
+            ? list.WithChange(CreateChange(ListChangeKind.Joined, MixedClusterReason, come, at))
+            : list.WithChange(CreateChange(ListChangeKind.Left, MixedClusterReason, gone, at));
     }
 
     private MemberList? ApplyRequestedRemoval(MemberList list, DateTimeOffset at)
@@ -294,7 +295,7 @@ public sealed class MembershipCoordinator(
         var seen = gossip.Nodes.Select(n => n.Node);
         ImmutableArray<ListedNode> nodes =
         [
-            .. seen.Where(n => asked.Nodes.Contains(n.Process) && list.FindDowning(n.Process) is null),
+            .. seen.Where(n => asked.Nodes.Contains(n.Process) && list.FindDowningChange(n.Process) is null),
         ];
         return nodes.IsEmpty ? null : WithDownedNodes(list, asked.Why, nodes, at);
     }
@@ -305,7 +306,7 @@ public sealed class MembershipCoordinator(
         ImmutableArray<ListedNode> nodes,
         DateTimeOffset at
     ) =>
-        list.With(
+        list.WithChange(
             CreateChange(ListChangeKind.TakenOut, why, nodes, at) with
             {
                 Free = gossip.Find(self.Process) is { Status: SeenStatus.Up },
@@ -322,8 +323,8 @@ public sealed class MembershipCoordinator(
             return true;
         return gossip.Nodes.Any(n => n.Node.Address == member.Address && n.Node.Process != member.Process)
             || (
-                removals.AllReachable
-                && heartbeats.IsStalledFor(member.Process, memberSince ?? TimeSpan.Zero, UnlistedTimeout)
+                downingPolicy.AllReachable
+                && heartbeats.IsStalledFor(member.Process, memberSince ?? TimeSpan.Zero, NotInTableTimeout)
             );
     }
 
@@ -332,7 +333,7 @@ public sealed class MembershipCoordinator(
     {
         var schedulers = gossip.Nodes.Where(n => n.IsScheduler).ToList();
         var isReady =
-            removals.AllReachable
+            downingPolicy.AllReachable
             && schedulers.TrueForAll(n => n is { UsesMembershipTable: true, Status: SeenStatus.Up });
         if (!isReady || schedulers.MinBy(n => n.Node.Address, StringComparer.Ordinal)?.Node.Process != self.Process)
         {
@@ -345,7 +346,7 @@ public sealed class MembershipCoordinator(
             return null;
         var founded = CreateChange(
             ListChangeKind.Founded,
-            MemberList.AdoptedReason,
+            MemberList.CreatedAfterUpgradeReason,
             [.. schedulers.Select(n => n.Node)],
             at
         );
@@ -356,7 +357,7 @@ public sealed class MembershipCoordinator(
     // it there.
     private MemberList? ResumeAbandonedTable(MemberList list, TimeSpan now, DateTimeOffset at)
     {
-        if (!hasLegacySchedulers || isLeaving || !list.MayHaveRolledBack)
+        if (!hasLegacySchedulers || isLeaving || !list.MayBeRunningLegacyRelease)
             return null;
         var isKept = list.Members.Any(m =>
             gossip.Find(m.Process) is { UsesMembershipTable: true }
@@ -364,7 +365,7 @@ public sealed class MembershipCoordinator(
         );
         return isKept
             ? null
-            : list.With(
+            : list.WithChange(
                 CreateChange(ListChangeKind.Founded, MemberList.MixedReleasesReason, [self], at) with
                 {
                     Free = true,
@@ -376,42 +377,46 @@ public sealed class MembershipCoordinator(
     {
         // Found a cluster only after reading the write back, because this process may have been suspended since it
         // wrote. A listed node that is not the founder was added while joining, and its join will complete.
-        if (List?.Contains(self.Process) == true && List.Founding is { } founding && founding.Includes(self.Process))
+        if (
+            Table?.Contains(self.Process) == true
+            && Table.LastFoundingChange is { } founding
+            && founding.IncludesProcess(self.Process)
+        )
             return [new MembershipStep.FoundCluster(founding.Why)];
-        if (ChecksRevocations && !revocations.AllowsSearch(observation!, at))
+        if (ChecksRevocations && !revocations.AllowsClusterDiscovery(lastStoreRead!, at))
             return ReadRevocations(now, at);
-        var next = discovery.NextStep(List, observation!, heartbeats, revocations.Known, now);
+        var next = discovery.DecideNextStep(Table, lastStoreRead!, heartbeats, revocations.KnownRevocations, now);
         if (next is not SearchStep.FormCluster)
             revocations.CancelFounding();
         switch (next)
         {
             case SearchStep.Join join:
                 return [new MembershipStep.Join(join.Addresses)];
-            case SearchStep.FormCluster when ChecksRevocations && !revocations.AllowsFounding(observation!, now):
+            case SearchStep.FormCluster when ChecksRevocations && !revocations.AllowsFounding(lastStoreRead!, now):
                 return ReadRevocations(now, at);
             case SearchStep.FormCluster found:
-                var founded = CreateChange(ListChangeKind.Founded, found.Why, [self], at) with
+                var founded = CreateChange(ListChangeKind.Founded, found.Reason, [self], at) with
                 {
-                    Free = found.AllAreDead,
+                    Free = found.AllPreviousSchedulersDead,
                 };
-                return Write(
-                    List is null ? MemberList.CreateInitial(newId(), clusterName, founded) : List.With(founded)
+                return BeginTableWrite(
+                    Table is null ? MemberList.CreateInitial(newId(), clusterName, founded) : Table.WithChange(founded)
                 );
             case SearchStep.GiveUp no:
-                return [new MembershipStep.StopProcess(no.Why)];
+                return [new MembershipStep.StopProcess(no.Reason)];
             default:
                 return ReadRevocations(now, at);
         }
     }
 
     private ImmutableArray<MembershipStep> ReadRevocations(TimeSpan now, DateTimeOffset at) =>
-        ChecksRevocations ? revocations.Refresh(observation!, now, at) : [];
+        ChecksRevocations ? revocations.BeginReadIfDue(lastStoreRead!, now, at) : [];
 
     private bool ShouldAddToTable(SeenNode seen, MemberList list) =>
         seen is { IsScheduler: true, Status: SeenStatus.Joining or SeenStatus.Up }
         && !list.Contains(seen.Node.Process)
-        && list.FindDowning(seen.Node.Process) is null
-        && !removals.IsSuspected(seen.Node.Process);
+        && list.FindDowningChange(seen.Node.Process) is null
+        && !downingPolicy.IsSuspected(seen.Node.Process);
 
     private ListChange CreateChange(
         ListChangeKind kind,
@@ -420,11 +425,11 @@ public sealed class MembershipCoordinator(
         DateTimeOffset at
     ) => new(newId(), kind, self.Name, why, at, nodes);
 
-    private ImmutableArray<MembershipStep> Write(MemberList? next)
+    private ImmutableArray<MembershipStep> BeginTableWrite(MemberList? next)
     {
         if (next is null)
             return [];
-        pending = next;
+        pendingTableWrite = next;
         isWriteInFlight = true;
         return
         [

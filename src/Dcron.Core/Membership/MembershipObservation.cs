@@ -2,17 +2,17 @@ namespace Dcron.Core.Membership;
 
 /// <summary>One read of the membership data in the store. Times are from the node's own clock, which also advances
 /// while the machine is suspended.</summary>
-/// <param name="List">Null if there is no membership table yet.</param>
-/// <param name="Beats">One for each node that has polled the store.</param>
+/// <param name="Table">Null if there is no membership table yet.</param>
+/// <param name="Heartbeats">One for each node that has polled the store.</param>
 /// <param name="StartedAt">When the read began. The data is at least this recent.</param>
 /// <param name="StoreIsNew">Nothing has ever been scheduled from this store.</param>
 public sealed record MembershipObservation(
-    MemberList? List,
-    ImmutableArray<StoreHeartbeat> Beats,
+    MemberList? Table,
+    ImmutableArray<StoreHeartbeat> Heartbeats,
     TimeSpan StartedAt,
     TimeSpan Duration,
     bool StoreIsNew,
-    long OwnBeats = 0
+    long OwnHeartbeatCount = 0
 );
 
 /// <summary>The heartbeat that a scheduler node writes to the store with each poll.</summary>

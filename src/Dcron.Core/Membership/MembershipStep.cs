@@ -9,16 +9,16 @@ public abstract record MembershipStep
     /// Replace the previous version of the membership table, if that is still current (compare-and-swap).
     /// </summary>
     /// <param name="ExpiredHeartbeats">Names of vanished nodes whose heartbeats can be deleted.</param>
-    public sealed record Write(MemberList Next, ImmutableArray<string> ExpiredHeartbeats) : MembershipStep;
+    public sealed record Write(MemberList NextTable, ImmutableArray<string> ExpiredHeartbeats) : MembershipStep;
 
     /// <summary>Down these nodes in gossip.</summary>
-    public sealed record RemoveMembers(ImmutableArray<ListedNode> Nodes, string Why) : MembershipStep;
+    public sealed record RemoveMembers(ImmutableArray<ListedNode> Nodes, string Reason) : MembershipStep;
 
     /// <summary>Join the cluster through one of these addresses.</summary>
     public sealed record Join(ImmutableArray<string> Addresses) : MembershipStep;
 
     /// <summary>Form a new cluster with this node as its first member.</summary>
-    public sealed record FoundCluster(string Why) : MembershipStep;
+    public sealed record FoundCluster(string Reason) : MembershipStep;
 
     /// <summary>
     /// Read the revocations from the store, and report them to <see cref="MembershipCoordinator.RecordRevocations"/>.
@@ -27,5 +27,5 @@ public abstract record MembershipStep
 
     /// <summary>Stop the process, because it is no longer a member.</summary>
     /// <param name="StoreRolledBack">The store has lost writes, so work that it does not know of may have run.</param>
-    public sealed record StopProcess(string Why, bool StoreRolledBack = false) : MembershipStep;
+    public sealed record StopProcess(string Reason, bool StoreRolledBack = false) : MembershipStep;
 }

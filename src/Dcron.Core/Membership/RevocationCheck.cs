@@ -14,28 +14,28 @@ internal sealed class RevocationCheck
     private static readonly TimeSpan RefreshInterval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 
-    private TimeSpan? pendingSince;
-    private TimeSpan? readAt;
-    private TimeSpan? failedAt;
-    private (long? List, TimeSpan Since)? founding;
+    private TimeSpan? pendingReadStartedAt;
+    private TimeSpan? lastSuccessfulReadStartedAt;
+    private TimeSpan? lastReadFailedAt;
+    private (long? List, TimeSpan Since)? pendingFounding;
 
-    public RevokedNodes Known { get; private set; } = RevokedNodes.None;
+    public RevokedNodes KnownRevocations { get; private set; } = RevokedNodes.None;
 
     /// <param name="read">Null if the read failed.</param>
     public void RecordRead(RevokedNodes? read, TimeSpan now)
     {
         if (read is null)
-            failedAt = now;
+            lastReadFailedAt = now;
         else
         {
-            Known = read;
-            readAt = pendingSince;
+            KnownRevocations = read;
+            lastSuccessfulReadStartedAt = pendingReadStartedAt;
         }
-        pendingSince = null;
+        pendingReadStartedAt = null;
     }
 
-    public bool AllowsSearch(MembershipObservation look, DateTimeOffset at) =>
-        readAt is not null || IsNewStore(look, at);
+    public bool AllowsClusterDiscovery(MembershipObservation look, DateTimeOffset at) =>
+        lastSuccessfulReadStartedAt is not null || IsNewStore(look, at);
 
     /// <summary>
     /// Any live member can still revoke a node, so founding requires a read that began after all members were found
@@ -43,23 +43,28 @@ internal sealed class RevocationCheck
     /// </summary>
     public bool AllowsFounding(MembershipObservation look, TimeSpan now)
     {
-        if (founding is null || founding.Value.List != look.List?.Number)
-            founding = (look.List?.Number, now);
-        return look.StoreIsNew || readAt >= founding.Value.Since;
+        if (pendingFounding is null || pendingFounding.Value.List != look.Table?.Number)
+            pendingFounding = (look.Table?.Number, now);
+        return look.StoreIsNew || lastSuccessfulReadStartedAt >= pendingFounding.Value.Since;
     }
 
-    public void CancelFounding() => founding = null;
+    public void CancelFounding() => pendingFounding = null;
 
-    public ImmutableArray<MembershipStep> Refresh(MembershipObservation look, TimeSpan now, DateTimeOffset at)
+    public ImmutableArray<MembershipStep> BeginReadIfDue(MembershipObservation look, TimeSpan now, DateTimeOffset at)
     {
         var isDue =
-            founding is not null || (!IsNewStore(look, at) && (readAt is null || now - readAt >= RefreshInterval));
-        if (!isDue || pendingSince is not null || now - failedAt < RetryInterval)
+            pendingFounding is not null
+            || (
+                !IsNewStore(look, at)
+                && (lastSuccessfulReadStartedAt is null || now - lastSuccessfulReadStartedAt >= RefreshInterval)
+            );
+        if (!isDue || pendingReadStartedAt is not null || now - lastReadFailedAt < RetryInterval)
             return [];
-        pendingSince = now;
+        pendingReadStartedAt = now;
         return [new MembershipStep.ReadRevocations()];
     }
 
     private static bool IsNewStore(MembershipObservation look, DateTimeOffset at) =>
-        look.StoreIsNew || (look.List?.Founding is { Number: 1 } first && (at - first.At).Duration() < NewStoreGrace);
+        look.StoreIsNew
+        || (look.Table?.LastFoundingChange is { Number: 1 } first && (at - first.At).Duration() < NewStoreGrace);
 }

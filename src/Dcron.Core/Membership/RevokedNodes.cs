@@ -15,15 +15,18 @@ public sealed record RevokedNodes(bool IncludesSelf, ImmutableHashSet<string> Na
     /// offline.
     /// </summary>
     /// <param name="stored">Null if the store has no trust record yet.</param>
-    public static ClusterTrust Latest(ClusterTrust own, ClusterTrust? stored) =>
+    public static ClusterTrust SelectNewerTrust(ClusterTrust own, ClusterTrust? stored) =>
         stored is not null && stored.Id == own.Id && stored.Version > own.Version ? stored : own;
 
     public static RevokedNodes FromTrust(NodeCredentials own, ClusterTrust? stored)
     {
-        var cluster = Latest(own.Cluster, stored);
+        var cluster = SelectNewerTrust(own.Cluster, stored);
         var names = cluster
             .Nodes.Select(node => node.Name)
-            .Except(cluster.Admitted().Select(node => node.Name), StringComparer.Ordinal);
-        return new RevokedNodes((own with { Cluster = cluster }).RevokedAt(own.Certificate) is not null, [.. names]);
+            .Except(cluster.GetUnrevokedNodes().Select(node => node.Name), StringComparer.Ordinal);
+        return new RevokedNodes(
+            (own with { Cluster = cluster }).GetRevocationTime(own.Certificate) is not null,
+            [.. names]
+        );
     }
 }

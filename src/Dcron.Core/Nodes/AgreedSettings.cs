@@ -9,7 +9,7 @@ public static class AgreedSettings
     /// <summary>Finds the settings that differ, with the nodes that have each value.</summary>
     /// <param name="nodes">Each node's name and reported settings. A node that does not report a setting, such as an
     /// older release, is ignored for it.</param>
-    public static ImmutableArray<Disagreement> Find(
+    public static ImmutableArray<Disagreement> FindDisagreements(
         IEnumerable<(string Node, ImmutableSortedDictionary<string, string> Settings)> nodes
     ) =>
         [
@@ -30,20 +30,23 @@ public static class AgreedSettings
 
 /// <summary>A setting that is not the same on all nodes.</summary>
 /// <param name="Setting">The setting's key, such as <c>dcron.limits.cluster</c>.</param>
-public sealed record Disagreement(string Setting, ImmutableSortedDictionary<string, ImmutableArray<string>> Values)
+public sealed record Disagreement(
+    string Setting,
+    ImmutableSortedDictionary<string, ImmutableArray<string>> NodesByValue
+)
 {
     /// <summary>A sentence without its full stop.</summary>
-    public string Text =>
-        $"{Setting} is {FormatValues(Values)}; set the same value on all of these nodes and reload or restart the ones you change";
+    public string Description =>
+        $"{Setting} is {FormatValues(NodesByValue)}; set the same value on all of these nodes and reload or restart the ones you change";
 
     /// <summary>Describes the mismatch from one node's point of view. Completes "node n1: ...".</summary>
     public string DescribeForNode(string node)
     {
-        var own = Values.First(v => v.Value.Contains(node));
-        return $"its {Setting} is {own.Key}, but {FormatValues(Values.Remove(own.Key))}; set the same value on all of these nodes";
+        var own = NodesByValue.First(v => v.Value.Contains(node));
+        return $"its {Setting} is {own.Key}, but {FormatValues(NodesByValue.Remove(own.Key))}; set the same value on all of these nodes";
     }
 
-    public bool Concerns(string node) => Values.Values.Any(nodes => nodes.Contains(node));
+    public bool InvolvesNode(string node) => NodesByValue.Values.Any(nodes => nodes.Contains(node));
 
     private static string FormatValues(ImmutableSortedDictionary<string, ImmutableArray<string>> values) =>
         string.Join(" and ", values.Select(value => $"{value.Key} on {NameList.Summarize(value.Value)}"));

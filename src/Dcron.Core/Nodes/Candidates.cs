@@ -12,7 +12,7 @@ public sealed record Candidates(
     int OtherCount
 )
 {
-    public const int MaxListed = 10;
+    public const int MaxListedNames = 10;
 
     internal const string DrainedReason = "it was being drained";
 
@@ -49,7 +49,12 @@ public sealed record Candidates(
                     .Select(name => new RejectedCandidate(name, "it does not have the executor role"))
             );
         others.Sort((a, b) => string.CompareOrdinal(a.Node, b.Node));
-        return new Candidates([.. names.Take(MaxListed)], names.Count, [.. others.Take(MaxListed)], others.Count);
+        return new Candidates(
+            [.. names.Take(MaxListedNames)],
+            names.Count,
+            [.. others.Take(MaxListedNames)],
+            others.Count
+        );
     }
 
     /// <summary>The target's tags that no node has, as <c>name=value</c>.</summary>

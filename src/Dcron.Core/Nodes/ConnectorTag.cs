@@ -12,6 +12,6 @@ public static class ConnectorTag
     public static Target AddTo(Target target) => target with { Tags = target.Tags.SetItem(Name, Value) };
 
     /// <summary>A remedy to append to a message about missing tags, or empty if this tag is not the problem.</summary>
-    public static string Advice(Target target, IEnumerable<NodeInfo> nodes) =>
+    public static string GetRemedySuffix(Target target, IEnumerable<NodeInfo> nodes) =>
         target.Tags.ContainsKey(Name) && !nodes.Any(node => node.Tags.ContainsKey(Name)) ? $"; {Remedy}" : "";
 }

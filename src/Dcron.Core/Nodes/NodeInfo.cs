@@ -16,7 +16,7 @@ public readonly record struct Incarnation(long Value)
 public sealed record NodeInfo(string Name, Incarnation Incarnation, ImmutableSortedDictionary<string, string> Tags)
 {
     /// <summary>The known number of attempts that are armed, waiting or running on the node.</summary>
-    public int Busy { get; init; }
+    public int AssignedAttemptCount { get; init; }
 
     /// <summary>The maximum number of concurrent attempts, or 0 if the node has not reported it yet.</summary>
     public int Capacity { get; init; }

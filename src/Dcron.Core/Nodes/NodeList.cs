@@ -8,27 +8,27 @@ namespace Dcron.Core.Nodes;
 /// </summary>
 public sealed class NodeList : IReadOnlyList<NodeInfo>
 {
-    private readonly Group all = new([]);
+    private readonly Group allNodes = new([]);
     private readonly Dictionary<string, Entry> byName = [];
     private readonly Dictionary<Incarnation, Entry> byProcess = [];
-    private readonly Dictionary<(string, string), Group> byTag = [];
-    private readonly Dictionary<ImmutableSortedDictionary<string, string>, Group> byTags = new(
+    private readonly Dictionary<(string, string), Group> groupsByTag = [];
+    private readonly Dictionary<ImmutableSortedDictionary<string, string>, Group> groupCacheByTagSet = new(
         EqualityComparer<ImmutableSortedDictionary<string, string>>.Create(
-            (a, b) => a!.Count == b!.Count && Targeting.HasAll(a, b),
-            HashOf
+            (a, b) => a!.Count == b!.Count && Targeting.HasAllTags(a, b),
+            ComputeTagsHash
         )
     );
 
-    public int Count => all.Count;
+    public int Count => allNodes.Count;
 
-    public NodeInfo this[int index] => all[index];
+    public NodeInfo this[int index] => allNodes[index];
 
     public NodeInfo? Find(string name) => byName.GetValueOrDefault(name)?.Node;
 
     public NodeInfo? Find(Incarnation process) => byProcess.GetValueOrDefault(process)?.Node;
 
     /// <summary>Adds the node, or replaces the node with the same name.</summary>
-    public void Set(NodeInfo node)
+    public void AddOrReplace(NodeInfo node)
     {
         if (byProcess.TryGetValue(node.Incarnation, out var seat) && ReferenceEquals(seat.Node.Tags, node.Tags))
         {
@@ -38,10 +38,10 @@ public sealed class NodeList : IReadOnlyList<NodeInfo>
 
         Remove(node.Name);
         byName[node.Name] = byProcess[node.Incarnation] = seat = new Entry { Node = node };
-        all.Add(seat);
+        allNodes.Add(seat);
         foreach (var (key, value) in node.Tags)
-            (byTag.GetValueOrDefault((key, value)) ?? (byTag[(key, value)] = new Group([]))).Add(seat);
-        byTags.Clear();
+            (groupsByTag.GetValueOrDefault((key, value)) ?? (groupsByTag[(key, value)] = new Group([]))).Add(seat);
+        groupCacheByTagSet.Clear();
     }
 
     public void Remove(string name)
@@ -49,37 +49,37 @@ public sealed class NodeList : IReadOnlyList<NodeInfo>
         if (!byName.Remove(name, out var seat))
             return;
         byProcess.Remove(seat.Node.Incarnation);
-        all.Remove(seat);
+        allNodes.Remove(seat);
         foreach (var (key, value) in seat.Node.Tags)
         {
-            byTag[(key, value)].Remove(seat);
-            if (byTag[(key, value)].Count == 0)
-                byTag.Remove((key, value));
+            groupsByTag[(key, value)].Remove(seat);
+            if (groupsByTag[(key, value)].Count == 0)
+                groupsByTag.Remove((key, value));
         }
 
-        byTags.Clear();
+        groupCacheByTagSet.Clear();
     }
 
     /// <summary>The nodes that have all these tags. The result is valid until the next change.</summary>
     public IReadOnlyList<NodeInfo> WithTags(ImmutableSortedDictionary<string, string> tags)
     {
         if (tags.IsEmpty)
-            return all;
-        if (tags.Count > 1 && byTags.TryGetValue(tags, out var known))
+            return allNodes;
+        if (tags.Count > 1 && groupCacheByTagSet.TryGetValue(tags, out var known))
             return known;
-        var fewest = all;
+        var fewest = allNodes;
         foreach (var (key, value) in tags)
         {
-            if (!byTag.TryGetValue((key, value), out var group))
+            if (!groupsByTag.TryGetValue((key, value), out var group))
                 return [];
             if (group.Count < fewest.Count)
                 fewest = group;
         }
 
-        return tags.Count == 1 ? fewest : byTags[tags] = fewest.WithTags(tags);
+        return tags.Count == 1 ? fewest : groupCacheByTagSet[tags] = fewest.WithTags(tags);
     }
 
-    public IEnumerator<NodeInfo> GetEnumerator() => all.GetEnumerator();
+    public IEnumerator<NodeInfo> GetEnumerator() => allNodes.GetEnumerator();
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
@@ -87,7 +87,7 @@ public sealed class NodeList : IReadOnlyList<NodeInfo>
     internal static IReadOnlyList<NodeInfo> AsSingleNodeList(IReadOnlyList<NodeInfo> nodes, int index) =>
         nodes is Group group ? group.AsSingleNodeList(index) : [nodes[index]];
 
-    private static int HashOf(ImmutableSortedDictionary<string, string> tags)
+    private static int ComputeTagsHash(ImmutableSortedDictionary<string, string> tags)
     {
         var hash = 0;
         foreach (var (key, value) in tags)
@@ -123,7 +123,7 @@ public sealed class NodeList : IReadOnlyList<NodeInfo>
         public void Remove(Entry seat) => entries.RemoveAt(entries.BinarySearch(seat, Entry.ByName));
 
         public Group WithTags(ImmutableSortedDictionary<string, string> tags) =>
-            new(entries.FindAll(seat => Targeting.HasAll(seat.Node.Tags, tags)));
+            new(entries.FindAll(seat => Targeting.HasAllTags(seat.Node.Tags, tags)));
 
         public IEnumerator<NodeInfo> GetEnumerator() => entries.Select(seat => seat.Node).GetEnumerator();
 

@@ -7,13 +7,13 @@ public static class NodeProblems
 {
     public const int MaxLength = 600;
 
-    public const int MaxCauses = 20;
+    public const int MaxNodesWithDetails = 20;
 
     /// <summary>The key of <c>NameClashes</c>.</summary>
-    public const string NameClash = "names";
+    public const string NameClashKey = "names";
 
     /// <summary>The key of <see cref="NodeProfile.Exposure"/>.</summary>
-    public const string Security = "security";
+    public const string SecurityKey = "security";
 
     // A line break would be removed by sanitizing, and a semicolon can occur within a problem.
     private const string Separator = " | ";
@@ -28,12 +28,12 @@ public static class NodeProblems
         string? crontabs = null
     )
     {
-        var problems = shim is null ? None : None.Add("shim", Shorten(shim));
+        var problems = shim is null ? None : None.Add("shim", TruncateAndSanitize(shim));
         if (crontabs is not null)
-            problems = problems.Add("crontabs", Shorten(crontabs));
+            problems = problems.Add("crontabs", TruncateAndSanitize(crontabs));
         if (profile?.Exposure is { } exposure)
-            problems = problems.Add(Security, Shorten(exposure));
-        return profile?.ReloadProblem is { } reload ? problems.Add("reload", Shorten(reload)) : problems;
+            problems = problems.Add(SecurityKey, TruncateAndSanitize(exposure));
+        return profile?.ReloadProblem is { } reload ? problems.Add("reload", TruncateAndSanitize(reload)) : problems;
     }
 
     /// <summary>Joins as many complete problems as fit, followed by the number of omitted ones.</summary>
@@ -44,7 +44,7 @@ public static class NodeProblems
             1,
             problems.TakeWhile(problem => (length += problem.Length + Separator.Length) <= MaxLength).Count()
         );
-        return Shorten(
+        return TruncateAndSanitize(
             string.Join(
                 Separator,
                 shown < problems.Count ? problems.Take(shown).Append(More(problems.Count - shown)) : problems
@@ -58,9 +58,9 @@ public static class NodeProblems
     /// The problems of <see cref="Join"/>, with the nodes that have each. A file that was deployed to many nodes is
     /// then listed once.
     /// </summary>
-    /// <param name="nodes">A node's problems are null if it has none, and empty if <see cref="LimitCauses"/> has
+    /// <param name="nodes">A node's problems are null if it has none, and empty if <see cref="LimitProblemDetails"/> has
     /// removed them.</param>
-    public static ILookup<string, string> ByProblem(IEnumerable<(string Name, string? Problems)> nodes) =>
+    public static ILookup<string, string> GroupNodesByProblem(IEnumerable<(string Name, string? Problems)> nodes) =>
         (
             from node in nodes
             from problem in node.Problems is "" ? ["see the log for the problems"] : Split(node.Problems)
@@ -71,16 +71,17 @@ public static class NodeProblems
 
     /// <summary>The text comes from another node and is shown in a terminal, so it must be one short line without
     /// control characters.</summary>
-    public static string Shorten(string text) => Excerpt.Truncate(text, MaxLength).ReplaceControlCharacters();
+    public static string TruncateAndSanitize(string text) =>
+        Excerpt.Truncate(text, MaxLength).ReplaceControlCharacters();
 
     /// <summary>Only the first few nodes keep their problem texts. One bad file may affect thousands of nodes, and the
     /// node list must fit into one message.</summary>
-    public static IEnumerable<NodeView> LimitCauses(IEnumerable<NodeView> nodes)
+    public static IEnumerable<NodeView> LimitProblemDetails(IEnumerable<NodeView> nodes)
     {
         var seen = 0;
         foreach (var node in nodes)
         {
-            yield return node.Problems.IsEmpty || ++seen <= MaxCauses
+            yield return node.Problems.IsEmpty || ++seen <= MaxNodesWithDetails
                 ? node
                 : node with
                 {

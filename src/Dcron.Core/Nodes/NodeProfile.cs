@@ -5,7 +5,7 @@ namespace Dcron.Core.Nodes;
 /// cannot change.
 /// </summary>
 /// <param name="Revision">Grows with each change within one incarnation.</param>
-/// <param name="Settings">As <see cref="NodeRoles.SettingsOf"/> returns them.</param>
+/// <param name="Settings">As <see cref="NodeRoles.DecodeSettings"/> returns them.</param>
 public sealed record NodeProfile(
     long Revision,
     ImmutableSortedDictionary<string, string> Tags,

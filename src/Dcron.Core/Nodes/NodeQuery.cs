@@ -1,11 +1,11 @@
 namespace Dcron.Core.Nodes;
 
 /// <summary>A filter for nodes. A null criterion matches every node.</summary>
-/// <param name="Text">Words that must each occur in the name, address, version or a tag, ignoring case.</param>
+/// <param name="SearchText">Words that must each occur in the name, address, version or a tag, ignoring case.</param>
 /// <param name="Tags">Each is <c>name=value</c>. A bare name matches any value, and <c>name=</c> matches nodes without
 /// a value.</param>
 /// <param name="Status">One of <see cref="Statuses"/>.</param>
-public sealed record NodeQuery(string? Text, IReadOnlyList<string> Tags, string? Role, string? Status)
+public sealed record NodeQuery(string? SearchText, IReadOnlyList<string> Tags, string? Role, string? Status)
 {
     public static readonly ImmutableArray<string> Statuses =
     [
@@ -20,9 +20,9 @@ public sealed record NodeQuery(string? Text, IReadOnlyList<string> Tags, string?
         "member",
     ];
 
-    public List<NodeView> Select(IEnumerable<NodeView> nodes)
+    public List<NodeView> Filter(IEnumerable<NodeView> nodes)
     {
-        var words = (Text ?? "").Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        var words = (SearchText ?? "").Split(' ', StringSplitOptions.RemoveEmptyEntries);
         var tags = Tags.Select(tag => tag.Split('=', 2)).ToList();
         return
         [
@@ -36,7 +36,7 @@ public sealed record NodeQuery(string? Text, IReadOnlyList<string> Tags, string?
     }
 
     /// <summary>Sorts nodes that need attention first, then members, for lists that are truncated.</summary>
-    public static IEnumerable<NodeView> NotableFirst(IEnumerable<NodeView> nodes) =>
+    public static IEnumerable<NodeView> OrderByNeedForAttention(IEnumerable<NodeView> nodes) =>
         nodes.OrderBy(node =>
             node switch
             {
@@ -69,8 +69,16 @@ public sealed record NodeQuery(string? Text, IReadOnlyList<string> Tags, string?
 }
 
 /// <summary>Totals for the nodes that share one value of a tag.</summary>
-/// <param name="Value">Null for the nodes without the tag.</param>
-public sealed record NodeGroup(string? Value, int Nodes, int Up, int Drained, long Armed, long Running, long Queued)
+/// <param name="TagValue">Null for the nodes without the tag.</param>
+public sealed record NodeGroup(
+    string? TagValue,
+    int NodeCount,
+    int UpNodeCount,
+    int DrainedNodeCount,
+    long ArmedAttemptCount,
+    long RunningAttemptCount,
+    long QueuedAttemptCount
+)
 {
     /// <summary>Groups nodes by a tag, ordered by value. Nodes without the tag come last.</summary>
     public static List<NodeGroup> GroupByTag(string tag, IEnumerable<NodeView> nodes) =>

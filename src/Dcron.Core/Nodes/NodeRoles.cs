@@ -29,7 +29,7 @@ public static class NodeRoles
         ];
 
     /// <summary>The node's actual roles, without its name, tags and settings.</summary>
-    public static ImmutableArray<string> RolesOf(IEnumerable<string> encoded) =>
+    public static ImmutableArray<string> DecodeRoles(IEnumerable<string> encoded) =>
         [
             .. encoded
                 .Where(r =>
@@ -41,14 +41,14 @@ public static class NodeRoles
         ];
 
     /// <summary>The node's name, or null if it advertises none.</summary>
-    public static string? NameOf(IEnumerable<string> encoded) =>
+    public static string? DecodeName(IEnumerable<string> encoded) =>
         encoded.FirstOrDefault(r => r.StartsWith(NamePrefix, StringComparison.Ordinal))?[NamePrefix.Length..];
 
-    public static ImmutableSortedDictionary<string, string> TagsOf(IEnumerable<string> encoded) =>
+    public static ImmutableSortedDictionary<string, string> DecodeTags(IEnumerable<string> encoded) =>
         ParsePairs(encoded, TagPrefix);
 
     /// <summary>The advertised settings that must match on other nodes, by key.</summary>
-    public static ImmutableSortedDictionary<string, string> SettingsOf(IEnumerable<string> encoded) =>
+    public static ImmutableSortedDictionary<string, string> DecodeSettings(IEnumerable<string> encoded) =>
         ParsePairs(encoded, SettingPrefix);
 
     /// <summary>Advertised by a scheduler node that maintains the membership table in the store.</summary>
@@ -81,7 +81,7 @@ public static class NodeRoles
     /// <summary>Advertised by a scheduler node that supports the commands added in release 0.4.0.</summary>
     public static readonly KeyValuePair<string, string> Release4Capability = new("commands-4", "on");
 
-    public static bool IsOlderScheduler(IReadOnlySet<string> encoded) =>
+    public static bool IsSchedulerBeforeRelease4(IReadOnlySet<string> encoded) =>
         encoded.Contains(Scheduler)
         && !encoded.Contains($"{SettingPrefix}{Release4Capability.Key}={Release4Capability.Value}");
 

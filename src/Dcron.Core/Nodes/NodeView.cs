@@ -29,7 +29,7 @@ public sealed record NodeView(
         {
             if (ClockOffset is not { } offset || offset.Duration() <= MaxClockOffset)
                 return Disagreement;
-            return Disagreement is null ? ClockWarning(offset) : $"{ClockWarning(offset)}; {Disagreement}";
+            return Disagreement is null ? FormatClockWarning(offset) : $"{FormatClockWarning(offset)}; {Disagreement}";
         }
     }
 
@@ -39,7 +39,7 @@ public sealed record NodeView(
     public string? Disagreement { get; init; }
 
     /// <summary>Completes "node n1: ...".</summary>
-    public static string ClockWarning(TimeSpan offset)
+    public static string FormatClockWarning(TimeSpan offset)
     {
         var milliseconds = offset.Duration().TotalMilliseconds.ToString("0", CultureInfo.InvariantCulture);
         var (where, when) = offset > TimeSpan.Zero ? ("ahead of", "early") : ("behind", "late");
@@ -71,10 +71,10 @@ public sealed record NodeView(
     public int RunningRequests { get; init; }
 
     /// <summary>As in "3 of 200". Request slots are mentioned only while some are in use.</summary>
-    public string SlotUsage(int running) => SlotUsage(running, MaxRunning, RunningRequests, MaxRequests);
+    public string FormatSlotUsage(int running) => FormatSlotUsage(running, MaxRunning, RunningRequests, MaxRequests);
 
     /// <summary>The count of requests may be a second older than the total, so it is capped at the total.</summary>
-    public static string SlotUsage(int running, int? maxRunning, int runningRequests, int maxRequests)
+    public static string FormatSlotUsage(int running, int? maxRunning, int runningRequests, int maxRequests)
     {
         if (maxRunning is not { } maxCommands)
             return $"{running}";
@@ -85,7 +85,7 @@ public sealed record NodeView(
     }
 
     /// <summary>The utilization of the fuller slot pool, from 0 to 100.</summary>
-    public int SlotPercent(int running)
+    public int GetSlotUsagePercent(int running)
     {
         var requests = Math.Min(running, RunningRequests);
         return Math.Min(

@@ -18,7 +18,7 @@ public sealed record Roster(ImmutableArray<RosterChange> Changes, DateTimeOffset
         var added = Changes.AddRange(changes);
         // The compacted state of thousands of nodes exceeds the limit by itself. Avoid compacting it again on every
         // change.
-        if (added.Length <= Math.Max(MaxChanges, CountAt(KnownSince) * 3 / 2))
+        if (added.Length <= Math.Max(MaxChanges, CountChangesThrough(KnownSince) * 3 / 2))
             return this with { Changes = added };
         var kept = added.Length - MaxChanges / 2;
         var before = GetLatestStates(added.Take(kept))
@@ -30,10 +30,12 @@ public sealed record Roster(ImmutableArray<RosterChange> Changes, DateTimeOffset
 
     /// <summary>Each executor's state at an instant, by name. Null if the history does not cover the instant.</summary>
     public IReadOnlyDictionary<string, RosterChange>? GetStatesAt(DateTimeOffset instant) =>
-        instant < KnownSince || CountAt(instant) == 0 ? null : GetLatestStates(Changes.Take(CountAt(instant)));
+        instant < KnownSince || CountChangesThrough(instant) == 0
+            ? null
+            : GetLatestStates(Changes.Take(CountChangesThrough(instant)));
 
     /// <summary>Instants with equal counts have the same result in <see cref="GetStatesAt"/>.</summary>
-    public int CountAt(DateTimeOffset instant)
+    public int CountChangesThrough(DateTimeOffset instant)
     {
         var low = 0;
         var high = Changes.Length;

@@ -5,9 +5,9 @@ namespace Dcron.Core.Nodes;
 /// <param name="Nodes">How many of the matching nodes to use, or null for all.</param>
 [JobPart]
 public sealed record Target(
-    [property: JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true, AltersRuns = false)]
+    [property: JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true, AltersRuns = false)]
         ImmutableSortedDictionary<string, string> Tags,
-    [property: JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true, AltersRuns = false)] int? Nodes
+    [property: JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true, AltersRuns = false)] int? Nodes
 )
 {
     /// <summary>How to choose when more nodes match than are needed.</summary>
@@ -18,7 +18,7 @@ public sealed record Target(
     /// How long past its due time an execution waits for a matching node before it is skipped. Null uses the cluster's
     /// setting.
     /// </summary>
-    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
+    [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true)]
     public TimeSpan? Wait { get; init; }
 
     /// <summary>For a watched crontab job, the names of the nodes that have its line. Null allows any node.</summary>

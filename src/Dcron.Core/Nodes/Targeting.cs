@@ -8,18 +8,22 @@ namespace Dcron.Core.Nodes;
 public static class Targeting
 {
     /// <summary>Up to as many eligible nodes as the target requests. Empty if none is eligible.</summary>
-    public static IReadOnlyList<NodeInfo> Choose(Target target, IReadOnlyList<NodeInfo> nodes, ExecutionId execution)
+    public static IReadOnlyList<NodeInfo> ChooseNodes(
+        Target target,
+        IReadOnlyList<NodeInfo> nodes,
+        ExecutionId execution
+    )
     {
         var eligible = GetEligibleNodes(target, nodes);
         if (target.Nodes is not { } wanted || wanted >= eligible.Count)
             return eligible;
 
-        var start = (int)(HashOf(execution) % (ulong)eligible.Count);
+        var start = (int)(ComputeExecutionHash(execution) % (ulong)eligible.Count);
         return wanted == 1 ? NodeList.AsSingleNodeList(eligible, start) : TakeWrapping(eligible, start, wanted);
     }
 
     /// <summary>One eligible node that is not in <paramref name="taken"/>; null when there is none.</summary>
-    public static NodeInfo? ChooseOther(
+    public static NodeInfo? ChooseUnusedNode(
         Target target,
         IReadOnlyList<NodeInfo> nodes,
         ExecutionId execution,
@@ -27,20 +31,21 @@ public static class Targeting
     )
     {
         var free = GetUnusedNodes(target, nodes, taken);
-        return free.Count == 0 ? null : free[(int)(HashOf(execution) % (ulong)free.Count)];
+        return free.Count == 0 ? null : free[(int)(ComputeExecutionHash(execution) % (ulong)free.Count)];
     }
 
-    public static NodeInfo? Find(IReadOnlyList<NodeInfo> nodes, string name) => AsNodeList(nodes).Find(name);
+    public static NodeInfo? FindNode(IReadOnlyList<NodeInfo> nodes, string name) => AsNodeList(nodes).Find(name);
 
-    public static NodeInfo? Find(IReadOnlyList<NodeInfo> nodes, Incarnation process) => AsNodeList(nodes).Find(process);
+    public static NodeInfo? FindNode(IReadOnlyList<NodeInfo> nodes, Incarnation process) =>
+        AsNodeList(nodes).Find(process);
 
     public static bool Matches(Target target, NodeInfo node) => Matches(target, node.Name, node.Tags);
 
     public static bool Matches(Target target, string node, ImmutableSortedDictionary<string, string> tags) =>
-        target.AllowedNodes?.Contains(node) != false && HasAll(tags, target.Tags);
+        target.AllowedNodes?.Contains(node) != false && HasAllTags(tags, target.Tags);
 
     public static bool Matches(Target target, ImmutableSortedDictionary<string, string> tags) =>
-        HasAll(tags, target.Tags);
+        HasAllTags(tags, target.Tags);
 
     /// <summary>Explains why no node matched: the requirements and the closest nodes.</summary>
     public static string WhyNoEligibleNode(Target target, IReadOnlyList<NodeInfo> nodes) =>
@@ -55,7 +60,7 @@ public static class Targeting
             return $"no node with this crontab line is up ({NameList.Summarize(holders)})";
         if (target.Tags.IsEmpty || nodes.Count == 0)
             return "no executor is up";
-        return $"none of {nodes.Count} executors has {FormatTags(target.Tags)}{DescribeNearestNodes(target, nodes)}{ConnectorTag.Advice(target, nodes)}";
+        return $"none of {nodes.Count} executors has {FormatTags(target.Tags)}{DescribeNearestNodes(target, nodes)}{ConnectorTag.GetRemedySuffix(target, nodes)}";
     }
 
     // Lists the nodes that lack the fewest tags, unless they lack all of them.
@@ -75,18 +80,21 @@ public static class Targeting
         if (least == target.Tags.Count)
             return "";
         var nearest = lacking.Where(l => l.Tags.Count == least).ToList();
-        var more = nearest.Count > MaxNearest ? $" and {nearest.Count - MaxNearest} more" : "";
+        var more = nearest.Count > MaxNearestNodesListed ? $" and {nearest.Count - MaxNearestNodesListed} more" : "";
         return "; nearest: "
-            + string.Join(", ", nearest.Take(MaxNearest).Select(l => $"{l.Node.Name} (lacks {FormatTags(l.Tags)})"))
+            + string.Join(
+                ", ",
+                nearest.Take(MaxNearestNodesListed).Select(l => $"{l.Node.Name} (lacks {FormatTags(l.Tags)})")
+            )
             + more;
     }
 
-    private const int MaxNearest = 3;
+    private const int MaxNearestNodesListed = 3;
 
     private static string FormatTags(IEnumerable<KeyValuePair<string, string>> tags) =>
         string.Join(" and ", tags.Select(t => $"{t.Key}={t.Value}"));
 
-    internal static bool HasAll(
+    internal static bool HasAllTags(
         ImmutableSortedDictionary<string, string> tags,
         ImmutableSortedDictionary<string, string> wanted
     )
@@ -100,7 +108,7 @@ public static class Targeting
     internal static IReadOnlyList<NodeInfo> GetEligibleNodes(Target target, IReadOnlyList<NodeInfo> nodes)
     {
         if (target.AllowedNodes is { } holders)
-            return [.. holders.Select(name => Find(nodes, name)).OfType<NodeInfo>()];
+            return [.. holders.Select(name => FindNode(nodes, name)).OfType<NodeInfo>()];
         return nodes is NodeList indexed ? indexed.WithTags(target.Tags) : FilterMatching(target, nodes);
     }
 
@@ -118,7 +126,7 @@ public static class Targeting
         [.. Enumerable.Range(0, count).Select(i => nodes[(start + i) % nodes.Count])];
 
     /// <summary>The hash of the execution ID's text, computed without allocating a string for each due time.</summary>
-    internal static ulong HashOf(ExecutionId execution)
+    internal static ulong ComputeExecutionHash(ExecutionId execution)
     {
         Span<char> text = stackalloc char[128];
         var ((year, month, day), time) = execution.Due.UtcDateTime;
@@ -144,7 +152,7 @@ public static class Targeting
             return indexed;
         indexed = new NodeList();
         foreach (var node in nodes)
-            indexed.Set(node);
+            indexed.AddOrReplace(node);
         return indexed;
     }
 }

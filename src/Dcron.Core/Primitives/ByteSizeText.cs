@@ -8,9 +8,9 @@ namespace Dcron.Core.Primitives;
 /// </summary>
 public static class ByteSizeText
 {
-    public const string Rule = "a whole number with one of the units B, KiB, MiB, GiB, TiB";
+    public const string FormatDescription = "a whole number with one of the units B, KiB, MiB, GiB, TiB";
 
-    private static readonly (string Name, long Bytes)[] LargestFirst =
+    private static readonly (string Name, long Bytes)[] UnitsLargestFirst =
     [
         ("TiB", 1L << 40),
         ("GiB", 1L << 30),
@@ -22,7 +22,7 @@ public static class ByteSizeText
     public static bool TryParse([NotNullWhen(true)] string? text, out long bytes)
     {
         bytes = 0;
-        foreach (var (name, size) in LargestFirst)
+        foreach (var (name, size) in UnitsLargestFirst)
         {
             if (text?.EndsWith(name, StringComparison.Ordinal) != true)
                 continue;
@@ -46,7 +46,7 @@ public static class ByteSizeText
     /// <summary>The canonical form, in the largest unit that needs no fraction.</summary>
     public static string Format(long bytes)
     {
-        var (name, size) = LargestFirst.First(unit => bytes % unit.Bytes == 0 && (bytes != 0 || unit.Bytes == 1));
+        var (name, size) = UnitsLargestFirst.First(unit => bytes % unit.Bytes == 0 && (bytes != 0 || unit.Bytes == 1));
         return string.Create(CultureInfo.InvariantCulture, $"{bytes / size}{name}");
     }
 }

@@ -82,7 +82,7 @@ public static class DkronNote
     ];
 
     /// <summary>Unknown text is returned unchanged.</summary>
-    public static string Display(string note) =>
+    public static string ToDisplayText(string note) =>
         Templates.Select(template => template.Reword(note, nested => nested)).FirstOrDefault(text => text is not null)
         ?? note;
 }

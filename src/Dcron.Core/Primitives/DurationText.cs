@@ -10,7 +10,7 @@ namespace Dcron.Core.Primitives;
 /// </summary>
 public static class DurationText
 {
-    public const string Rule = "numbers with the units w, d, h, m, s, ms, the larger first";
+    public const string FormatDescription = "numbers with the units w, d, h, m, s, ms, the larger first";
 
     private static readonly (string Name, long Ticks)[] Units =
     [
@@ -55,7 +55,7 @@ public static class DurationText
     public static TimeSpan Parse(string text) =>
         TryParse(text, out var duration)
             ? duration
-            : throw new FormatException($"'{text}' is not a duration: {Rule} (for example: 1h30m)");
+            : throw new FormatException($"'{text}' is not a duration: {FormatDescription} (for example: 1h30m)");
 
     /// <summary>
     /// The canonical form that <see cref="Parse"/> accepts, with each non-zero unit from days down. 90 seconds is

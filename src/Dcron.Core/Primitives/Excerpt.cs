@@ -3,15 +3,15 @@ namespace Dcron.Core.Primitives;
 /// <summary>Shortens text for messages.</summary>
 public static class Excerpt
 {
-    public static string Shorten(string text) => Truncate(text, 80);
+    public static string TruncateForErrorMessage(string text) => Truncate(text, 80);
 
     /// <summary>At most <paramref name="length"/> characters, including a trailing "...".</summary>
     public static string Truncate(string text, int length) =>
-        text.Length > length ? First(text, length - 3) + "..." : text;
+        text.Length > length ? TakeWholeCharacters(text, length - 3) + "..." : text;
 
     /// <summary>The ellipsis is added only to shortened text, and does not count towards the length.</summary>
-    public static string Head(string text, int maxLength) =>
-        text.Length <= maxLength ? text : First(text, maxLength) + "…";
+    public static string TakeAndAppendEllipsis(string text, int maxLength) =>
+        text.Length <= maxLength ? text : TakeWholeCharacters(text, maxLength) + "…";
 
     /// <summary>An ellipsis and the last characters.</summary>
     public static string Tail(string text, int maxLength)
@@ -23,6 +23,6 @@ public static class Excerpt
     }
 
     /// <summary>The start of a longer text. Never ends in half of a surrogate pair, which cannot be encoded.</summary>
-    public static string First(string text, int count) =>
+    public static string TakeWholeCharacters(string text, int count) =>
         text[..(char.IsLowSurrogate(text[count]) ? count - 1 : count)];
 }

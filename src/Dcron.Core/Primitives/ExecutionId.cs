@@ -27,7 +27,7 @@ public readonly record struct ExecutionId(JobId Job, DateTimeOffset Due, string 
     {
         id = default;
         var parts = text?.Split('.') ?? [];
-        if (parts.Length is < 2 or > 3 || !JobId.TryOf(parts[0], out var job))
+        if (parts.Length is < 2 or > 3 || !JobId.TryParse(parts[0], out var job))
             return false;
         if (
             !DateTimeOffset.TryParseExact(

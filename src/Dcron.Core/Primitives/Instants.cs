@@ -7,14 +7,14 @@ namespace Dcron.Core.Primitives;
 public static partial class Instants
 {
     /// <summary>In whole seconds, as <c>2026-11-24T07:00:00Z</c>.</summary>
-    public static string Text(DateTimeOffset at) =>
+    public static string Format(DateTimeOffset at) =>
         at.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 
-    public static string TextInMilliseconds(DateTimeOffset at) =>
+    public static string FormatWithMilliseconds(DateTimeOffset at) =>
         at.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
 
     /// <summary>Omits trailing zeros in the fraction.</summary>
-    public static string ExactText(DateTimeOffset at) =>
+    public static string FormatWithFullPrecision(DateTimeOffset at) =>
         at.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.FFFFFFF'Z'", CultureInfo.InvariantCulture);
 
     /// <summary>

@@ -16,7 +16,7 @@ public sealed class JobFieldAttribute(Secrecy secrecy, OnEdit onEdit) : Attribut
     /// Whether <c>SteadyJob</c> handles every value. If not, a job takes that fast path only while the field is false,
     /// zero or empty.
     /// </summary>
-    public bool FastPath { get; init; }
+    public bool SupportsFastPath { get; init; }
 
     /// <summary>
     /// False if the field only describes the job, or decides when or where it runs. A forecast reports an edit of any
@@ -27,7 +27,7 @@ public sealed class JobFieldAttribute(Secrecy secrecy, OnEdit onEdit) : Attribut
     /// <summary>
     /// The storage format that a job needs unless the field is false, zero or empty. Release 0.2.0 reads format 2.
     /// </summary>
-    public int Format { get; init; } = 2;
+    public int MinStorageFormat { get; init; } = 2;
 }
 
 /// <summary>

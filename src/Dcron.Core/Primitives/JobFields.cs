@@ -11,15 +11,15 @@ public sealed class JobFields
 {
     public static readonly JobFields All = new(_ => true);
     public static readonly JobFields Secret = new(field => field.Secrecy == Secrecy.Secret);
-    public static readonly JobFields Rearming = new(field => field.OnEdit == OnEdit.Rearm);
+    public static readonly JobFields RearmingOnEdit = new(field => field.OnEdit == OnEdit.Rearm);
     public static readonly JobFields AlteringRuns = new(field => field.AltersRuns);
-    public static readonly JobFields OffFastPath = new(field => !field.FastPath);
-    public static readonly JobFields Format3 = new(field => field.Format == 3);
+    public static readonly JobFields UnsupportedByFastPath = new(field => !field.SupportsFastPath);
+    public static readonly JobFields RequiringStorageFormat3 = new(field => field.MinStorageFormat == 3);
 
-    private readonly ConcurrentDictionary<Type, JobProperty[]> byType = new();
-    private readonly Func<JobFieldAttribute, bool> includes;
+    private readonly ConcurrentDictionary<Type, JobProperty[]> propertiesByType = new();
+    private readonly Func<JobFieldAttribute, bool> fieldFilter;
 
-    private JobFields(Func<JobFieldAttribute, bool> includes) => this.includes = includes;
+    private JobFields(Func<JobFieldAttribute, bool> includes) => this.fieldFilter = includes;
 
     /// <summary>
     /// Whether two jobs, or two parts, are equal in these fields. Collections are compared by content.
@@ -34,10 +34,10 @@ public sealed class JobFields
             return AreAllEqual(parts, (IList)other);
         foreach (var property in GetProperties(one.GetType()))
         {
-            if (property.PartType is null && property.IsEqualIn(one, other))
+            if (property.PartType is null && property.HasEqualValueIn(one, other))
                 continue;
-            var a = property.ValueIn(one);
-            var b = property.ValueIn(other);
+            var a = property.GetValue(one);
+            var b = property.GetValue(other);
             if (!(property.PartType is null ? HaveEqualContent(a, b) : AreEqual(a, b)))
                 return false;
         }
@@ -54,12 +54,12 @@ public sealed class JobFields
         if (part is null)
             return null;
         if (part is IList parts)
-            return Items(parts).Select(FindFirstSetField).FirstOrDefault(path => path is not null);
+            return EnumerateItems(parts).Select(FindFirstSetField).FirstOrDefault(path => path is not null);
         foreach (var property in GetProperties(part.GetType()))
         {
             if (property.PartType is null && property.IsSetIn(part))
                 return property.Name;
-            if (property.PartType is not null && FindFirstSetField(property.ValueIn(part)) is { } path)
+            if (property.PartType is not null && FindFirstSetField(property.GetValue(part)) is { } path)
                 return $"{property.Name}.{path}";
         }
 
@@ -69,16 +69,16 @@ public sealed class JobFields
     /// <summary>
     /// Each text in these fields with its path, such as <c>work.environment.HOME</c>. Lists are left out.
     /// </summary>
-    public IEnumerable<(string Path, string Text)> Texts(object part, string prefix = "") =>
+    public IEnumerable<(string Path, string Text)> GetTextValues(object part, string prefix = "") =>
         GetProperties(part.GetType())
             .SelectMany(property =>
-                property.ValueIn(part) switch
+                property.GetValue(part) switch
                 {
                     string text => [(prefix + property.Name, text)],
                     ImmutableSortedDictionary<string, string> map => map.Select(entry =>
                         ($"{prefix}{property.Name}.{entry.Key}", entry.Value)
                     ),
-                    { } nested and not IList when property.PartType is not null => Texts(
+                    { } nested and not IList when property.PartType is not null => GetTextValues(
                         nested,
                         $"{prefix}{property.Name}."
                     ),
@@ -86,30 +86,35 @@ public sealed class JobFields
                 }
             );
 
-    /// <summary>A copy that has <paramref name="text"/> in place of each of its <see cref="Texts"/>.</summary>
-    public T WithTexts<T>(T part, string text)
+    /// <summary>A copy that has <paramref name="text"/> in place of each of its <see cref="GetTextValues"/>.</summary>
+    public T ReplaceTextValues<T>(T part, string text)
         where T : class =>
         GetProperties(part.GetType())
-            .Aggregate(part, (copy, property) => property.ValueIn(copy) switch
+            .Aggregate(part, (copy, property) => property.GetValue(copy) switch
                 {
-                    string => (T)property.With(copy, text),
+                    string => (T)property.CopyWithValue(copy, text),
                     ImmutableSortedDictionary<string, string> map => (T)
-                        property.With(copy, map.SetItems(map.Keys.Select(key => KeyValuePair.Create(key, text)))),
+                        property.CopyWithValue(
+                            copy,
+                            map.SetItems(map.Keys.Select(key => KeyValuePair.Create(key, text)))
+                        ),
                     { } nested and not IList when property.PartType is not null => (T)
-                        property.With(copy, WithTexts(nested, text)),
+                        property.CopyWithValue(copy, ReplaceTextValues(nested, text)),
                     _ => copy,
                 });
 
     private JobProperty[] GetProperties(Type type) =>
-        byType.GetOrAdd(type, static (key, self) => [.. JobProperty.ForType(key).Where(self.Includes)], this);
+        propertiesByType.GetOrAdd(type, static (key, self) => [.. JobProperty.ForType(key).Where(self.Includes)], this);
 
     // An abstract part is always included, because its fields depend on the concrete type.
     private bool Includes(JobProperty property) =>
-        property.PartType is { } part ? part.IsAbstract || GetProperties(part).Length > 0 : includes(property.Traits);
+        property.PartType is { } part
+            ? part.IsAbstract || GetProperties(part).Length > 0
+            : fieldFilter(property.Traits);
 
     private bool AreAllEqual(IList parts, IList others) =>
         parts.Count == others.Count
-        && (parts.Count == 0 || Items(parts).Zip(Items(others), AreEqual).All(equal => equal));
+        && (parts.Count == 0 || EnumerateItems(parts).Zip(EnumerateItems(others), AreEqual).All(equal => equal));
 
     private static bool HaveEqualContent(object? a, object? b)
     {
@@ -117,8 +122,8 @@ public sealed class JobFields
             return false;
         if (left.Count != right.Count)
             return false;
-        return left.Count == 0 || Items(left).SequenceEqual(Items(right));
+        return left.Count == 0 || EnumerateItems(left).SequenceEqual(EnumerateItems(right));
     }
 
-    private static IEnumerable<object?> Items(IEnumerable collection) => collection.Cast<object?>();
+    private static IEnumerable<object?> EnumerateItems(IEnumerable collection) => collection.Cast<object?>();
 }

@@ -10,21 +10,21 @@ namespace Dcron.Core.Primitives;
 public readonly record struct JobId : IComparable<JobId>
 {
     public const int MaxLength = 128;
-    public const string Rule = "1 to 128 lower-case letters, digits, '_' or '-'";
+    public const string NamingRule = "1 to 128 lower-case letters, digits, '_' or '-'";
 
     private JobId(string value) => Value = value;
 
     public string Value { get; }
 
     /// <exception cref="ArgumentException">The text is not a valid job name.</exception>
-    public static JobId Of(string text) =>
-        TryOf(text, out var id)
+    public static JobId Parse(string text) =>
+        TryParse(text, out var id)
             ? id
-            : throw new ArgumentException($"'{text}' is not a job name: {Rule}.", nameof(text));
+            : throw new ArgumentException($"'{text}' is not a job name: {NamingRule}.", nameof(text));
 
-    public static bool TryOf([NotNullWhen(true)] string? text, out JobId id)
+    public static bool TryParse([NotNullWhen(true)] string? text, out JobId id)
     {
-        var valid = text is { Length: > 0 and <= MaxLength } && text.All(IsAllowed);
+        var valid = text is { Length: > 0 and <= MaxLength } && text.All(IsAllowedCharacter);
         id = valid ? new JobId(text!) : default;
         return valid;
     }
@@ -33,19 +33,19 @@ public readonly record struct JobId : IComparable<JobId>
     public static string WhyInvalid(string text)
     {
         if (text.Length > MaxLength)
-            return string.Create(CultureInfo.InvariantCulture, $"{Rule}; this name has {text.Length} characters");
+            return string.Create(CultureInfo.InvariantCulture, $"{NamingRule}; this name has {text.Length} characters");
         // A letter and its accent can be two characters that look like one, as in macOS file names.
         var letters = text.Trim().ToLowerInvariant().Where(c => !IsAccent(c));
-        var near = new string([.. letters.Select(c => IsAllowed(c) ? c : '-')]).Trim('-');
+        var near = new string([.. letters.Select(c => IsAllowedCharacter(c) ? c : '-')]).Trim('-');
         if (near.Length == 0 || near == text)
-            return Rule;
-        return $"{Rule}; try '{near}'{(text.Any(IsAccent) ? ", which has no combining accents" : "")}";
+            return NamingRule;
+        return $"{NamingRule}; try '{near}'{(text.Any(IsAccent) ? ", which has no combining accents" : "")}";
     }
 
     /// <summary>
     /// The job's partition, given the number of <paramref name="partitions"/>. The mapping must never change.
     /// </summary>
-    public int PartitionOf(int partitions) => (int)(StableHash.Compute(Value) % (ulong)partitions);
+    public int GetPartition(int partitions) => (int)(StableHash.Compute(Value) % (ulong)partitions);
 
     public int CompareTo(JobId other) => string.CompareOrdinal(Value, other.Value);
 
@@ -61,7 +61,7 @@ public readonly record struct JobId : IComparable<JobId>
 
     private static bool IsAccent(char c) => char.GetUnicodeCategory(c) == UnicodeCategory.NonSpacingMark;
 
-    private static bool IsAllowed(char c) =>
+    private static bool IsAllowedCharacter(char c) =>
         c is >= 'a' and <= 'z' or >= '0' and <= '9' or '_' or '-'
         || (c > 127 && char.GetUnicodeCategory(c) == UnicodeCategory.LowercaseLetter);
 }

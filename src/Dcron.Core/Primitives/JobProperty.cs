@@ -10,10 +10,10 @@ namespace Dcron.Core.Primitives;
 /// </summary>
 internal sealed class JobProperty(PropertyInfo property)
 {
-    private static readonly JobFieldAttribute Unclassified = new(Secrecy.Secret, OnEdit.Rearm);
+    private static readonly JobFieldAttribute UnclassifiedTraits = new(Secrecy.Secret, OnEdit.Rearm);
 
-    private readonly JobFieldAttribute? declared = property.GetCustomAttribute<JobFieldAttribute>();
-    private readonly object? zero = property.PropertyType.IsValueType
+    private readonly JobFieldAttribute? declaredTraits = property.GetCustomAttribute<JobFieldAttribute>();
+    private readonly object? defaultValue = property.PropertyType.IsValueType
         ? Activator.CreateInstance(property.PropertyType)
         : null;
     private Accessor? accessor;
@@ -21,36 +21,37 @@ internal sealed class JobProperty(PropertyInfo property)
     public string Name { get; } = JsonNamingPolicy.CamelCase.ConvertName(property.Name);
 
     /// <summary>The type of the part, or of each part in a list; null for a field.</summary>
-    public Type? PartType { get; } = AsPart(property.PropertyType);
+    public Type? PartType { get; } = GetPartType(property.PropertyType);
 
-    public JobFieldAttribute Traits => declared ?? Unclassified;
+    public JobFieldAttribute Traits => declaredTraits ?? UnclassifiedTraits;
 
     public static IEnumerable<JobProperty> ForType(Type type) =>
         type.GetProperties().Where(one => one.SetMethod is { IsPublic: true }).Select(one => new JobProperty(one));
 
-    public object? ValueIn(object owner) => (accessor ??= CreateAccessor()).ValueIn(owner);
+    public object? GetValue(object owner) => (accessor ??= CreateAccessor()).GetValue(owner);
 
     /// <summary>
     /// Whether the values are equal by their own <c>Equals</c>, which for a collection compares references.
     /// </summary>
-    public bool IsEqualIn(object one, object other) => (accessor ??= CreateAccessor()).IsEqualIn(one, other);
+    public bool HasEqualValueIn(object one, object other) =>
+        (accessor ??= CreateAccessor()).HasEqualValueIn(one, other);
 
     /// <summary>
     /// An unclassified field always counts as set, because it is unknown which of its values are safe.
     /// </summary>
     public bool IsSetIn(object owner) =>
-        declared is null
-        || (ValueIn(owner) is { } value and not ("" or ICollection { Count: 0 }) && !value.Equals(zero));
+        declaredTraits is null
+        || (GetValue(owner) is { } value and not ("" or ICollection { Count: 0 }) && !value.Equals(defaultValue));
 
     /// <summary>Copies the record with a new value, like a <c>with</c> expression.</summary>
-    public object With(object owner, object? value)
+    public object CopyWithValue(object owner, object? value)
     {
         var copy = owner.GetType().GetMethod("<Clone>$")!.Invoke(owner, null)!;
         property.SetValue(copy, value);
         return copy;
     }
 
-    private static Type? AsPart(Type type)
+    private static Type? GetPartType(Type type)
     {
         if (type.IsGenericType && type.GetGenericTypeDefinition() == typeof(ImmutableArray<>))
             type = type.GenericTypeArguments[0];
@@ -67,18 +68,18 @@ internal sealed class JobProperty(PropertyInfo property)
 
     private abstract class Accessor
     {
-        public abstract object? ValueIn(object owner);
+        public abstract object? GetValue(object owner);
 
-        public abstract bool IsEqualIn(object one, object other);
+        public abstract bool HasEqualValueIn(object one, object other);
     }
 
     private sealed class Accessor<TOwner, TValue>(MethodInfo getter) : Accessor
     {
-        private readonly Func<TOwner, TValue> get = getter.CreateDelegate<Func<TOwner, TValue>>();
+        private readonly Func<TOwner, TValue> getValue = getter.CreateDelegate<Func<TOwner, TValue>>();
 
-        public override object? ValueIn(object owner) => get((TOwner)owner);
+        public override object? GetValue(object owner) => getValue((TOwner)owner);
 
-        public override bool IsEqualIn(object one, object other) =>
-            EqualityComparer<TValue>.Default.Equals(get((TOwner)one), get((TOwner)other));
+        public override bool HasEqualValueIn(object one, object other) =>
+            EqualityComparer<TValue>.Default.Equals(getValue((TOwner)one), getValue((TOwner)other));
     }
 }

@@ -57,7 +57,7 @@ public enum MissReason
 
 public static class MissReasons
 {
-    private static readonly Dictionary<string, MissReason> ByCode = Enum.GetValues<MissReason>().ToDictionary(Code);
+    private static readonly Dictionary<string, MissReason> ByCode = Enum.GetValues<MissReason>().ToDictionary(ToCode);
 
     public static bool IsIntended(this MissReason reason) =>
         reason
@@ -72,12 +72,13 @@ public static class MissReasons
     /// <summary>
     /// Such as <c>line-inactive</c>. Codes appear in the API and in stored alerts, so released ones must not change.
     /// </summary>
-    public static string Code(this MissReason reason) => JsonNamingPolicy.KebabCaseLower.ConvertName(reason.ToString());
+    public static string ToCode(this MissReason reason) =>
+        JsonNamingPolicy.KebabCaseLower.ConvertName(reason.ToString());
 
     public static MissReason FromCode(string code) => ByCode.GetValueOrDefault(code);
 
     /// <summary>The next step for an operator.</summary>
-    public static string Remedy(this MissReason reason, string job) =>
+    public static string GetRemedy(this MissReason reason, string job) =>
         reason switch
         {
             MissReason.Drained => "It runs again after 'dcron node undrain'.",

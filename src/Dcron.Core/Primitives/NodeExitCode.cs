@@ -10,7 +10,7 @@ public enum NodeExitCode
     Ok = 0,
 
     /// <summary>The command line is invalid. Restarting does not help.</summary>
-    Usage = 64,
+    UsageError = 64,
 
     /// <summary>
     /// For <c>join</c>, the cluster does not respond, and a later retry may succeed. For <c>service</c>, the service is
@@ -19,13 +19,13 @@ public enum NodeExitCode
     Unreachable = 69,
 
     /// <summary>An internal or unrecognized error.</summary>
-    Internal = 70,
+    InternalError = 70,
 
     /// <summary>The data directory or a database cannot be opened.</summary>
-    Store = 73,
+    StoreUnavailable = 73,
 
     /// <summary>A port is in use, or an address does not belong to this machine.</summary>
-    Port = 75,
+    PortUnavailable = 75,
 
     /// <summary>The node was downed, or was on the minority side of a split. Restart it.</summary>
     Downed = 76,
@@ -37,7 +37,7 @@ public enum NodeExitCode
     Refused = 77,
 
     /// <summary>The configuration is invalid. Restarting does not help.</summary>
-    Configuration = 78,
+    ConfigurationError = 78,
 
     /// <summary>A second interrupt ended the process immediately, without a handover.</summary>
     Interrupted = 130,

@@ -39,7 +39,10 @@ public static class Outcomes
             throw new ArgumentException("An execution without attempts has no outcome.", nameof(attempts));
         if (all.Count == 1)
             return all[0];
-        return GetLastAttempts(all).OrderBy(a => Rank(a.Outcome)).ThenBy(a => a.Node, StringComparer.Ordinal).First();
+        return GetLastAttempts(all)
+            .OrderBy(a => GetSeverityRank(a.Outcome))
+            .ThenBy(a => a.Node, StringComparer.Ordinal)
+            .First();
     }
 
     private static List<(string Node, int Number, Outcome Outcome)> GetLastAttempts(
@@ -56,7 +59,7 @@ public static class Outcomes
             var nodes = round.Select(a => a.Node).ToHashSet();
             foreach (var attempt in round.OrderBy(a => a.Node, StringComparer.Ordinal))
             {
-                var replaced = FindReplacedIndex(last, attempt, nodes);
+                var replaced = FindReplacedAttemptIndex(last, attempt, nodes);
                 if (replaced < 0)
                     last.Add(attempt);
                 else
@@ -67,7 +70,7 @@ public static class Outcomes
         return last;
     }
 
-    private static int FindReplacedIndex(
+    private static int FindReplacedAttemptIndex(
         List<(string Node, int Number, Outcome Outcome)> last,
         (string Node, int Number, Outcome Outcome) attempt,
         HashSet<string> round
@@ -84,7 +87,7 @@ public static class Outcomes
             a.Number == attempt.Number - 1 && !round.Contains(a.Node) && a.Outcome != Outcome.Succeeded;
     }
 
-    private static int Rank(Outcome outcome)
+    private static int GetSeverityRank(Outcome outcome)
     {
         var rank = Array.IndexOf(WorstFirst, outcome);
         return rank >= 0

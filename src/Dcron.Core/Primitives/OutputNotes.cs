@@ -5,23 +5,23 @@ namespace Dcron.Core.Primitives;
 /// </summary>
 public static class OutputNotes
 {
-    public const string NotMailed = "[the output was not mailed: ";
-    public const string MailPending = "[the output may not have been mailed: ";
-    public const string NotCopied = "[not copied to ";
-    public const string NotMasked = "[the secret '";
-    public const string Removed = "[output removed: the history reached ";
-    public const string Deleted = "[output deleted]\n";
-    public const string Truncated = "[... ";
+    public const string NotMailedPrefix = "[the output was not mailed: ";
+    public const string MailPendingPrefix = "[the output may not have been mailed: ";
+    public const string NotCopiedPrefix = "[not copied to ";
+    public const string SecretNotMaskedPrefix = "[the secret '";
+    public const string RemovedPrefix = "[output removed: the history reached ";
+    public const string DeletedNote = "[output deleted]\n";
+    public const string TruncatedPrefix = "[... ";
 
     private static readonly string[] Prefixes =
     [
-        NotMailed,
-        MailPending,
-        NotCopied,
-        NotMasked,
-        Removed,
-        Deleted.TrimEnd(),
-        Truncated,
+        NotMailedPrefix,
+        MailPendingPrefix,
+        NotCopiedPrefix,
+        SecretNotMaskedPrefix,
+        RemovedPrefix,
+        DeletedNote.TrimEnd(),
+        TruncatedPrefix,
     ];
 
     public static bool IsNote(string line) =>

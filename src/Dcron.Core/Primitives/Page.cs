@@ -28,7 +28,7 @@ public static class Paging
     public static IAsyncEnumerable<Page<T>> ReadJobPagesAsync<T>(
         Func<JobId?, Task<Page<T>>> readPage,
         JobId? after = null
-    ) => ReadPagesAsync(cursor => readPage(cursor is null ? null : JobId.Of(cursor)), after?.Value);
+    ) => ReadPagesAsync(cursor => readPage(cursor is null ? null : JobId.Parse(cursor)), after?.Value);
 
     /// <summary>
     /// Joins batches into one page of at most <paramref name="limit"/> items. If the batches run out first, the page

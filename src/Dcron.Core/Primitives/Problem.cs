@@ -14,6 +14,6 @@ public sealed record Problem(string Field, string Message, string? Example = nul
         return prefix + Message + suffix;
     }
 
-    public static string Summary(IReadOnlyList<Problem> fields) =>
+    public static string Summarize(IReadOnlyList<Problem> fields) =>
         fields.Count == 1 ? $"{fields[0]}." : $"{fields[0]}; and {fields.Count - 1} more, all listed in 'errors'.";
 }

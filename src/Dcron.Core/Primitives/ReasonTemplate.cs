@@ -7,15 +7,15 @@ namespace Dcron.Core.Primitives;
 /// text, and <c>{name!}</c> a nested reason, which is reworded too. The display text refers to each as <c>{name}</c>.
 /// </summary>
 /// <remarks>Matching never backtracks, so its time is linear in the length of the reason.</remarks>
-internal sealed class ReasonTemplate(string stored, string display)
+internal sealed class ReasonTemplate(string storedText, string displayText)
 {
     // Literal text at the even indexes, placeholders at the odd ones.
-    private readonly string[] pattern = stored.Split('{', '}');
-    private readonly string[] replacement = display.Split('{', '}');
+    private readonly string[] pattern = storedText.Split('{', '}');
+    private readonly string[] replacement = displayText.Split('{', '}');
 
-    public string Stored => stored;
+    public string StoredText => storedText;
 
-    public string Display => display;
+    public string DisplayText => displayText;
 
     /// <summary>Returns null if the reason does not match this template.</summary>
     public string? Reword(string reason, Func<string, string> nested)
@@ -38,7 +38,7 @@ internal sealed class ReasonTemplate(string stored, string display)
     private (int Index, string Text)[]? Match(string reason)
     {
         if (pattern.Length == 1)
-            return reason == stored ? [] : null;
+            return reason == storedText ? [] : null;
         var first = pattern[0];
         var last = pattern[^1];
         if (

@@ -9,7 +9,7 @@ public static partial class Redaction
     private const string Mask = SecretNames.Mask;
 
     /// <summary>Masks the password in a connection string, or the whole string if it cannot be parsed.</summary>
-    public static string HideInConnectionString(string text)
+    public static string RedactConnectionString(string text)
     {
         if (text.Length == 0)
             return text;
@@ -27,12 +27,13 @@ public static partial class Redaction
     }
 
     /// <summary>Masks the passwords of URLs and connection strings in a line of text.</summary>
-    public static string HideInText(string text) => NamedValue().Replace(HideInAddress(text), "${name}" + Mask);
+    public static string RedactText(string text) =>
+        SecretAssignmentRegex().Replace(RedactUrlPassword(text), "${name}" + Mask);
 
     // This runs at every startup. The regex is expensive to create and rarely needed, so check cheaply first.
-    public static string HideInAddress(string text) =>
+    public static string RedactUrlPassword(string text) =>
         text.LastIndexOf('@') is > 0 and var at && text.AsSpan(0, at).Count(':') > 1
-            ? UserInfo().Replace(text, "${user}" + Mask + "@")
+            ? UrlUserInfoRegex().Replace(text, "${user}" + Mask + "@")
             : text;
 
     // Keep these words in sync with SecretNames.
@@ -40,8 +41,8 @@ public static partial class Redaction
         @"(?<name>\b[\w-]*(password|passwd|passphrase|secret|token|pwd|(api|access|private)[_-]?key)[\w-]*""?\s*[=:]\s*""?)[^\s;,""]+",
         RegexOptions.NonBacktracking | RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture
     )]
-    private static partial Regex NamedValue();
+    private static partial Regex SecretAssignmentRegex();
 
     [GeneratedRegex(@"(?<user>://[^/@\s:]*:)[^/@\s]+@", RegexOptions.NonBacktracking)]
-    private static partial Regex UserInfo();
+    private static partial Regex UrlUserInfoRegex();
 }

@@ -27,11 +27,11 @@ public static class StableHash
             hash *= prime;
         }
 
-        return Spread(hash);
+        return MixBits(hash);
     }
 
     // FNV gives similar hashes to similar keys ("job-1", "job-2"). This MurmurHash3 finalizer separates them.
-    private static ulong Spread(ulong hash)
+    private static ulong MixBits(ulong hash)
     {
         hash ^= hash >> 33;
         hash *= 0xff51afd7ed558ccd;

@@ -2,10 +2,9 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Dcron.Core.Primitives;
 
-/// <summary>
-/// The only place that interprets reason texts. The history stores nothing else about why a run was skipped or failed,
-/// and older releases still report these texts, so they must not change. <see cref="Display"/> rewords them for users.
-/// </summary>
+/// <summary>The only place that interprets reason texts. The history stores nothing else about why a run was skipped or
+/// failed, and older releases still report these texts, so they must not change. <see cref="ToDisplayText"/> rewords
+/// them for users.</summary>
 public static class StoredReason
 {
     internal const string NotAllowedPrefix = "not allowed on node ";
@@ -15,12 +14,12 @@ public static class StoredReason
     private const string DeclinedPrefix = "declined: ";
     private const string DuplicatePrefix = "duplicate: ";
     private const string InactivePrefix = "the line is inactive on node ";
-    private const string MarkPrefix = "marked as succeeded";
+    private const string MarkedSucceededPrefix = "marked as succeeded";
     private const string NotStartedPrefix = "not started: ";
     private const string UnrecordedSuffix = " has no record of this due time; it may have run";
 
     // Real reasons nest about four deep. The limit bounds the work on text that a job or a user supplied.
-    private const int MaxDepth = 8;
+    private const int MaxNestingDepth = 8;
 
     private static readonly (string Prefix, MissReason Reason)[] ReasonsByPrefix =
     [
@@ -46,8 +45,10 @@ public static class StoredReason
     /// Rewords a reason for display. Do not use it for JSON fields or piped output. Unknown text is returned unchanged.
     /// </summary>
     [return: NotNullIfNotNull(nameof(reason))]
-    public static string? Display(string? reason) =>
-        string.IsNullOrEmpty(reason) || HasPrefix(reason, MarkPrefix) ? reason : Reword(reason, MaxDepth);
+    public static string? ToDisplayText(string? reason) =>
+        string.IsNullOrEmpty(reason) || HasPrefix(reason, MarkedSucceededPrefix)
+            ? reason
+            : Reword(reason, MaxNestingDepth);
 
     /// <summary>Why a due time was skipped with this text.</summary>
     public static MissReason Classify(string reason)
@@ -56,7 +57,7 @@ public static class StoredReason
             return MissReason.NoRecord;
         if (reason.Contains(", and no more may", StringComparison.Ordinal))
             return MissReason.QueueFull;
-        if (IsOutsideRun(reason) || reason.EndsWith("startsAt and expiresAt", StringComparison.Ordinal))
+        if (IsNotPartOfWorkflowRun(reason) || reason.EndsWith("startsAt and expiresAt", StringComparison.Ordinal))
             return MissReason.NotRequired;
         foreach (var (prefix, found) in ReasonsByPrefix)
             if (HasPrefix(reason, prefix))
@@ -73,62 +74,65 @@ public static class StoredReason
     /// <summary>The node refused the attempt or could not start it, so there is no output.</summary>
     public static bool IsNotStarted(string reason) => IsNotAllowed(reason) || HasPrefix(reason, NotStartedPrefix);
 
-    public static string Declined(string node) =>
+    public static string FormatDeclined(string node) =>
         $"{DeclinedPrefix}the crontab line has changed on node {node}, or cannot be read there";
 
-    public static string Inactive(string node, string cause) => $"{InactivePrefix}{node}: {cause}";
+    public static string FormatInactiveLine(string node, string cause) => $"{InactivePrefix}{node}: {cause}";
 
     /// <summary>For a <c>once</c> crontab line, which another node may still run.</summary>
-    public static string DeclinedAsInactive(string node, string cause) => DeclinedPrefix + Inactive(node, cause);
+    public static string FormatDeclinedAsInactive(string node, string cause) =>
+        DeclinedPrefix + FormatInactiveLine(node, cause);
 
-    public static string Overlap(ExecutionId open) => $"overlap: {open} was still open";
+    public static string FormatOverlap(ExecutionId open) => $"overlap: {open} was still open";
 
-    public static string Duplicate(JobId imported) =>
+    public static string FormatDuplicate(JobId imported) =>
         $"{DuplicatePrefix}the job {imported} runs this line; delete that job to let the line run";
 
     /// <param name="by">Empty if unknown.</param>
-    public static string Mark(string by, string why) => $"{MarkPrefix}{(by.Length > 0 ? $" by {by}" : "")}: {why}";
+    public static string FormatMarkedSucceeded(string by, string why) =>
+        $"{MarkedSucceededPrefix}{(by.Length > 0 ? $" by {by}" : "")}: {why}";
 
     /// <summary>
     /// Whether the due time was marked as succeeded. The history records that as skipped, and the job's last outcomes
     /// as succeeded.
     /// </summary>
-    public static bool IsMark(Outcome? outcome, string? reason) =>
-        outcome is Outcome.Skipped or Outcome.Succeeded && HasPrefix(reason ?? "", MarkPrefix);
+    public static bool IsMarkedSucceeded(Outcome? outcome, string? reason) =>
+        outcome is Outcome.Skipped or Outcome.Succeeded && HasPrefix(reason ?? "", MarkedSucceededPrefix);
 
     /// <summary>Why and by whom a due time was marked, such as <c>loaded manually (by ada)</c>.</summary>
-    internal static string GetMarkNote(string reason)
+    internal static string GetMarkedSucceededNote(string reason)
     {
-        if (reason.Split(": ", 2) is not [var head, var why] || !HasPrefix(head, MarkPrefix))
+        if (reason.Split(": ", 2) is not [var head, var why] || !HasPrefix(head, MarkedSucceededPrefix))
             return reason;
-        var hasAuthor = head.Length > MarkPrefix.Length;
-        return hasAuthor ? $"{why} ({head[(MarkPrefix.Length + 1)..]})" : why;
+        var hasAuthor = head.Length > MarkedSucceededPrefix.Length;
+        return hasAuthor ? $"{why} ({head[(MarkedSucceededPrefix.Length + 1)..]})" : why;
     }
 
-    internal static string Unrecorded(string node) => $"node {node}{UnrecordedSuffix}";
+    internal static string FormatUnrecorded(string node) => $"node {node}{UnrecordedSuffix}";
 
     internal static bool IsUnrecorded(string reason) => reason.EndsWith(UnrecordedSuffix, StringComparison.Ordinal);
 
     internal static bool IsDeclined(string reason) => HasPrefix(reason, DeclinedPrefix);
 
     /// <summary>The job was skipped because of an upstream job.</summary>
-    internal static bool IsDependency(string reason) => HasPrefix(reason, DependencyPrefix);
+    internal static bool IsDependencySkip(string reason) => HasPrefix(reason, DependencyPrefix);
 
     internal static string WithoutDependencyPrefix(string reason) =>
-        IsDependency(reason) ? reason[DependencyPrefix.Length..] : reason;
+        IsDependencySkip(reason) ? reason[DependencyPrefix.Length..] : reason;
 
     /// <summary>The upstream job that a dependency skip names as its root cause, if any.</summary>
-    internal static JobId? UpstreamJobOfCause(string withoutPrefix) => UpstreamJob(DependencyPrefix + withoutPrefix);
+    internal static JobId? FindUpstreamJobInCause(string withoutPrefix) =>
+        FindUpstreamJob(DependencyPrefix + withoutPrefix);
 
-    /// <inheritdoc cref="UpstreamJobOfCause"/>
-    internal static JobId? UpstreamJob(string reason) =>
-        reason.Split('\'') is [DependencyPrefix, var name, ..] && JobId.TryOf(name, out var job) ? job : null;
+    /// <inheritdoc cref="FindUpstreamJobInCause"/>
+    internal static JobId? FindUpstreamJob(string reason) =>
+        reason.Split('\'') is [DependencyPrefix, var name, ..] && JobId.TryParse(name, out var job) ? job : null;
 
     /// <summary>
     /// Only one branch of a workflow was run, so a job that joins several branches was not part of the run.
     /// </summary>
-    private static bool IsOutsideRun(string reason) =>
-        IsDependency(reason) && reason.Contains("' has no part in this run", StringComparison.Ordinal);
+    private static bool IsNotPartOfWorkflowRun(string reason) =>
+        IsDependencySkip(reason) && reason.Contains("' has no part in this run", StringComparison.Ordinal);
 
     internal static bool IsOverlap(string reason) => HasPrefix(reason, "overlap:");
 
@@ -156,7 +160,7 @@ public static class StoredReason
         HasPrefix(reason, NotStartedPrefix) ? reason[NotStartedPrefix.Length..] : reason;
 
     /// <summary>Release 0.1.0 reports this for an attempt that its node's shutdown interrupted.</summary>
-    internal static bool IsLegacyCutOff(string reason) => reason == "the node stopped before it had ended";
+    internal static bool IsLegacyNodeShutdown(string reason) => reason == "the node stopped before it had ended";
 
     private static bool HasPrefix(string reason, string prefix) => reason.StartsWith(prefix, StringComparison.Ordinal);
 
@@ -165,7 +169,7 @@ public static class StoredReason
     {
         if (depth == 0)
             return reason;
-        if (IsDependency(reason) && ApplyTemplates(WithoutDependencyPrefix(reason), depth) is { } text)
+        if (IsDependencySkip(reason) && ApplyTemplates(WithoutDependencyPrefix(reason), depth) is { } text)
             return text;
         return ApplyTemplates(reason, depth) ?? reason;
     }

@@ -24,23 +24,23 @@ public static class Backfills
 
         if (job.Revision != command.Revision)
             return decision.WithReply(new JobReply.Refused("the job was changed in the meantime; try again"));
-        if (command.Due.Length > Backfill.MaxDueTimes)
+        if (command.DueTimes.Length > Backfill.MaxDueTimes)
         {
             var reason =
-                $"{command.Due.Length} due times exceed the limit of {Backfill.MaxDueTimes} per backfill; choose a shorter time range";
+                $"{command.DueTimes.Length} due times exceed the limit of {Backfill.MaxDueTimes} per backfill; choose a shorter time range";
             return decision.WithReply(new JobReply.Refused(reason));
         }
 
         // A due time after the cursor is not missing, because regular scheduling will still plan it.
         bool IsMissing(DateTimeOffset due) =>
             due <= job.Cursor && job.Open.All(o => o.Due != due || o.Trigger == Trigger.Manual);
-        var due = command.Due.Where(IsMissing).Distinct().Order().ToImmutableArray();
+        var due = command.DueTimes.Where(IsMissing).Distinct().Order().ToImmutableArray();
         if (due.IsEmpty)
             return decision.WithReply(new JobReply.Refused("there are no missed runs in that time range"));
-        var parallel = Math.Clamp(command.MaxParallel, 1, Backfill.ParallelLimit);
+        var parallel = Math.Clamp(command.MaxParallel, 1, Backfill.MaxParallelExecutions);
         var backfill = new Backfill(command.Id, command.From, command.To, parallel, decision.Now, due.Length, due);
         decision.Emit(new JobEvent.BackfillBegan(job.Name, decision.Now, backfill));
-        Planning.Plan(decision);
+        Planning.PlanDueTimes(decision);
         return decision.WithReply(new JobReply.Accepted(JobChange.Updated, job.Revision, []));
     }
 
@@ -58,15 +58,15 @@ public static class Backfills
     /// <summary>
     /// Starts executions up to the backfill's parallelism limit. If the job forbids overlap, they run one at a time.
     /// </summary>
-    internal static void Plan(Decision decision)
+    internal static void PlanNextExecutions(Decision decision)
     {
-        while (decision.Job is var job && MayBegin(job, decision.Context))
+        while (decision.Job is var job && CanStartNextExecution(job, decision.Context))
         {
             var id = new ExecutionId(job.Name, job.Backfill!.Left[0], job.Backfill.Id);
             if (OverlapRules.ChooseNodes(job, decision.Context, id, forced: false) is not { Count: > 0 } nodes)
                 return;
-            if (decision.Context.Slots.IsLimited(job.Definition))
-                PendingPlacement.Plan(decision, id, Trigger.Backfill, decision.Now);
+            if (decision.Context.Slots.HasConcurrencyLimit(job.Definition))
+                PendingPlacement.PlanUnplacedExecution(decision, id, Trigger.Backfill, decision.Now);
             else
                 decision.Emit(
                     Planning.CreatePlannedEvent(job, decision.Now, id, Trigger.Backfill, nodes, decision.Now)
@@ -75,9 +75,9 @@ public static class Backfills
     }
 
     /// <summary>Whether the next backfill execution is waiting only for a node.</summary>
-    internal static bool IsWaitingForNode(JobState job, PlanningContext context) => MayBegin(job, context);
+    internal static bool IsWaitingForNode(JobState job, PlanningContext context) => CanStartNextExecution(job, context);
 
-    private static bool MayBegin(JobState job, PlanningContext context) =>
+    private static bool CanStartNextExecution(JobState job, PlanningContext context) =>
         job.Backfill is { Left.IsEmpty: false } backfill
         && job.Pause is null
         && backfill.Running < backfill.MaxParallel
@@ -95,5 +95,5 @@ public static class Backfills
         return true;
     }
 
-    private static string FormatInstant(DateTimeOffset at) => Instants.Text(at);
+    private static string FormatInstant(DateTimeOffset at) => Instants.Format(at);
 }

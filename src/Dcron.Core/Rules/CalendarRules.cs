@@ -10,16 +10,16 @@ public static class CalendarRules
     private const int MaxListedJobs = 5;
 
     /// <param name="Reply">If not null, send this reply and change nothing.</param>
-    /// <param name="Put">Null if the calendar is deleted or unchanged.</param>
-    public readonly record struct Decision(CalendarReply? Reply, JobChange Change, CalendarDefinition? Put);
+    /// <param name="CalendarToSave">Null if the calendar is deleted or unchanged.</param>
+    public readonly record struct Decision(CalendarReply? Reply, JobChange Change, CalendarDefinition? CalendarToSave);
 
     public static Decision Decide(CalendarCatalogue known, CalendarCommand command)
     {
         var present = known.Find(command.Calendar);
         return command switch
         {
-            CalendarCommand.Put x => Put(known, present, x.Definition),
-            CalendarCommand.Import x => Put(
+            CalendarCommand.Put x => DecidePut(known, present, x.Definition),
+            CalendarCommand.Import x => DecidePut(
                 known,
                 present,
                 (present ?? new CalendarDefinition { Name = x.Calendar }) with
@@ -37,7 +37,7 @@ public static class CalendarRules
     /// <summary>Why the calendar cannot be deleted, or null if no job uses it.</summary>
     /// <param name="users">The number of jobs that use it.</param>
     /// <param name="names">The names of at least the first few of those jobs.</param>
-    public static string? WhyNotDelete(CalendarId calendar, int users, IEnumerable<JobId> names)
+    public static string? WhyCannotDelete(CalendarId calendar, int users, IEnumerable<JobId> names)
     {
         if (users == 0)
             return null;
@@ -46,7 +46,7 @@ public static class CalendarRules
         return $"calendar '{calendar}' is used by {users} {jobs}: {first}{(users > MaxListedJobs ? ", ..." : "")}; remove it from {them} first";
     }
 
-    private static Decision Put(CalendarCatalogue known, CalendarDefinition? present, CalendarDefinition wanted)
+    private static Decision DecidePut(CalendarCatalogue known, CalendarDefinition? present, CalendarDefinition wanted)
     {
         if (wanted.Equals(present))
             return new Decision(null, JobChange.None, null);
@@ -57,10 +57,10 @@ public static class CalendarRules
                 $"calendar '{wanted.Name}' would have {wanted.Dates.Count} dates; the limit is {CalendarDefinition.MaxDates} per calendar"
             );
         var others = known.All.Values.Where(c => c.Name != wanted.Name).Sum(c => c.Dates.Count);
-        if (others + wanted.Dates.Count > CalendarCatalogue.MaxDates)
+        if (others + wanted.Dates.Count > CalendarCatalogue.MaxTotalDates)
             return Refuse(
                 $"all calendars together would have {others + wanted.Dates.Count} dates; "
-                    + $"the limit is {CalendarCatalogue.MaxDates} per cluster, so remove past dates"
+                    + $"the limit is {CalendarCatalogue.MaxTotalDates} per cluster, so remove past dates"
             );
         return new Decision(null, present is null ? JobChange.Created : JobChange.Updated, wanted);
     }

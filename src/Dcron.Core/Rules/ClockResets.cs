@@ -10,24 +10,24 @@ namespace Dcron.Core.Rules;
 public static class ClockResets
 {
     /// <summary>A cursor that is ahead by less recovers before an operator could react.</summary>
-    public static readonly TimeSpan Tolerance = TimeSpan.FromMinutes(1);
+    public static readonly TimeSpan AheadTolerance = TimeSpan.FromMinutes(1);
 
-    public static bool IsAhead(DateTimeOffset instant, DateTimeOffset now) => instant - now > Tolerance;
+    public static bool IsAhead(DateTimeOffset instant, DateTimeOffset now) => instant - now > AheadTolerance;
 
     public static Decision Reset(Decision decision)
     {
         var job = decision.Job;
-        if (!IsAhead(job.Cursor, decision.Context.Horizon))
+        if (!IsAhead(job.Cursor, decision.Context.PlanningHorizon))
             return decision.WithReply(new JobReply.Accepted(JobChange.None, job.Revision, []));
-        Rewind(decision, decision.Now);
-        Planning.Plan(decision);
+        RewindTimestamps(decision, decision.Now);
+        Planning.PlanDueTimes(decision);
         return decision.WithReply(new JobReply.Accepted(JobChange.Updated, job.Revision, []));
     }
 
     /// <summary>
     /// Moves the job's timestamps back. It stores the whole state as a restore does, so it needs no new storage format.
     /// </summary>
-    public static void Rewind(Decision decision, DateTimeOffset now)
+    public static void RewindTimestamps(Decision decision, DateTimeOffset now)
     {
         if (decision.State is not { Deleted: false } job)
             return;
@@ -49,7 +49,9 @@ public static class ClockResets
             LastRunEnd = job.LastRunEnd > now ? now : job.LastRunEnd,
             Rate = JobRate.None,
         };
-        decision.Emit(new JobEvent.Put(job.Name, decision.Now, job.Definition, job.Revision) { Saved = rewound });
+        decision.Emit(
+            new JobEvent.Put(job.Name, decision.Now, job.Definition, job.Revision) { RestoredState = rewound }
+        );
         JobDecisions.Revoke(decision, open => open.Withdrawn, "the clock was reset");
     }
 }

@@ -36,7 +36,7 @@ public sealed class Decision(JobState? state, PlanningContext context)
     }
 
     /// <summary>Applies these calendars for the rest of the decision.</summary>
-    internal void Bind(CalendarCatalogue calendars)
+    internal void BindCalendars(CalendarCatalogue calendars)
     {
         if (State is not null)
             State = State.BindCalendars(calendars);
@@ -50,7 +50,7 @@ public sealed class Decision(JobState? state, PlanningContext context)
 }
 
 /// <summary>One event of a decision, and the job's state before it.</summary>
-public readonly record struct Step(JobState? Before, JobEvent Event);
+public readonly record struct Step(JobState? StateBefore, JobEvent Event);
 
 /// <summary>The time, settings and cluster state that the scheduling rules use.</summary>
 /// <param name="ArmAhead">How long before its due time an attempt is handed to its executor.</param>
@@ -65,7 +65,7 @@ public sealed record PlanningContext(
 )
 {
     /// <summary>Due times up to this instant are planned now.</summary>
-    public DateTimeOffset Horizon => Now + ArmAhead;
+    public DateTimeOffset PlanningHorizon => Now + ArmAhead;
 
     /// <summary>All calendars of the cluster.</summary>
     public CalendarCatalogue Calendars { get; init; } = CalendarCatalogue.Empty;
@@ -77,15 +77,15 @@ public sealed record PlanningContext(
     public DateTimeOffset ActiveSince { get; init; } = DateTimeOffset.MinValue;
 
     /// <summary>Whether this new scheduler is still waiting for some executors to report.</summary>
-    public bool AwaitsNodes { get; init; }
+    public bool IsAwaitingExecutorReports { get; init; }
 
     /// <summary>Whether a due time should wait for the remaining executors. Otherwise the first to report would get all
     /// the work, and a job for all nodes would miss the rest.</summary>
     internal bool ShouldWaitForNodes(Target target, DateTimeOffset due) =>
-        AwaitsNodes && (target.Nodes != 1 || due > Now.AddSeconds(3));
+        IsAwaitingExecutorReports && (target.Nodes != 1 || due > Now.AddSeconds(3));
 
     /// <summary>Executors that are stopping or stopped, and have not returned.</summary>
-    public ImmutableArray<StoppedNode> Stopped { get; init; } = [];
+    public ImmutableArray<StoppedNode> StoppedNodes { get; init; } = [];
 
     /// <summary>
     /// When a job's wait for a node begins, given that it needs one from <paramref name="from"/>. If a matching node
@@ -95,23 +95,23 @@ public sealed record PlanningContext(
     internal DateTimeOffset GetNodeWaitStart(Target target, DateTimeOffset from)
     {
         var since = Instants.Later(from, ActiveSince);
-        foreach (var stopped in Stopped)
+        foreach (var stopped in StoppedNodes)
             if (stopped.LeftAt > since && Targeting.Matches(target, stopped.Node))
                 since = stopped.LeftAt;
         return since;
     }
 
     /// <summary>Whether an executor has reported an attempt as running. Such an attempt is not revoked.</summary>
-    public Func<AttemptId, bool> HasStarted { get; init; } = _ => false;
+    public Func<AttemptId, bool> HasAttemptStarted { get; init; } = _ => false;
 
     /// <summary>The dependent jobs of each job.</summary>
     public ImmutableDictionary<JobId, ImmutableArray<JobId>> Dependents { get; init; } =
         ImmutableDictionary<JobId, ImmutableArray<JobId>>.Empty;
 
-    internal ImmutableArray<JobId> DependentsOf(JobId job) => Dependents.GetValueOrDefault(job, []);
+    internal ImmutableArray<JobId> GetDependents(JobId job) => Dependents.GetValueOrDefault(job, []);
 
     /// <summary>Null unless the current job is quarantined, in which case its schedule cannot be evaluated.</summary>
-    public string? Fault { get; init; }
+    public string? QuarantineReason { get; init; }
 
     /// <summary>The known state of slots under concurrency limits.</summary>
     public SlotState Slots { get; init; } = NoSlots;
@@ -119,7 +119,7 @@ public sealed record PlanningContext(
     private static readonly SlotState NoSlots = new(SlotLimits.None);
 
     /// <summary>How far a job may exceed its schedule's rate.</summary>
-    public RunawayLimits Runaway { get; init; } = RunawayLimits.Off;
+    public RunawayLimits RunawayLimits { get; init; } = RunawayLimits.Disabled;
 
     /// <summary>The latest known store rollback, if any.</summary>
     public StoreRollback? Rollback { get; init; }

@@ -8,9 +8,9 @@ namespace Dcron.Core.Rules;
 /// </summary>
 public sealed class DependencyGraph
 {
-    private readonly Dictionary<JobId, Edges> jobs = [];
-    private ImmutableHashSet<JobId> changed = [];
-    private long lastReservation;
+    private readonly Dictionary<JobId, Edges> edgesByJob = [];
+    private ImmutableHashSet<JobId> changedParents = [];
+    private long lastReservationNumber;
 
     /// <summary>The dependent jobs of each job, sorted by name.</summary>
     public ImmutableDictionary<JobId, ImmutableArray<JobId>> Dependents { get; private set; } =
@@ -18,7 +18,7 @@ public sealed class DependencyGraph
 
     /// <summary>The upstream jobs of each job, including pending saves.</summary>
     public IEnumerable<KeyValuePair<JobId, ImmutableArray<JobId>>> Parents =>
-        jobs.Select(j => KeyValuePair.Create(j.Key, j.Value.All.ToImmutableArray()));
+        edgesByJob.Select(j => KeyValuePair.Create(j.Key, j.Value.AllParents.ToImmutableArray()));
 
     /// <summary>The cycle that these parents would create, starting and ending at the job, or null.</summary>
     public ImmutableArray<JobId>? FindCycle(JobId job, ImmutableArray<JobId> parents)
@@ -45,55 +45,60 @@ public sealed class DependencyGraph
             : null;
 
     /// <summary>Reserves the dependencies of a job that is about to be saved.</summary>
-    /// <returns>An increasing reservation number, to pass to <see cref="Commit"/>.</returns>
-    public long Reserve(JobId job, ImmutableArray<JobId> parents)
+    /// <returns>An increasing reservation number, to pass to <see cref="CommitDependencies"/>.</returns>
+    public long ReserveDependencies(JobId job, ImmutableArray<JobId> parents)
     {
-        Change(job, edges => edges with { Reserved = edges.Reserved.Add((++lastReservation, parents)) });
-        return lastReservation;
+        UpdateEdges(job, edges =>
+            edges with
+            {
+                Reservations = edges.Reservations.Add((++lastReservationNumber, parents)),
+            }
+        );
+        return lastReservationNumber;
     }
 
     /// <summary>Records the job's saved parents, and releases its reservations up to this one. Their saves have either
     /// completed or been lost.</summary>
-    public void Commit(JobId job, long reservation, ImmutableArray<JobId> parents) =>
-        Change(job, edges => new Edges(parents, edges.Reserved.RemoveAll(r => r.Number <= reservation)));
+    public void CommitDependencies(JobId job, long reservation, ImmutableArray<JobId> parents) =>
+        UpdateEdges(job, edges => new Edges(parents, edges.Reservations.RemoveAll(r => r.Number <= reservation)));
 
     /// <summary>Replaces the saved dependencies of all jobs in one partition.</summary>
-    public void CommitPartition(
+    public void ReplacePartitionDependencies(
         Func<JobId, bool> isOfPartition,
         IEnumerable<KeyValuePair<JobId, ImmutableArray<JobId>>> saved
     )
     {
         var now = saved.ToDictionary();
-        foreach (var job in jobs.Keys.Where(isOfPartition).Union(now.Keys).ToList())
-            Commit(job, 0, now.GetValueOrDefault(job, []));
+        foreach (var job in edgesByJob.Keys.Where(isOfPartition).Union(now.Keys).ToList())
+            CommitDependencies(job, 0, now.GetValueOrDefault(job, []));
     }
 
     /// <summary>Returns the parents that have gained or lost a dependent job since the last call.</summary>
-    public ImmutableHashSet<JobId> TakeChanged()
+    public ImmutableHashSet<JobId> TakeChangedParents()
     {
-        var taken = changed;
-        changed = [];
+        var taken = changedParents;
+        changedParents = [];
         return taken;
     }
 
-    private void Change(JobId job, Func<Edges, Edges> change)
+    private void UpdateEdges(JobId job, Func<Edges, Edges> change)
     {
-        var before = jobs.GetValueOrDefault(job, Edges.None);
+        var before = edgesByJob.GetValueOrDefault(job, Edges.None);
         var after = change(before);
         if (after.IsEmpty)
-            jobs.Remove(job);
+            edgesByJob.Remove(job);
         else
-            jobs[job] = after;
-        foreach (var parent in before.All.Except(after.All))
+            edgesByJob[job] = after;
+        foreach (var parent in before.AllParents.Except(after.AllParents))
             SetDependents(parent, dependents => dependents.Remove(job));
-        foreach (var parent in after.All.Except(before.All))
+        foreach (var parent in after.AllParents.Except(before.AllParents))
             SetDependents(parent, dependents => [.. dependents.Append(job).Order()]);
     }
 
     private void SetDependents(JobId parent, Func<ImmutableArray<JobId>, ImmutableArray<JobId>> change)
     {
         var dependents = change(Dependents.GetValueOrDefault(parent, []));
-        changed = changed.Add(parent);
+        changedParents = changedParents.Add(parent);
         Dependents = dependents.IsEmpty ? Dependents.Remove(parent) : Dependents.SetItem(parent, dependents);
     }
 
@@ -108,14 +113,14 @@ public sealed class DependencyGraph
     }
 
     private sealed record Edges(
-        ImmutableArray<JobId> Saved,
-        ImmutableArray<(long Number, ImmutableArray<JobId> Parents)> Reserved
+        ImmutableArray<JobId> SavedParents,
+        ImmutableArray<(long Number, ImmutableArray<JobId> Parents)> Reservations
     )
     {
         public static readonly Edges None = new([], []);
 
-        public bool IsEmpty => Saved.IsEmpty && Reserved.IsEmpty;
+        public bool IsEmpty => SavedParents.IsEmpty && Reservations.IsEmpty;
 
-        public IEnumerable<JobId> All => Saved.Concat(Reserved.SelectMany(r => r.Parents)).Distinct();
+        public IEnumerable<JobId> AllParents => SavedParents.Concat(Reservations.SelectMany(r => r.Parents)).Distinct();
     }
 }

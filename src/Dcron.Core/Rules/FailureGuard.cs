@@ -12,7 +12,7 @@ internal static class FailureGuard
     /// <summary>
     /// Call it in the decision that ends the execution, so that the failure and the pause are one journal write.
     /// </summary>
-    public static void PauseIfReached(Decision decision, ExecutionId ended, Outcome outcome)
+    public static void PauseIfFailureLimitReached(Decision decision, ExecutionId ended, Outcome outcome)
     {
         if (
             !FailureStreak.IsFailure(outcome)
@@ -20,16 +20,16 @@ internal static class FailureGuard
         )
             return;
         // Replace a temporary or rule-based pause, or the job would resume and keep failing.
-        if (job.ConsecutiveFailures < limit || job.Pause?.Outlasts(until: null) == true)
+        if (job.ConsecutiveFailures < limit || job.Pause?.LastsAtLeastUntil(until: null) == true)
             return;
 
         var count = job.ConsecutiveFailures;
         var failures =
             count == 1 ? $"execution {ended} failed" : $"{count} consecutive executions failed, most recently {ended}";
         var reason = $"{failures} (pauseAfterFailures is {limit}); fix the cause, then resume the job";
-        Pauses.PauseAndRevoke(
+        Pauses.PauseAndRevokeAttempts(
             decision,
-            new JobEvent.Paused(job.Name, decision.Now, reason) { By = Pause.ByFailureGuard }
+            new JobEvent.Paused(job.Name, decision.Now, reason) { By = Pause.FailureGuardAuthor }
         );
     }
 
@@ -52,7 +52,7 @@ internal static class FailureGuard
         {
             if (
                 job.IsOrphan(open)
-                || (waiting is not null && !WasEverPlaced(open) && !OverlapRules.IsBefore(open, waiting))
+                || (waiting is not null && !WasEverPlaced(open) && !OverlapRules.IsEarlierInQueue(open, waiting))
             )
                 continue;
 

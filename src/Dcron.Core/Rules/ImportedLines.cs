@@ -15,13 +15,18 @@ public static class ImportedLines
     /// <remarks>
     /// Backslashes are removed, because cron collapses a doubled backslash while an import keeps both.
     /// </remarks>
-    public static (string Schedule, string Command)? KeyOf(JobDefinition job) =>
+    public static (string Schedule, string Command)? GetMatchKey(JobDefinition job) =>
         job.Work is ShellWork { Command: { } command }
             ? (job.Schedule.Text, command.Replace("\\", "", StringComparison.Ordinal))
             : null;
 
-    /// <param name="imported">An ordinary job with the same <see cref="KeyOf"/>.</param>
-    public static Duplication Compare(JobDefinition line, JobState imported, LineSite site, DateTimeOffset now)
+    /// <param name="imported">An ordinary job with the same <see cref="GetMatchKey"/>.</param>
+    public static Duplication DetectDuplication(
+        JobDefinition line,
+        JobState imported,
+        LineSite site,
+        DateTimeOffset now
+    )
     {
         var job = imported.Definition;
         // Pausing the imported job is the documented way to roll back to the crontab line.
@@ -34,20 +39,25 @@ public static class ImportedLines
         if (user is not null && user != ((ShellWork)line.Work).User)
             return Duplication.None;
         var source = job.Labels.GetValueOrDefault(ImportRecord.SourceLabel, "");
-        var kind = CompareMachines(line, job, source, site);
+        var kind = DetectDuplicationByMachine(line, job, source, site);
         if (kind == Duplication.None)
             return kind;
         if (line.Schedule is ClusterStartSchedule && !site.IsOnlyNode)
-            return Duplication.OtherBoot;
+            return Duplication.DifferentRebootTrigger;
 
         var isOfThisFile = $"{source} ".StartsWith(
             $"{site.Host}:{line.Crontab!.File} ",
             StringComparison.OrdinalIgnoreCase
         );
-        return user is null && site.HasOtherAccounts && !isOfThisFile ? Duplication.UnknownAccount : kind;
+        return user is null && site.OtherAccountHasSameLine && !isOfThisFile ? Duplication.UnknownAccount : kind;
     }
 
-    private static Duplication CompareMachines(JobDefinition line, JobDefinition job, string source, LineSite site)
+    private static Duplication DetectDuplicationByMachine(
+        JobDefinition line,
+        JobDefinition job,
+        string source,
+        LineSite site
+    )
     {
         if (source.StartsWith($"{site.Host}:/", StringComparison.OrdinalIgnoreCase))
             return Duplication.Certain;
@@ -63,8 +73,8 @@ public static class ImportedLines
 /// <param name="Host">The machine's name, as an import records it.</param>
 /// <param name="IsOnlyNode">Its node is the scheduler and the only executor, so the cluster starts when the machine
 /// boots.</param>
-/// <param name="HasOtherAccounts">Another account on that machine has the same line.</param>
-public sealed record LineSite(NodeInfo Node, string Host, bool IsOnlyNode, bool HasOtherAccounts);
+/// <param name="OtherAccountHasSameLine">Another account on that machine has the same line.</param>
+public sealed record LineSite(NodeInfo Node, string Host, bool IsOnlyNode, bool OtherAccountHasSameLine);
 
 public enum Duplication
 {
@@ -81,5 +91,5 @@ public enum Duplication
     /// An imported <c>@reboot</c> job runs when the cluster starts, so it cannot replace the line at a boot of its
     /// machine.
     /// </summary>
-    OtherBoot,
+    DifferentRebootTrigger,
 }

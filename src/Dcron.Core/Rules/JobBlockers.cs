@@ -5,23 +5,23 @@ namespace Dcron.Core.Rules;
 
 /// <summary>Finds why an enabled job cannot run or has unreported runs.</summary>
 /// <param name="nodes">Empty if the nodes are not known yet, in which case no node problems are reported.</param>
-public sealed class JobBlockers(IReadOnlyCollection<NodeView> nodes, Func<JobId, bool> exists, DateTimeOffset now)
+public sealed class JobBlockers(IReadOnlyCollection<NodeView> nodes, Func<JobId, bool> jobExists, DateTimeOffset now)
 {
     private readonly NodeAvailability availability = new(nodes, now);
 
     public static readonly JobBlockers None = new([], _ => true, default);
 
     /// <summary>Null if no problem is known, or if the job is paused or quarantined.</summary>
-    public JobProblem? Find(JobView job)
+    public JobProblem? FindBlockingProblem(JobView job)
     {
-        if (job.Pause is not null || job.Fault is not null)
+        if (job.Pause is not null || job.QuarantineReason is not null)
             return null;
         if (job.Problem is not null)
             return job.Problem;
         if (availability.FindProblem(job) is { } problem)
-            return problem with { Cause = StoredReason.Display(problem.Cause) };
-        var lost = MissingParentRules.Find(job.Definition, exists);
-        return MissingParentRules.PreventRun(job.Definition, lost)
+            return problem with { Cause = StoredReason.ToDisplayText(problem.Cause) };
+        var lost = MissingParentRules.FindMissingParents(job.Definition, jobExists);
+        return MissingParentRules.IsBlockedByMissingParents(job.Definition, lost)
             ? new(MissReason.UpstreamMissing, $"upstream job not found: {string.Join(", ", lost)}")
             : null;
     }

@@ -58,12 +58,12 @@ public static class JobDecisions
             return decision;
         if (OverlapRules.WhySkipped(state) is not null)
         {
-            PendingPlacement.Plan(decision, id, Trigger.Schedule, context.Now + doubtGrace);
+            PendingPlacement.PlanUnplacedExecution(decision, id, Trigger.Schedule, context.Now + doubtGrace);
             return decision;
         }
 
         if (
-            !context.Slots.IsLimited(state.Definition)
+            !context.Slots.HasConcurrencyLimit(state.Definition)
             && OverlapRules.ChooseNodes(state, context, id, forced: false) is { Count: > 0 } nodes
         )
             return decision.Emit(
@@ -72,7 +72,7 @@ public static class JobDecisions
 
         // The target node may start slightly later than the scheduler, so the execution waits as if its node had been
         // lost.
-        PendingPlacement.Plan(decision, id, Trigger.Schedule, context.Now);
+        PendingPlacement.PlanUnplacedExecution(decision, id, Trigger.Schedule, context.Now);
         return decision;
     }
 
@@ -90,10 +90,10 @@ public static class JobDecisions
             return decision;
         // A changed description does not affect any execution.
         if (AreEqualIgnoringDescription(state.Definition.AppliedCalendars, bound.Definition.AppliedCalendars))
-            decision.Bind(context.Calendars);
+            decision.BindCalendars(context.Calendars);
         else
             ChangeCalendars(decision);
-        Planning.Plan(decision);
+        Planning.PlanDueTimes(decision);
         return decision;
     }
 
@@ -115,14 +115,14 @@ public static class JobDecisions
             decision.Emit(
                 new JobEvent.Put(definition.Name, decision.Now, definition, revision)
                 {
-                    Restored = put.Restores is not null,
-                    Earlier = put.Restores?.Definitions.RemoveAt(0) ?? [],
-                    Record = put.Restores?.Record,
+                    IsRestoredFromTrash = put.Restores is not null,
+                    EarlierDefinitions = put.Restores?.Definitions.RemoveAt(0) ?? [],
+                    RunStatistics = put.Restores?.RunStatistics,
                 }
             );
             Pauses.ApplyRequestedPause(decision, put.Paused);
             Pauses.ApplyPauseRules(decision);
-            Planning.Plan(decision);
+            Planning.PlanDueTimes(decision);
             return decision.WithReply(new JobReply.Accepted(JobChange.Created, revision, []));
         }
 
@@ -142,13 +142,13 @@ public static class JobDecisions
         if (!hasSameLaunches)
             SettleOldSchedule(decision, "the job was edited before it could start");
         if (!job.Definition.Schedule.Equals(definition.Schedule))
-            Joins.SkipAll(decision, "the job was edited while it waited for its parents");
+            Joins.SkipAllWaitingJoins(decision, "the job was edited while it waited for its parents");
         decision.Emit(new JobEvent.Put(job.Name, decision.Now, definition, job.Revision + 1));
         if (!hasSameLaunches)
             Revoke(decision, _ => true, "the job was edited");
         Pauses.ApplyRequestedPause(decision, put.Paused);
         Pauses.ApplyPauseRules(decision);
-        Planning.Plan(decision);
+        Planning.PlanDueTimes(decision);
         return decision.WithReply(new JobReply.Accepted(JobChange.Updated, job.Revision + 1, []));
     }
 
@@ -159,11 +159,11 @@ public static class JobDecisions
         if (decision.Job.Pause is null)
             SettleOldSchedule(decision, CalendarChangedReason + " before it could start");
         decision.Emit(new JobEvent.CalendarsChanged(decision.Job.Name, decision.Now));
-        decision.Bind(decision.Context.Calendars);
+        decision.BindCalendars(decision.Context.Calendars);
         var job = decision.Job;
         Revoke(
             decision,
-            o => o.IsScheduled && (o.Due > job.Cursor || Results.IsLostAndExcluded(job, o)),
+            o => o.IsScheduled && (o.Due > job.Cursor || Results.IsLostAndExcludedByCalendar(job, o)),
             CalendarChangedReason
         );
     }
@@ -175,7 +175,7 @@ public static class JobDecisions
 
     private static string? DescribeMissingCalendars(JobDefinition definition, CalendarCatalogue known)
     {
-        var missing = known.FindMissing(definition).ToList();
+        var missing = known.FindMissingCalendars(definition).ToList();
         if (missing.Count == 0)
             return null;
         var names = string.Join(", ", missing.Select(name => $"'{name}'"));
@@ -188,8 +188,8 @@ public static class JobDecisions
     // reason.
     private static void SettleOldSchedule(Decision decision, string reason)
     {
-        if (decision.Context.Fault is null)
-            Planning.PlanOnlyDue(decision);
+        if (decision.Context.QuarantineReason is null)
+            Planning.PlanPastDueTimes(decision);
         SkipUnplanned(decision, reason);
     }
 
@@ -198,7 +198,7 @@ public static class JobDecisions
         var job = decision.Job;
         var through = JobState.TruncateToSecond(decision.Now);
         // The due times of a faulty schedule are unknown, so skip the whole range.
-        if (decision.Context.Fault is { } fault)
+        if (decision.Context.QuarantineReason is { } fault)
             decision.Emit(
                 new JobEvent.DueTimesSkipped(
                     job.Name,
@@ -209,7 +209,7 @@ public static class JobDecisions
                 )
             );
         else
-            Planning.SkipThrough(
+            Planning.SkipDueTimesThrough(
                 decision,
                 through,
                 job.Pause is null ? reason : "the job was paused",
@@ -239,7 +239,7 @@ public static class JobDecisions
     {
         var job = decision.Job;
         SkipUnplanned(decision, "the job was deleted before it could start");
-        Joins.SkipAll(decision, "the job was deleted while it waited for its parents");
+        Joins.SkipAllWaitingJoins(decision, "the job was deleted while it waited for its parents");
         decision.Emit(new JobEvent.Deleted(job.Name, decision.Now));
         // Revoke after the deletion, so that no attempt is placed again.
         if (decision.State is not null)
@@ -255,7 +255,7 @@ public static class JobDecisions
         var unplaced = new List<AttemptId>();
         foreach (var attempt in job.Open.Where(shouldRevoke).SelectMany(o => o.Attempts))
         {
-            if (attempt.Phase == AttemptPhase.Armed && !decision.Context.HasStarted(attempt.Id))
+            if (attempt.Phase == AttemptPhase.Armed && !decision.Context.HasAttemptStarted(attempt.Id))
                 armed.Add(attempt.Id);
             else if (attempt.Phase == AttemptPhase.Unplaced)
                 unplaced.Add(attempt.Id);
@@ -265,6 +265,6 @@ public static class JobDecisions
             decision.Emit(new JobEvent.AttemptsRevoked(job.Name, decision.Now, armed.ToImmutable(), reason));
         // No executor holds these attempts, so they need no confirmation.
         foreach (var id in unplaced)
-            Results.HandleDisarmed(decision, id);
+            Results.HandleRevocationConfirmed(decision, id);
     }
 }

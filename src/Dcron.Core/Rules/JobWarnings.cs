@@ -21,9 +21,11 @@ public static class JobWarnings
     )
     {
         var warnings = schedule is AfterSchedule after
-            ? MissingParentRules.ToWarnings(MissingParentRules.Find(after.Jobs, exists))
+            ? MissingParentRules.ToWarnings(MissingParentRules.FindMissingParents(after.Jobs, exists))
             : ForSchedule(schedule);
-        return nodes.Count > 0 && WhyNoNode(target, nodes) is { } why ? warnings.Insert(0, $"target: {why}") : warnings;
+        return nodes.Count > 0 && WhyNoNodeCanRun(target, nodes) is { } why
+            ? warnings.Insert(0, $"target: {why}")
+            : warnings;
     }
 
     /// <summary>
@@ -59,7 +61,7 @@ public static class JobWarnings
             ];
     }
 
-    public static string? WhyNoNode(Target target, IEnumerable<NodeView> nodes)
+    public static string? WhyNoNodeCanRun(Target target, IEnumerable<NodeView> nodes)
     {
         // Fast path: this runs per listed job over up to thousands of nodes, and an early node usually matches.
         if (
@@ -75,7 +77,7 @@ public static class JobWarnings
             .ToList();
         var fitting = executors.Where(n => Targeting.Matches(target, n.Name, n.Tags)).ToList();
         if (fitting.Count == 0)
-            return StoredReason.Display(
+            return StoredReason.ToDisplayText(
                 Targeting.DescribeMismatch(target, [.. executors.Select(n => new NodeInfo(n.Name, default, n.Tags))])
             );
         return $"no node can run it now: {NameList.Summarize([.. fitting.Select(n => $"{n.Name} {WhyUnavailable(n)}")])}";

@@ -52,7 +52,7 @@ public static class Joins
             return;
         // The parent's result may have arrived in the meantime.
         if (
-            job.DependentInbox.Find(due, suffix) is not { Settled: false } join
+            job.DependentInbox.FindJoin(due, suffix) is not { Settled: false } join
             || !GetMissingParents(job, join).Contains(parent)
         )
             return;
@@ -79,11 +79,11 @@ public static class Joins
         new Decision(job, context).Emit(new JobEvent.DependentNotified(job.Name, context.Now, dependent, number));
 
     /// <param name="cause">Why a join may be late, for the skip reason.</param>
-    internal static void Plan(Decision decision, string cause)
+    internal static void StartReadyJoins(Decision decision, string cause)
     {
         if (decision.Job.Pause is not null || decision.Job.DependentInbox.Joins.IsEmpty)
             return;
-        SettleReady(
+        SkipMisfiredJoins(
             decision,
             decision.Job.Definition.Misfire,
             cause,
@@ -91,18 +91,18 @@ public static class Joins
             expected: false
         );
         foreach (var join in GetReadyJoins(decision.Job, decision.Now))
-            Start(decision, join);
+            StartExecution(decision, join);
     }
 
     /// <summary>Joins that became ready during a pause count as misfires.</summary>
-    internal static void SettlePause(Decision decision, MisfirePolicy misfire, string cause) =>
-        SettleReady(decision, misfire, cause, readyBefore: DateTimeOffset.MaxValue, expected: true);
+    internal static void ApplyMisfirePolicyAfterPause(Decision decision, MisfirePolicy misfire, string cause) =>
+        SkipMisfiredJoins(decision, misfire, cause, readyBefore: DateTimeOffset.MaxValue, expected: true);
 
     /// <summary>Called when the job or its parents have changed.</summary>
-    internal static void SkipAll(Decision decision, string reason)
+    internal static void SkipAllWaitingJoins(Decision decision, string reason)
     {
         foreach (var join in decision.Job.DependentInbox.Joins.Where(j => !j.Settled))
-            Skip(decision, join, reason, expected: true);
+            SkipJoin(decision, join, reason, expected: true);
     }
 
     /// <summary>Whether a join is ready but could not be started yet.</summary>
@@ -113,7 +113,7 @@ public static class Joins
     public static bool WaitsForParents(JobState job)
     {
         foreach (var join in job.DependentInbox.Joins)
-            if (IsAwaiting(job, join))
+            if (IsAwaitingParents(job, join))
                 return true;
         return false;
     }
@@ -121,10 +121,10 @@ public static class Joins
     /// <summary>Each parent that a join is still waiting for, with that join.</summary>
     public static IEnumerable<(JobId Parent, Join Join)> GetAwaitedParents(JobState job) =>
         job
-            .DependentInbox.Joins.Where(join => IsAwaiting(job, join))
+            .DependentInbox.Joins.Where(join => IsAwaitingParents(job, join))
             .SelectMany(join => GetMissingParents(job, join).Select(parent => (parent, join)));
 
-    private static bool IsAwaiting(JobState job, Join join) =>
+    private static bool IsAwaitingParents(JobState job, Join join) =>
         !join.Settled
         && join.Ends.Length < job.Parents.Length
         && !IsReady((AfterSchedule)job.Definition.Schedule, join);
@@ -137,7 +137,7 @@ public static class Joins
         var due = end.Parent.Due;
         var suffix = end.Parent.Suffix;
         var inbox = decision.Job.DependentInbox;
-        if (inbox.FindMissed(due, suffix) is { } missed)
+        if (inbox.FindMissedJoin(due, suffix) is { } missed)
         {
             // Only a requested rerun reopens a missed due time. A late parent result does not.
             var updated = missed.WithResult(
@@ -152,18 +152,18 @@ public static class Joins
             return;
         }
 
-        var late = !end.Again && inbox.IsTooLate(due, suffix);
+        var late = !end.Again && inbox.IsTooLateForJoin(due, suffix);
         if (!late && !end.Again)
             EvictOldestJoinIfFull(decision, due, suffix);
         decision.Emit(end);
         if (late)
-            SkipLate(decision, end.Parent);
-        else if (decision.Job.DependentInbox.Find(due, suffix) is { Settled: false } join)
+            SkipLateParentResult(decision, end.Parent);
+        else if (decision.Job.DependentInbox.FindJoin(due, suffix) is { Settled: false } join)
             SkipIfUnsatisfiable(decision, join, end.Parent);
     }
 
     // Dependent jobs are not notified, because this job may already have run for this due time.
-    private static void SkipLate(Decision decision, ExecutionId parent)
+    private static void SkipLateParentResult(Decision decision, ExecutionId parent)
     {
         var reason =
             $"after: {parent} ended too late; the job has settled this due time, or too many later ones, already";
@@ -182,21 +182,21 @@ public static class Joins
         var job = decision.Job;
         if (
             job.DependentInbox.Joins.Length < DependencyInbox.MaxJoins
-            || job.DependentInbox.Find(due, suffix) is not null
+            || job.DependentInbox.FindJoin(due, suffix) is not null
             || job.DependentInbox.Joins[0] is not { Settled: false } oldest
         )
             return;
         var why = job.Pause is null
             ? $"{FormatJobNames(GetMissingParents(job, oldest))} had not ended"
             : "the job was paused";
-        Skip(decision, oldest, $"after: {why}, and {DependencyInbox.MaxJoins} later due times wait");
+        SkipJoin(decision, oldest, $"after: {why}, and {DependencyInbox.MaxJoins} later due times wait");
     }
 
     private static void SkipIfUnsatisfiable(Decision decision, Join join, ExecutionId latest)
     {
         var job = decision.Job;
         if (job.Definition.StartsAt > join.Due || job.Definition.ExpiresAt <= join.Due)
-            Skip(
+            SkipJoin(
                 decision,
                 join,
                 $"after: {latest} ended, but its due time is outside the job's startsAt and expiresAt",
@@ -208,13 +208,13 @@ public static class Joins
 
     private static ParentEnd? FindDisqualifyingResult(AfterSchedule after, Join join)
     {
-        var others = join.Ends.Where(end => !MeetsCondition(after, end)).ToList();
+        var others = join.Ends.Where(end => !MeetsTriggerCondition(after, end)).ToList();
         return others.Count >= (after.Join == AfterJoin.All ? 1 : after.Jobs.Length) ? others[^1] : null;
     }
 
     // A parent that did not run has neither succeeded nor failed. It counts as done if a job further upstream ran. So a
     // cleanup job runs wherever the chain stopped, but not if the chain never started.
-    private static bool MeetsCondition(AfterSchedule after, ParentEnd end) =>
+    private static bool MeetsTriggerCondition(AfterSchedule after, ParentEnd end) =>
         after.IsTriggeredBy(end.Outcome) || (after.On == AfterOn.Done && end.Ran);
 
     // A parent may be killed before its due time, but dependent jobs must not start early.
@@ -224,15 +224,16 @@ public static class Joins
             : [];
 
     private static bool IsReady(AfterSchedule after, Join join) =>
-        join.Ends.Count(end => MeetsCondition(after, end)) >= (after.Join == AfterJoin.All ? after.Jobs.Length : 1);
+        join.Ends.Count(end => MeetsTriggerCondition(after, end))
+        >= (after.Join == AfterJoin.All ? after.Jobs.Length : 1);
 
-    private static void Start(Decision decision, Join join)
+    private static void StartExecution(Decision decision, Join join)
     {
         var job = decision.Job;
         var id = new ExecutionId(job.Name, join.Due, join.Suffix);
         if (job.Find(id) is not null)
         {
-            Skip(decision, join, "an execution of this due time is open, of a job of this name that was deleted");
+            SkipJoin(decision, join, "an execution of this due time is open, of a job of this name that was deleted");
             return;
         }
 
@@ -240,46 +241,50 @@ public static class Joins
         // calendars.
         if (join.Suffix.Length == 0 && job.Definition.WhyExcluded(join.Due) is { } excluded)
         {
-            Skip(decision, join, excluded, expected: true);
+            SkipJoin(decision, join, excluded, expected: true);
             return;
         }
 
         if (OverlapRules.WhySkipped(job) is { } overlap)
         {
-            Skip(decision, join, overlap);
+            SkipJoin(decision, join, overlap);
             return;
         }
 
-        var inputs = InputInheritance.SelectDeclared(job.Definition, join.Inputs);
+        var inputs = InputInheritance.SelectDeclaredInputs(job.Definition, join.Inputs);
         if (InputInheritance.WhyNotInheritable(job.Definition, inputs) is { } unusable)
         {
-            Skip(decision, join, $"after: the inputs of the upstream run are not usable: {unusable}");
+            SkipJoin(decision, join, $"after: the inputs of the upstream run are not usable: {unusable}");
             return;
         }
 
         var nodes = OverlapRules.ChooseNodes(job, decision.Context, id, forced: false);
         // If dependent jobs were notified of a skip of this due time, this run must replace the skip.
         var inPlaceOf = join.Again ? join.Suffix : null;
-        if (nodes is null || decision.Context.Slots.IsLimited(job.Definition))
-            PendingPlacement.Plan(decision, PlannedOn([PendingPlacement.PlaceholderNode]));
+        if (nodes is null || decision.Context.Slots.HasConcurrencyLimit(job.Definition))
+            PendingPlacement.PlanUnplacedExecution(decision, PlannedOn([PendingPlacement.PlaceholderNode]));
         else if (nodes.Count > 0)
             decision.Emit(PlannedOn(nodes));
         else if (
             decision.Now
             >= decision.Context.GetNodeWaitStart(job.Definition.EffectiveTarget, join.ReadyAt)
-                + PendingPlacement.GetNodeGrace(job, decision.Context)
+                + PendingPlacement.GetNodeWaitTimeout(job, decision.Context)
         )
-            Skip(decision, join, Targeting.WhyNoEligibleNode(job.Definition.EffectiveTarget, decision.Context.Nodes));
+            SkipJoin(
+                decision,
+                join,
+                Targeting.WhyNoEligibleNode(job.Definition.EffectiveTarget, decision.Context.Nodes)
+            );
 
         JobEvent.ExecutionPlanned PlannedOn(IReadOnlyList<NodeInfo> chosen) =>
             Planning.CreatePlannedEvent(job, decision.Now, id, Trigger.After, chosen, decision.Now) with
             {
-                InPlaceOf = inPlaceOf,
+                ReplacedSuffix = inPlaceOf,
                 Overrides = inputs,
             };
     }
 
-    private static void SettleReady(
+    private static void SkipMisfiredJoins(
         Decision decision,
         MisfirePolicy misfire,
         string cause,
@@ -300,7 +305,7 @@ public static class Joins
             _ => throw new InvalidOperationException($"Unknown misfire policy {misfire.Policy}."),
         };
         foreach (var join in late.Where(join => !runs.Contains(join)))
-            Skip(decision, join, Misfires.Reason(misfire, cause), expected);
+            SkipJoin(decision, join, Misfires.FormatSkipReason(misfire, cause), expected);
     }
 
     // A parent did not meet the condition or did not run. Every downstream skip names the root cause.
@@ -313,18 +318,18 @@ public static class Joins
                 : Cause.FromUpstreamOutcome(end.Parent, end.Outcome);
         var on = ((AfterSchedule)job.Definition.Schedule).On;
         var unless = on == AfterOn.Success ? "" : $": it runs on {JobDocumentWords.AfterOn.Format(on)}";
-        Skip(decision, join, $"after: {cause.Text}, so '{job.Name}' did not run{unless}", cause);
+        SkipJoin(decision, join, $"after: {cause.Text}, so '{job.Name}' did not run{unless}", cause);
     }
 
-    private static void Skip(Decision decision, Join join, string reason, bool expected = false) =>
-        Skip(decision, join, reason, Cause.FromSkip(decision.Job.Name, reason) with { Expected = expected });
+    private static void SkipJoin(Decision decision, Join join, string reason, bool expected = false) =>
+        SkipJoin(decision, join, reason, Cause.FromSkip(decision.Job.Name, reason) with { Expected = expected });
 
-    private static void Skip(Decision decision, Join join, string reason, Cause cause) =>
+    private static void SkipJoin(Decision decision, Join join, string reason, Cause cause) =>
         decision.Emit(
             new JobEvent.JoinSkipped(decision.Job.Name, decision.Now, join.Due, join.Suffix, reason)
             {
                 Cause = cause with { Ran = join.Ends.Any(end => end.Ran) },
-                Dependents = decision.Context.DependentsOf(decision.Job.Name),
+                Dependents = decision.Context.GetDependents(decision.Job.Name),
                 Again = join.Again,
             }
         );

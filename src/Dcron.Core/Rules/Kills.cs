@@ -22,7 +22,7 @@ internal static class Kills
             .Attempts.Where(a => a.Phase is AttemptPhase.Armed or AttemptPhase.Revoking)
             .Select(a => a.Id.Node);
         decision.WithReply(new JobReply.KillAccepted(kill.Execution, [.. nodes.Distinct(StringComparer.Ordinal)]));
-        Planning.Plan(decision);
+        Planning.PlanDueTimes(decision);
         return decision;
     }
 
@@ -33,7 +33,7 @@ internal static class Kills
         decision.Emit(new JobEvent.ExecutionKilled(id.Job, decision.Now, id, reason));
         // No executor holds these attempts, so they can be cancelled directly.
         foreach (var attempt in open.Attempts.Where(a => a.Phase == AttemptPhase.Unplaced))
-            Results.Finish(
+            Results.FinishAttempt(
                 decision,
                 attempt.Id,
                 new AttemptResult(Outcome.Cancelled, null, reason, null, decision.Now)

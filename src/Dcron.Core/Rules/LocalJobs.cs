@@ -9,48 +9,48 @@ namespace Dcron.Core.Rules;
 public static class LocalJobs
 {
     /// <summary>Like cron, treat a longer jump as a clock correction and do not catch up.</summary>
-    private static readonly TimeSpan LongestCatchUp = TimeSpan.FromHours(3);
+    private static readonly TimeSpan MaxClockJumpForCatchUp = TimeSpan.FromHours(3);
 
     /// <summary>Includes due times that are less than a minute late.</summary>
-    public static void SkipOverdue(Decision decision, string cause)
+    public static void SkipOverdueDueTimes(Decision decision, string cause)
     {
         if (decision.State is { Pause: null, Deleted: false } job)
-            Planning.SkipThrough(
+            Planning.SkipDueTimesThrough(
                 decision,
                 JobState.TruncateToSecond(decision.Now),
-                Misfires.Reason(job.Definition.Misfire, cause),
+                Misfires.FormatSkipReason(job.Definition.Misfire, cause),
                 unintended: true
             );
     }
 
     /// <summary>The saved state may be outdated: an earlier process may have run any past due time.</summary>
-    public static void SkipUnrecorded(Decision decision)
+    public static void SkipUnrecordedDueTimes(Decision decision)
     {
         if (decision.State is { Pause: null, Deleted: false } job)
-            Planning.SkipThrough(
+            Planning.SkipDueTimesThrough(
                 decision,
                 JobState.TruncateToSecond(decision.Now),
-                StoredReason.Unrecorded(job.Definition.Crontab!.Nodes[0]),
+                StoredReason.FormatUnrecorded(job.Definition.Crontab!.Nodes[0]),
                 unintended: true
             );
     }
 
     /// <summary>For an attempt that was still open in an outdated saved state.</summary>
-    public static void EndUnrecorded(Decision decision, AttemptId id)
+    public static void MarkUnrecordedAttemptLost(Decision decision, AttemptId id)
     {
         if (decision.State?.Definition.Crontab is { Nodes: [var node] })
-            Results.Finish(
+            Results.FinishAttempt(
                 decision,
                 id,
-                new AttemptResult(Outcome.Lost, null, StoredReason.Unrecorded(node), null, decision.Now)
+                new AttemptResult(Outcome.Lost, null, StoredReason.FormatUnrecorded(node), null, decision.Now)
             );
     }
 
     /// <summary>Also covers a suspended machine. As in cron, a line with fixed times catches up once.</summary>
-    public static void CatchUp(Decision decision, TimeSpan jump, string cause)
+    public static void CatchUpAfterClockJump(Decision decision, TimeSpan jump, string cause)
     {
         if (
-            jump > LongestCatchUp
+            jump > MaxClockJumpForCatchUp
             || decision.State is not { Pause: null, Deleted: false, IsRevoking: false } job
             || !HasFixedTimes(job.Definition.Schedule)
         )
@@ -61,13 +61,13 @@ public static class LocalJobs
             || job.IsPlanned(due)
         )
             return;
-        Planning.SkipThrough(
+        Planning.SkipDueTimesThrough(
             decision,
             Planning.SecondBefore(due),
-            Misfires.Reason(job.Definition.Misfire, cause),
+            Misfires.FormatSkipReason(job.Definition.Misfire, cause),
             unintended: true
         );
-        Planning.PlanOne(decision, due, Trigger.CatchUp);
+        Planning.TryPlanDueTime(decision, due, Trigger.CatchUp);
     }
 
     /// <summary>Applies the pause of the job's mirror, or resumes the job if the mirror is not paused.</summary>
@@ -100,8 +100,8 @@ public static class LocalJobs
             // The user already has the execution's ID, so a refusal must become its outcome.
             if (decision.Reply is JobReply.Refused refused)
             {
-                PendingPlacement.Plan(decision, id, wanted.Trigger, decision.Now);
-                Results.Finish(
+                PendingPlacement.PlanUnplacedExecution(decision, id, wanted.Trigger, decision.Now);
+                Results.FinishAttempt(
                     decision,
                     decision.Job.Find(id)!.Attempts[0].Id,
                     new AttemptResult(Outcome.Skipped, null, refused.Reason, null, decision.Now)
@@ -114,6 +114,6 @@ public static class LocalJobs
     }
 
     private static bool HasFixedTimes(Schedule schedule) =>
-        schedule is CronSchedule { IsWildcard: false }
+        schedule is CronSchedule { HasWildcardMinuteOrHour: false }
         || (schedule is UnionSchedule union && union.Parts.All(HasFixedTimes));
 }

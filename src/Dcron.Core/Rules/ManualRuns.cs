@@ -12,7 +12,7 @@ internal static class ManualRuns
         var job = decision.Job;
         if (GetReplyForRepeatedRun(job, run) is { } known)
             return decision.WithReply(known);
-        if (!run.Force && Runaway.CheckRequestedRun(decision) is { } runaway)
+        if (!run.Force && RunawayGuard.EnforceLimitOnRequestedRun(decision) is { } runaway)
             return decision.WithReply(new JobReply.Refused(runaway));
         if (WhyNotRun(job, run, decision.Context) is { } reason)
             return decision.WithReply(new JobReply.Refused(reason));
@@ -22,7 +22,7 @@ internal static class ManualRuns
             ?
             [
                 .. Placement
-                    .Choose(job, decision.Context, id)
+                    .ChooseNodes(job, decision.Context, id)
                     .Select(node => node with { Incarnation = Incarnation.Local }),
             ]
             : OverlapRules.ChooseNodes(job, decision.Context, id, run.Force);
@@ -32,13 +32,13 @@ internal static class ManualRuns
                     Targeting.WhyNoEligibleNode(job.Definition.EffectiveTarget, decision.Context.Nodes)
                 )
             );
-        if (nodes is { Count: > 0 } && !decision.Context.Slots.IsLimited(job.Definition))
+        if (nodes is { Count: > 0 } && !decision.Context.Slots.HasConcurrencyLimit(job.Definition))
         {
             decision.Emit(CreateRunPlannedEvent(job, decision.Context, id, run, nodes));
             return decision.WithReply(new JobReply.RunAccepted(id));
         }
 
-        PendingPlacement.Plan(
+        PendingPlacement.PlanUnplacedExecution(
             decision,
             CreateRunPlannedEvent(job, decision.Context, id, run, [PendingPlacement.PlaceholderNode])
         );
@@ -46,7 +46,7 @@ internal static class ManualRuns
         // it.
         if (nodes is null && !OverlapRules.IsEnforcedByExecutor(job.Definition))
             JobDecisions.Revoke(decision, o => o.Due > decision.Now, "a run by hand comes before it");
-        Planning.Plan(decision);
+        Planning.PlanDueTimes(decision);
         return decision.WithReply(new JobReply.RunAccepted(id));
     }
 
@@ -61,10 +61,10 @@ internal static class ManualRuns
         var trigger = run.InPlaceOf is null ? Trigger.Manual : Trigger.Backfill;
         return Planning.CreatePlannedEvent(job, context.Now, id, trigger, nodes, context.Now) with
         {
-            InPlaceOf = GetReplacedSuffix(run),
-            Forced = run.Force,
-            Overrides = run.Overrides.IsEmpty ? null : run.Overrides.WithSecretsOf(job.Definition),
-            By = run.By,
+            ReplacedSuffix = GetReplacedSuffix(run),
+            IgnoresOverlapPolicy = run.Force,
+            Overrides = run.Overrides.IsEmpty ? null : run.Overrides.WithSecretInputsFromJob(job.Definition),
+            RequestedBy = run.By,
         };
     }
 
@@ -108,7 +108,7 @@ internal static class ManualRuns
             return place;
         if (run.Force)
             return null;
-        if (OverlapRules.IsFull(job))
+        if (OverlapRules.IsBacklogFull(job))
             return $"{job.Open.Length} executions of the job are open, and no more may wait; "
                 + "kill some, or force the run";
         if (job.Definition.Overlap != OverlapPolicy.Skip || job.Open.IsEmpty)
@@ -117,7 +117,7 @@ internal static class ManualRuns
             return $"{open.Id} is still running or queued, and the job's overlap policy is skip; "
                 + "wait for it to finish, or force the run";
         // No single executor would see both the run and the armed attempt, so none could prevent their overlap.
-        return OverlapRules.IsEnforcedByExecutor(job.Definition) && OverlapRules.IsDecidedWhenDue(job, context)
+        return OverlapRules.IsEnforcedByExecutor(job.Definition) && OverlapRules.MustPlanAtDueTime(job, context)
             ? $"{job.Open[0].Id} is armed on a node that no longer accepts work, and the job's overlap policy is skip; "
                 + "retry after it, or force the run"
             : null;

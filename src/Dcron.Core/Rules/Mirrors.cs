@@ -11,10 +11,10 @@ namespace Dcron.Core.Rules;
 public static class Mirrors
 {
     /// <summary>A node runs or skips each due time within this period, unless the line is paused there.</summary>
-    private static readonly TimeSpan SettledWithin = 2 * MisfirePolicy.Threshold;
+    private static readonly TimeSpan NodeDecisionDeadline = 2 * MisfirePolicy.Threshold;
 
     /// <param name="nodeClock">The node's time when it reported.</param>
-    public static void Record(Decision decision, LocalRun run, DateTimeOffset nodeClock)
+    public static void RecordNodeReport(Decision decision, LocalRun run, DateTimeOffset nodeClock)
     {
         var reported = run.Execution;
         var id = run.Execution.Id;
@@ -22,7 +22,7 @@ public static class Mirrors
             return;
         if (job.Find(id) is null)
         {
-            if (job.Deleted || HasEnded(job, run, nodeClock))
+            if (job.Deleted || IsResultAlreadyRecorded(job, run, nodeClock))
                 return;
             var first = reported.Attempts[0];
             decision.Emit(
@@ -34,15 +34,15 @@ public static class Mirrors
                     [ToPlannedAttempt(job, first)]
                 )
                 {
-                    Forced = reported.Forced,
-                    By = reported.By,
+                    IgnoresOverlapPolicy = reported.Forced,
+                    RequestedBy = reported.By,
                 }
             );
         }
 
         foreach (var attempt in reported.Attempts)
         {
-            var attemptId = new AttemptId(id, NodeOf(job), attempt.Id.Number);
+            var attemptId = new AttemptId(id, GetNodeName(job), attempt.Id.Number);
             var known = decision.Job.Find(id)!.Attempts.FirstOrDefault(one => one.Id == attemptId);
             if (known is null)
                 decision.Emit(
@@ -57,15 +57,15 @@ public static class Mirrors
                 decision.Emit(new JobEvent.AttemptFinished(id.Job, result.FinishedAt, attemptId, result));
         }
 
-        if (run.End is { } end)
+        if (run.FinalOutcome is { } end)
             decision.Emit(new JobEvent.ExecutionEnded(id.Job, end.At, id, end.Outcome, end.Reason));
     }
 
-    public static void Record(Decision decision, SkipRecord skip) =>
-        Skip(decision, skip.After, skip.Through, skip.Reason, skip.At);
+    public static void RecordNodeReport(Decision decision, SkipRecord skip) =>
+        SkipDueTimes(decision, skip.After, skip.Through, skip.Reason, skip.At);
 
     /// <summary>Without these skips, later results would silently move the cursor past missing due times.</summary>
-    public static IEnumerable<SkipRecord> FindGaps(
+    public static IEnumerable<SkipRecord> CreateSkipsForReportGaps(
         JobState job,
         IEnumerable<SkipRecord> skips,
         IEnumerable<LocalRun> runs
@@ -84,7 +84,7 @@ public static class Mirrors
                     job.Name,
                     cursor,
                     after,
-                    StoredReason.Unrecorded(NodeOf(job)),
+                    StoredReason.FormatUnrecorded(GetNodeName(job)),
                     schedule.Text,
                     schedule.TimeZone,
                     after
@@ -94,14 +94,18 @@ public static class Mirrors
     }
 
     /// <summary>A node forgets its executions if, for example, its data directory is lost.</summary>
-    public static void EndUnknown(Decision decision, Func<OpenExecution, bool> isUnknown, DateTimeOffset at)
+    public static void EndExecutionsUnknownToNode(
+        Decision decision,
+        Func<OpenExecution, bool> isUnknown,
+        DateTimeOffset at
+    )
     {
         foreach (var open in (decision.State?.Open ?? []).Where(isUnknown))
         {
             var lost = new AttemptResult(
                 Outcome.Lost,
                 null,
-                $"node {NodeOf(decision.Job)} has reported no result",
+                $"node {GetNodeName(decision.Job)} has reported no result",
                 null,
                 at
             );
@@ -112,22 +116,22 @@ public static class Mirrors
     }
 
     /// <summary>Skips old due times that are missing from a complete report.</summary>
-    public static void SettleUnreported(Decision decision, DateTimeOffset nodeClock, bool isPausedOnNode)
+    public static void SkipUnreportedDueTimes(Decision decision, DateTimeOffset nodeClock, bool isPausedOnNode)
     {
-        var through = JobState.TruncateToSecond(Instants.Earlier(nodeClock, decision.Now) - SettledWithin);
+        var through = JobState.TruncateToSecond(Instants.Earlier(nodeClock, decision.Now) - NodeDecisionDeadline);
         if (decision.State is not { Pause: null } job || !(job.Definition.NextDue(job.Cursor) <= through))
             return;
         var reason = isPausedOnNode
-            ? $"the job was paused on node {NodeOf(job)}"
-            : StoredReason.Unrecorded(NodeOf(job));
-        Skip(decision, job.Cursor, through, reason, decision.Now);
+            ? $"the job was paused on node {GetNodeName(job)}"
+            : StoredReason.FormatUnrecorded(GetNodeName(job));
+        SkipDueTimes(decision, job.Cursor, through, reason, decision.Now);
     }
 
     /// <summary>A manual run expires, so that it does not start when the node returns days later.</summary>
-    public static bool IsRequested(OpenExecution open, DateTimeOffset now) =>
+    public static bool ShouldSendManualRun(OpenExecution open, DateTimeOffset now) =>
         open.IsManual && !Misfires.IsMisfire(open.Due, now);
 
-    private static void Skip(
+    private static void SkipDueTimes(
         Decision decision,
         DateTimeOffset after,
         DateTimeOffset through,
@@ -140,20 +144,22 @@ public static class Mirrors
         decision.Emit(
             new JobEvent.DueTimesSkipped(job.Name, at, Instants.Later(after, job.Cursor), through, reason)
             {
-                Unintended = !StoredReason.IsIntendedSkip(reason),
+                IsUnintended = !StoredReason.IsIntendedSkip(reason),
             }
         );
     }
 
     // Results arrive in order, so one older than the latest is a duplicate, unless the node's clock was reset.
-    private static bool HasEnded(JobState job, LocalRun run, DateTimeOffset nodeClock) =>
+    private static bool IsResultAlreadyRecorded(JobState job, LocalRun run, DateTimeOffset nodeClock) =>
         job.Last.Any(last => last.Execution == run.Execution.Id)
         || (
-            job.Last is [var latest, ..] && run.End?.At < latest.At && latest.At <= nodeClock + MisfirePolicy.Threshold
+            job.Last is [var latest, ..]
+            && run.FinalOutcome?.At < latest.At
+            && latest.At <= nodeClock + MisfirePolicy.Threshold
         );
 
     private static PlannedAttempt ToPlannedAttempt(JobState job, OpenAttempt attempt) =>
-        new(NodeOf(job), Incarnation.Local, attempt.Id.Number, attempt.StartAt);
+        new(GetNodeName(job), Incarnation.Local, attempt.Id.Number, attempt.StartAt);
 
-    private static string NodeOf(JobState job) => job.Definition.Crontab!.Nodes[0];
+    private static string GetNodeName(JobState job) => job.Definition.Crontab!.Nodes[0];
 }

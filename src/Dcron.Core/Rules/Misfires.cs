@@ -10,26 +10,28 @@ public static class Misfires
 
     /// <summary>Plans or skips all misfires, so that the next due time is at most <see cref="MisfirePolicy.Threshold"/>
     /// old. Returns false if planning must wait for a node.</summary>
-    internal static bool Settle(Decision decision, string cause) =>
-        SettleThrough(decision, LastMisfire(decision.Now), cause, unintended: true, due =>
+    internal static bool TryApplyPolicy(Decision decision, string cause) =>
+        TryApplyPolicyThrough(decision, GetMisfireCutoff(decision.Now), cause, unintended: true, due =>
             IsMisfire(decision.Job.Definition.GetPlannedStart(due), decision.Now)
         );
 
     /// <summary>A pause is intentional, so the policy applies to all its due times, even barely late ones.</summary>
-    internal static bool SettlePause(Decision decision, string cause)
+    internal static bool TryApplyPolicyAfterPause(Decision decision, string cause)
     {
-        Rollbacks.Settle(decision);
-        return SettleThrough(decision, JobState.TruncateToSecond(decision.Now), cause, unintended: false, _ => true);
+        Rollbacks.DiscardPossiblyStartedWork(decision);
+        return TryApplyPolicyThrough(decision, JobState.TruncateToSecond(decision.Now), cause, unintended: false, _ =>
+            true
+        );
     }
 
-    internal static void SkipPause(Decision decision, string reason)
+    internal static void SkipDueTimesOfPause(Decision decision, string reason)
     {
         if (!decision.Job.IsRevoking)
-            Rollbacks.Settle(decision);
-        Planning.SkipThrough(decision, JobState.TruncateToSecond(decision.Now), reason, unintended: false);
+            Rollbacks.DiscardPossiblyStartedWork(decision);
+        Planning.SkipDueTimesThrough(decision, JobState.TruncateToSecond(decision.Now), reason, unintended: false);
     }
 
-    private static bool SettleThrough(
+    private static bool TryApplyPolicyThrough(
         Decision decision,
         DateTimeOffset last,
         string cause,
@@ -38,7 +40,7 @@ public static class Misfires
     )
     {
         var job = decision.Job;
-        var reason = Reason(job.Definition.Misfire, cause);
+        var reason = FormatSkipReason(job.Definition.Misfire, cause);
         var misfires = GetCatchUpDueTimes(job.Definition, job.Cursor, last, decision.Now, isMisfire).ToHashSet();
         foreach (
             var due in misfires
@@ -47,12 +49,12 @@ public static class Misfires
                 .Where(d => !job.IsPlanned(d))
         )
         {
-            Planning.SkipThrough(decision, Planning.SecondBefore(due), reason, unintended);
-            if (!Planning.PlanOne(decision, due, misfires.Contains(due) ? Trigger.CatchUp : Trigger.Schedule))
+            Planning.SkipDueTimesThrough(decision, Planning.SecondBefore(due), reason, unintended);
+            if (!Planning.TryPlanDueTime(decision, due, misfires.Contains(due) ? Trigger.CatchUp : Trigger.Schedule))
                 return false;
         }
 
-        Planning.SkipThrough(decision, last, reason, unintended);
+        Planning.SkipDueTimesThrough(decision, last, reason, unintended);
         return true;
     }
 
@@ -96,7 +98,7 @@ public static class Misfires
     }
 
     /// <summary>The latest start of a delayed due time. After that, it is handled as a misfire.</summary>
-    public static DateTimeOffset LatestStart(JobDefinition job, DateTimeOffset due)
+    public static DateTimeOffset GetLatestAllowedStart(JobDefinition job, DateTimeOffset due)
     {
         var start = job.GetPlannedStart(due);
         var inWindow = start + job.Misfire.Window;
@@ -116,16 +118,16 @@ public static class Misfires
     }
 
     /// <summary>The latest start of one attempt, whose start time may include its node's offset.</summary>
-    public static DateTimeOffset LatestStart(JobDefinition job, DateTimeOffset due, DateTimeOffset startAt) =>
-        job.HasNodeOffsets ? LatestStart(job, due) + (startAt - due) : LatestStart(job, due);
+    public static DateTimeOffset GetLatestAllowedStart(JobDefinition job, DateTimeOffset due, DateTimeOffset startAt) =>
+        job.HasNodeOffsets ? GetLatestAllowedStart(job, due) + (startAt - due) : GetLatestAllowedStart(job, due);
 
-    internal static string Reason(MisfirePolicy policy, string cause) =>
+    internal static string FormatSkipReason(MisfirePolicy policy, string cause) =>
         policy.Policy == CatchUp.Skip
             ? $"misfire: {cause}; the policy is skip"
             : $"misfire: {cause}; the policy is {FormatPolicy(policy.Policy)} within {DurationText.Format(policy.Window)}";
 
     // The last whole second that counts as a misfire.
-    private static DateTimeOffset LastMisfire(DateTimeOffset now)
+    private static DateTimeOffset GetMisfireCutoff(DateTimeOffset now)
     {
         var limit = now - MisfirePolicy.Threshold;
         var second = JobState.TruncateToSecond(limit);

@@ -9,14 +9,14 @@ namespace Dcron.Core.Rules;
 public static class MissingParentRules
 {
     /// <summary>In declaration order.</summary>
-    public static ImmutableArray<JobId> Find(JobDefinition job, Func<JobId, bool> exists) =>
-        job.Schedule is AfterSchedule after ? Find(after.Jobs, exists) : [];
+    public static ImmutableArray<JobId> FindMissingParents(JobDefinition job, Func<JobId, bool> exists) =>
+        job.Schedule is AfterSchedule after ? FindMissingParents(after.Jobs, exists) : [];
 
-    public static ImmutableArray<JobId> Find(IEnumerable<JobId> parents, Func<JobId, bool> exists) =>
+    public static ImmutableArray<JobId> FindMissingParents(IEnumerable<JobId> parents, Func<JobId, bool> exists) =>
         [.. parents.Where(parent => !exists(parent))];
 
     /// <summary>With the join mode <c>any</c>, one existing parent is enough.</summary>
-    public static bool PreventRun(JobDefinition job, ImmutableArray<JobId> lost) =>
+    public static bool IsBlockedByMissingParents(JobDefinition job, ImmutableArray<JobId> lost) =>
         job.Schedule is AfterSchedule after
         && !lost.IsEmpty
         && (after.Join == AfterJoin.All || lost.Length == after.Jobs.Length);

@@ -9,9 +9,9 @@ namespace Dcron.Core.Rules;
 /// <param name="nodes">Empty if the nodes are not known, in which case no problems are reported.</param>
 public sealed class NodeAvailability(IReadOnlyCollection<NodeView> nodes, DateTimeOffset now)
 {
-    private readonly Dictionary<string, string?> byTags = [];
+    private readonly Dictionary<string, string?> noNodeReasonByTags = [];
 
-    private ILookup<string, NodeView> ByName => field ??= nodes.ToLookup(node => node.Name);
+    private ILookup<string, NodeView> NodesByName => field ??= nodes.ToLookup(node => node.Name);
 
     /// <summary>
     /// Why no node can run the job, or why its runs are <see cref="Unreported"/>. Null if neither applies.
@@ -22,25 +22,25 @@ public sealed class NodeAvailability(IReadOnlyCollection<NodeView> nodes, DateTi
             return null;
         var target = job.Definition.EffectiveTarget;
         if (target.AllowedNodes is null)
-            return ToProblem(MissReason.NoNode, WhyNoNode(target));
+            return ToProblem(MissReason.NoNode, WhyNoNodeCanRun(target));
 
-        var holders = target.AllowedNodes.SelectMany(name => ByName[name]).ToList();
-        var why = JobWarnings.WhyNoNode(target, holders);
+        var holders = target.AllowedNodes.SelectMany(name => NodesByName[name]).ToList();
+        var why = JobWarnings.WhyNoNodeCanRun(target, holders);
         if (!job.Definition.IsLocal)
             return ToProblem(MissReason.NoNode, why);
         if (holders.Exists(node => node.Drain is not null))
             return ToProblem(MissReason.Drained, why);
-        var absence = why is null ? null : $"{Unreported.Reason(job.Definition)}: the node is not connected";
-        return ToProblem(MissReason.Unreported, Unreported.WhyOverdue(job, now) ?? absence);
+        var absence = why is null ? null : $"{Unreported.FormatReason(job.Definition)}: the node is not connected";
+        return ToProblem(MissReason.Unreported, Unreported.DescribeOverdueReport(job, now) ?? absence);
     }
 
     private static JobProblem? ToProblem(MissReason reason, string? cause) => cause is null ? null : new(reason, cause);
 
-    private string? WhyNoNode(Target target)
+    private string? WhyNoNodeCanRun(Target target)
     {
         var tags = target.Tags.IsEmpty ? "" : string.Join('\n', target.Tags);
-        if (!byTags.TryGetValue(tags, out var why))
-            byTags[tags] = why = JobWarnings.WhyNoNode(target, nodes);
+        if (!noNodeReasonByTags.TryGetValue(tags, out var why))
+            noNodeReasonByTags[tags] = why = JobWarnings.WhyNoNodeCanRun(target, nodes);
         return why;
     }
 }

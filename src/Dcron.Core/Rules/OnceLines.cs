@@ -15,7 +15,7 @@ public static class OnceLines
     /// <param name="awaitsNodes">The scheduler has just become active, so a node that has not reported probably still
     /// has the line.</param>
     /// <returns>Null if no node has the line.</returns>
-    public static JobDefinition? Elect(
+    public static JobDefinition? ChooseDefinitionByMajority(
         JobDefinition? current,
         IReadOnlyDictionary<string, JobDefinition> holders,
         Func<string, bool> hasDeclared,

@@ -8,7 +8,7 @@ public static class OneOffs
 {
     /// <param name="stored">The stored job with this name, before or after the schedule was saved. Null if there is
     /// none.</param>
-    public static ImmutableArray<string> Warnings(Schedule schedule, JobView? stored, DateTimeOffset now)
+    public static ImmutableArray<string> GetPastTimeWarnings(Schedule schedule, JobView? stored, DateTimeOffset now)
     {
         if (schedule is not OnceSchedule once || once.At > now)
             return [];
@@ -20,17 +20,17 @@ public static class OneOffs
             ? []
             :
             [
-                $"schedule: {Instants.Text(once.At)} has passed, so the job will not run. Set a later time, or run it manually",
+                $"schedule: {Instants.Format(once.At)} has passed, so the job will not run. Set a later time, or run it manually",
             ];
     }
 
     /// <summary>Whether the only due time has passed without an execution or a later manual run.</summary>
     public static bool IsMissed(JobView job) =>
         job.Definition.Schedule is OnceSchedule once
-        && job.Cursor >= once.At
+        && job.ScheduleCursor >= once.At
         && !job
-            .Open.Select(open => open.Id)
-            .Concat(job.Last.Select(last => last.Execution))
+            .OpenExecutions.Select(open => open.Id)
+            .Concat(job.LastOutcomes.Select(last => last.Execution))
             .Any(run => CoversDueTime(run, once.At));
 
     // A later run without a suffix belongs to the job's previous schedule.

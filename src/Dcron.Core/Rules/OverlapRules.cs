@@ -12,12 +12,12 @@ namespace Dcron.Core.Rules;
 public static class OverlapRules
 {
     /// <summary>With overlap <c>queue</c>, a due time is skipped if this many executions are open.</summary>
-    public const int MaxQueued = 100;
+    public const int MaxQueuedExecutions = 100;
 
     /// <summary>
     /// With overlap <c>allow</c>, a due time is skipped if this many executions are waiting for a slot or a node.
     /// </summary>
-    public const int MaxWaiting = 1000;
+    public const int MaxUnplacedExecutions = 1000;
 
     /// <summary>
     /// Whether the executor enforces this job's overlap policy. It cannot if a retry goes to another node.
@@ -32,11 +32,11 @@ public static class OverlapRules
                 and not { Retry: { OtherNode: true, Attempts: > 1 } };
 
     /// <summary>The overlap policy that the executor applies to an execution's attempts.</summary>
-    public static OverlapPolicy PolicyAtExecutor(JobDefinition job, OpenExecution open) =>
+    public static OverlapPolicy GetExecutorOverlapPolicy(JobDefinition job, OpenExecution open) =>
         IsEnforcedByExecutor(job) && !open.Forced ? job.Overlap : OverlapPolicy.Allow;
 
     /// <summary>Whether the next execution cannot be planned ahead of its due time.</summary>
-    internal static bool IsDecidedWhenDue(JobState job, PlanningContext context)
+    internal static bool MustPlanAtDueTime(JobState job, PlanningContext context)
     {
         // A manual run may still start a cooldown, and an executor does not track ended attempts.
         if (job.Definition.Cooldown > TimeSpan.Zero)
@@ -46,7 +46,7 @@ public static class OverlapRules
             return true;
         if (job.Definition.Overlap == OverlapPolicy.Allow || job.Open.IsEmpty)
             return false;
-        return FindQueueNode(job, context) is null || IsFull(job);
+        return FindNodeHoldingAllAttempts(job, context) is null || IsBacklogFull(job);
     }
 
     /// <summary>Why the overlap policy skips the current due time, or null if it does not.</summary>
@@ -54,10 +54,10 @@ public static class OverlapRules
         job switch
         {
             { Definition.Overlap: OverlapPolicy.Skip, Open: [var first, ..] } => $"overlap: {first.Id} was still open",
-            { Definition.Overlap: OverlapPolicy.Queue } when IsFull(job) =>
-                $"overlap: {MaxQueued} executions of the job are open, and no more may wait",
-            { Definition.Overlap: OverlapPolicy.Allow } when IsFull(job) =>
-                $"{MaxWaiting} executions of the job wait already, and no more may",
+            { Definition.Overlap: OverlapPolicy.Queue } when IsBacklogFull(job) =>
+                $"overlap: {MaxQueuedExecutions} executions of the job are open, and no more may wait",
+            { Definition.Overlap: OverlapPolicy.Allow } when IsBacklogFull(job) =>
+                $"{MaxUnplacedExecutions} executions of the job wait already, and no more may",
             _ => null,
         };
 
@@ -69,16 +69,16 @@ public static class OverlapRules
             _ when job.Definition.Cooldown == TimeSpan.Zero => null,
             { Open: [var first, ..] } => $"{StoredReason.CooldownPrefix}the previous run, {first.Id}, had not finished",
             { LastRunEnd: { } end, CooldownUntil: { } until } when due < until =>
-                $"{StoredReason.CooldownPrefix}the previous run ended at {Instants.Text(end)}, so runs due before {Instants.Text(until)} are skipped",
+                $"{StoredReason.CooldownPrefix}the previous run ended at {Instants.Format(end)}, so runs due before {Instants.Format(until)} are skipped",
             _ => null,
         };
 
-    internal static bool IsFull(JobState job) =>
+    internal static bool IsBacklogFull(JobState job) =>
         job.Definition.Overlap switch
         {
-            OverlapPolicy.Queue => job.Open.Length >= MaxQueued,
-            OverlapPolicy.Allow => job.Open.Length >= MaxWaiting
-                && job.Open.Count(o => o.Attempts.Any(a => a.Phase == AttemptPhase.Unplaced)) >= MaxWaiting,
+            OverlapPolicy.Queue => job.Open.Length >= MaxQueuedExecutions,
+            OverlapPolicy.Allow => job.Open.Length >= MaxUnplacedExecutions
+                && job.Open.Count(o => o.Attempts.Any(a => a.Phase == AttemptPhase.Unplaced)) >= MaxUnplacedExecutions,
             _ => false,
         };
 
@@ -95,10 +95,10 @@ public static class OverlapRules
         if (!forced && FailureGuard.FindBlockingExecution(job, waiting: null) is not null)
             return null;
         if (job.Definition.Overlap == OverlapPolicy.Allow || job.Open.IsEmpty)
-            return Placement.Choose(job, context, id);
-        if (FindQueueNode(job, context) is { } node)
+            return Placement.ChooseNodes(job, context, id);
+        if (FindNodeHoldingAllAttempts(job, context) is { } node)
             return [node];
-        return forced ? Placement.Choose(job, context, id) : null;
+        return forced ? Placement.ChooseNodes(job, context, id) : null;
     }
 
     /// <summary>Where an attempt of an existing execution may be placed now.</summary>
@@ -112,11 +112,11 @@ public static class OverlapRules
         if (job.Definition.Overlap == OverlapPolicy.Allow)
             return new PlacementConstraint(null, FailureGuard.FindBlockingExecution(job, open));
         // An attempt queued on an executor would hold a concurrency slot without running.
-        var atExecutor = IsEnforcedByExecutor(job.Definition) && !context.Slots.IsLimited(job.Definition);
+        var atExecutor = IsEnforcedByExecutor(job.Definition) && !context.Slots.HasConcurrencyLimit(job.Definition);
         var live = FindArmedExecution(job, attempt, open, others: !atExecutor);
         if (live is { } first)
         {
-            if (atExecutor && FindQueueNode(job, context, besides: attempt) is { } node)
+            if (atExecutor && FindNodeHoldingAllAttempts(job, context, besides: attempt) is { } node)
                 return new PlacementConstraint(node, null);
             return open.Forced ? PlacementConstraint.Anywhere : new PlacementConstraint(null, first);
         }
@@ -124,7 +124,7 @@ public static class OverlapRules
         // If the scheduler enforces overlap, only the earliest execution proceeds.
         if (atExecutor || open.Forced)
             return PlacementConstraint.Anywhere;
-        return FindEarlierUnplaced(job, open) is { } earlier
+        return FindEarlierUnplacedExecution(job, open) is { } earlier
             ? new PlacementConstraint(null, earlier)
             : PlacementConstraint.Anywhere;
     }
@@ -140,12 +140,16 @@ public static class OverlapRules
                 : null;
         if (attempt.Phase != AttemptPhase.Unplaced && attempt.StartAt > now)
             return null;
-        var before = job.Open.Where(o => o.Id != open.Id && (IsBefore(o, open) || o.Forced)).MinBy(o => o.Due);
+        var before = job.Open.Where(o => o.Id != open.Id && (IsEarlierInQueue(o, open) || o.Forced)).MinBy(o => o.Due);
         return before is null ? null : $"overlap: waiting for {before.Id} to finish";
     }
 
     /// <summary>Null unless exactly one node holds all open attempts and it is still eligible.</summary>
-    private static NodeInfo? FindQueueNode(JobState job, PlanningContext context, AttemptId? besides = null)
+    private static NodeInfo? FindNodeHoldingAllAttempts(
+        JobState job,
+        PlanningContext context,
+        AttemptId? besides = null
+    )
     {
         if (!IsEnforcedByExecutor(job.Definition))
             return null;
@@ -170,12 +174,12 @@ public static class OverlapRules
             }
         }
 
-        return EligibleNode(job.Definition, context, on);
+        return GetNodeIfEligible(job.Definition, context, on);
     }
 
-    internal static NodeInfo? EligibleNode(JobDefinition job, PlanningContext context, Incarnation? on) =>
+    internal static NodeInfo? GetNodeIfEligible(JobDefinition job, PlanningContext context, Incarnation? on) =>
         on is { } process
-        && Targeting.Find(context.Nodes, process) is { } node
+        && Targeting.FindNode(context.Nodes, process) is { } node
         && Targeting.Matches(job.EffectiveTarget, node)
             ? node
             : null;
@@ -194,13 +198,13 @@ public static class OverlapRules
         return null;
     }
 
-    private static OpenExecution? FindEarlierUnplaced(JobState job, OpenExecution own)
+    private static OpenExecution? FindEarlierUnplacedExecution(JobState job, OpenExecution own)
     {
         foreach (var open in job.Open)
             if (
                 open.Id != own.Id
                 && !open.Forced
-                && IsBefore(open, own)
+                && IsEarlierInQueue(open, own)
                 && open.Attempts.Any(a => a.Phase == AttemptPhase.Unplaced)
             )
                 return open;
@@ -208,12 +212,12 @@ public static class OverlapRules
     }
 
     /// <summary>The queue order: by due time, then by suffix.</summary>
-    internal static bool IsBefore(OpenExecution a, OpenExecution b) =>
+    internal static bool IsEarlierInQueue(OpenExecution a, OpenExecution b) =>
         a.Due != b.Due ? a.Due < b.Due : string.CompareOrdinal(a.Id.Suffix, b.Id.Suffix) < 0;
 
     /// <param name="RequiredNode">The only allowed node, or null if any matching node is allowed.</param>
-    /// <param name="WaitsFor">The execution that the attempt must wait for, or null.</param>
-    internal readonly record struct PlacementConstraint(NodeInfo? RequiredNode, OpenExecution? WaitsFor)
+    /// <param name="BlockingExecution">The execution that the attempt must wait for, or null.</param>
+    internal readonly record struct PlacementConstraint(NodeInfo? RequiredNode, OpenExecution? BlockingExecution)
     {
         public static readonly PlacementConstraint Anywhere = new(null, null);
     }

@@ -8,7 +8,7 @@ public static class PausedUpstream
 {
     /// <param name="find">Returns null for a job that is not visible, which is assumed not to be paused.</param>
     /// <returns>The paused upstream jobs. Empty if scheduled runs still reach the job.</returns>
-    public static ImmutableArray<JobId> Find(JobView job, Func<JobId, JobView?> find)
+    public static ImmutableArray<JobId> FindPausedUpstreamJobs(JobView job, Func<JobId, JobView?> find)
     {
         Dictionary<JobId, ImmutableArray<JobId>> known = [];
         return FindUpstreamPauses(job);

@@ -20,7 +20,7 @@ public static class Pauses
             && own.Until == command.Until;
         if (same)
             return decision.WithReply(new JobReply.Accepted(JobChange.None, job.Revision, []));
-        if (command.OnlyExtends && WhyKept(job.Pause, command.Until) is { } kept)
+        if (command.OnlyExtends && WhyExistingPauseIsKept(job.Pause, command.Until) is { } kept)
             return decision.WithReply(new JobReply.Refused(kept));
         var paused = new JobEvent.Paused(job.Name, decision.Now, command.Reason)
         {
@@ -28,16 +28,16 @@ public static class Pauses
             Until = command.Until,
             ByAdministrator = command.Caller?.HasRight(Right.Administer) == true,
         };
-        PlanDueThenPause(decision, paused);
+        PlanDueExecutionsThenPause(decision, paused);
         return decision.WithReply(new JobReply.Accepted(JobChange.Updated, job.Revision, []));
     }
 
     /// <summary>Null if a bulk pause that ends at <paramref name="until"/> replaces the existing pause.</summary>
-    public static string? WhyKept(Pause? present, DateTimeOffset? until)
+    public static string? WhyExistingPauseIsKept(Pause? present, DateTimeOffset? until)
     {
-        if (present?.Outlasts(until) != true)
+        if (present?.LastsAtLeastUntil(until) != true)
             return null;
-        var end = present.Until is { } at ? $"until {Instants.Text(at)}" : "indefinitely";
+        var end = present.Until is { } at ? $"until {Instants.Format(at)}" : "indefinitely";
         return $"it is already paused {end}{(present.Reason.Length > 0 ? $" ({present.Reason})" : "")}";
     }
 
@@ -52,7 +52,7 @@ public static class Pauses
             Until = asked.Until,
             ByAdministrator = asked.ByAdministrator,
         };
-        PlanDueThenPause(decision, paused);
+        PlanDueExecutionsThenPause(decision, paused);
     }
 
     internal static Decision Resume(Decision decision, bool skipsMissed = false)
@@ -68,7 +68,7 @@ public static class Pauses
             return decision.WithReply(new JobReply.Refused(why));
         }
 
-        ResumeAndSettle(decision, skipsMissed);
+        ResumeAndHandleMisfires(decision, skipsMissed);
         return decision.WithReply(new JobReply.Accepted(JobChange.Updated, job.Revision, []));
     }
 
@@ -89,11 +89,11 @@ public static class Pauses
                 || now.By != held.By
                 || now.Until != held.Until
             )
-                PlanDueThenPause(decision, held);
+                PlanDueExecutionsThenPause(decision, held);
         }
         else if (job.Pause is not null)
         {
-            ResumeAndSettle(decision);
+            ResumeAndHandleMisfires(decision);
         }
     }
 
@@ -105,7 +105,7 @@ public static class Pauses
         if (decision.Context.PauseRules.FindFor(decision.Job.Definition) is { } rule)
             decision.Emit(CreateRulePausedEvent(decision, rule));
         else
-            ResumeAndSettle(decision);
+            ResumeAndHandleMisfires(decision);
     }
 
     internal static JobEvent.Paused CreateRulePausedEvent(Decision decision, PauseRule rule) =>
@@ -116,33 +116,33 @@ public static class Pauses
             Rule = rule.Id,
         };
 
-    private static void PlanDueThenPause(Decision decision, JobEvent.Paused paused)
+    private static void PlanDueExecutionsThenPause(Decision decision, JobEvent.Paused paused)
     {
         // A pause does not stop executions that were already due.
         if (decision.Job.Pause is null)
-            Planning.PlanOnlyDue(decision);
+            Planning.PlanPastDueTimes(decision);
         // Planning may have paused the job automatically, and a pause rule must not replace that pause.
         if (decision.State is { Deleted: false } job && (paused.Rule is null || job.Pause is not { Rule: null }))
-            PauseAndRevoke(decision, paused);
+            PauseAndRevokeAttempts(decision, paused);
     }
 
-    internal static void PauseAndRevoke(Decision decision, JobEvent.Paused paused)
+    internal static void PauseAndRevokeAttempts(Decision decision, JobEvent.Paused paused)
     {
         decision.Emit(paused);
         JobDecisions.Revoke(decision, o => o.StopsWithPause, "the job was paused");
     }
 
-    private static void ResumeAndSettle(Decision decision, bool skipsMissed = false)
+    private static void ResumeAndHandleMisfires(Decision decision, bool skipsMissed = false)
     {
         var job = decision.Job;
         decision.Emit(new JobEvent.Resumed(job.Name, decision.Now));
-        var cause = $"the job was paused from {Instants.Text(job.Pause!.At)}";
+        var cause = $"the job was paused from {Instants.Format(job.Pause!.At)}";
         var policy = skipsMissed ? job.Definition.Misfire with { Policy = CatchUp.Skip } : job.Definition.Misfire;
-        Joins.SettlePause(decision, policy, cause);
+        Joins.ApplyMisfirePolicyAfterPause(decision, policy, cause);
         // Skip now, because a pending revocation defers planning, which would then apply the job's own misfire policy.
         if (skipsMissed)
-            Misfires.SkipPause(decision, Misfires.Reason(policy, cause));
-        if (decision.Job.IsRevoking || Misfires.SettlePause(decision, cause))
-            Planning.Plan(decision, cause);
+            Misfires.SkipDueTimesOfPause(decision, Misfires.FormatSkipReason(policy, cause));
+        if (decision.Job.IsRevoking || Misfires.TryApplyPolicyAfterPause(decision, cause))
+            Planning.PlanDueTimes(decision, cause);
     }
 }

@@ -21,14 +21,19 @@ public static class PendingPlacement
     /// <summary>Whether the attempt has never had a node.</summary>
     internal static bool HasPlaceholderNode(AttemptId id) => id.Node == PlaceholderNode.Name;
 
-    internal static void Plan(Decision decision, ExecutionId id, Trigger trigger, DateTimeOffset startAt) =>
-        Plan(
+    internal static void PlanUnplacedExecution(
+        Decision decision,
+        ExecutionId id,
+        Trigger trigger,
+        DateTimeOffset startAt
+    ) =>
+        PlanUnplacedExecution(
             decision,
             Planning.CreatePlannedEvent(decision.Job, decision.Now, id, trigger, [PlaceholderNode], startAt)
         );
 
     /// <param name="planned">Must have one attempt, on <see cref="PlaceholderNode"/>.</param>
-    internal static void Plan(Decision decision, JobEvent.ExecutionPlanned planned)
+    internal static void PlanUnplacedExecution(Decision decision, JobEvent.ExecutionPlanned planned)
     {
         decision.Emit(planned);
         decision.Emit(
@@ -41,7 +46,7 @@ public static class PendingPlacement
         );
     }
 
-    internal static void PlaceAll(Decision decision)
+    internal static void PlaceWaitingAttempts(Decision decision)
     {
         if (!decision.Job.HasAttempt(AttemptPhase.Unplaced))
             return;
@@ -80,14 +85,16 @@ public static class PendingPlacement
     private static void PlaceOrSkip(Decision decision, OpenExecution open, OpenAttempt attempt)
     {
         var job = decision.Job;
-        if (OverlapRules.GetPlacementConstraint(job, decision.Context, open, attempt.Id).WaitsFor is { } before)
+        if (
+            OverlapRules.GetPlacementConstraint(job, decision.Context, open, attempt.Id).BlockingExecution is { } before
+        )
             ApplyOverlapPolicy(decision, open, attempt, before);
         if (FindIfStillUnplaced(decision, job, open, attempt) is not { } still)
             return;
 
         job = decision.Job;
         var place = OverlapRules.GetPlacementConstraint(job, decision.Context, still, attempt.Id);
-        if (place.WaitsFor is not null)
+        if (place.BlockingExecution is not null)
             return;
         if (place.RequiredNode is { } only)
         {
@@ -108,11 +115,15 @@ public static class PendingPlacement
         else if (
             !WaitsForSlot(job, decision.Context, still, attempt)
             && !TryPlace(decision, still, attempt)
-            && IsGraceOver(job, decision.Context, attempt)
+            && HasNodeWaitTimedOut(job, decision.Context, attempt)
         )
         {
             var reason = Targeting.WhyNoEligibleNode(job.Definition.EffectiveTarget, decision.Context.Nodes);
-            Results.Finish(decision, attempt.Id, new AttemptResult(Outcome.Skipped, null, reason, null, decision.Now));
+            Results.FinishAttempt(
+                decision,
+                attempt.Id,
+                new AttemptResult(Outcome.Skipped, null, reason, null, decision.Now)
+            );
         }
     }
 
@@ -130,7 +141,7 @@ public static class PendingPlacement
         switch (decision.Job.Definition.Overlap)
         {
             case OverlapPolicy.Skip:
-                Results.Finish(
+                Results.FinishAttempt(
                     decision,
                     attempt.Id,
                     new AttemptResult(Outcome.Skipped, null, $"overlap: {before.Id} was still open", null, decision.Now)
@@ -139,7 +150,7 @@ public static class PendingPlacement
             case OverlapPolicy.Replace:
                 foreach (
                     var other in decision.Job.Open.Where(o =>
-                        o.Id != open.Id && (OverlapRules.IsBefore(o, open) || o.Forced)
+                        o.Id != open.Id && (OverlapRules.IsEarlierInQueue(o, open) || o.Forced)
                     )
                 )
                     Kills.Kill(decision, other.Id, $"replaced by {open.Id}");
@@ -147,11 +158,11 @@ public static class PendingPlacement
         }
     }
 
-    private static bool IsGraceOver(JobState job, PlanningContext context, OpenAttempt attempt) =>
-        context.Now >= WaitsForNodeSince(job, context, attempt) + GetNodeGrace(job, context);
+    private static bool HasNodeWaitTimedOut(JobState job, PlanningContext context, OpenAttempt attempt) =>
+        context.Now >= GetNodeWaitStart(job, context, attempt) + GetNodeWaitTimeout(job, context);
 
     // The wait for a node begins only after the waits for earlier executions and for a slot.
-    private static DateTimeOffset WaitsForNodeSince(JobState job, PlanningContext context, OpenAttempt attempt) =>
+    private static DateTimeOffset GetNodeWaitStart(JobState job, PlanningContext context, OpenAttempt attempt) =>
         context.GetNodeWaitStart(
             job.Definition.EffectiveTarget,
             GetUnblockedTime(job.Definition, job.Last, context.Slots.GetLastRequestTime(attempt.Id), attempt.StartAt)
@@ -181,13 +192,13 @@ public static class PendingPlacement
     /// Whether an unplaced attempt must first wait for a slot. Its grace period for a node does not elapse meanwhile.
     /// </summary>
     private static bool WaitsForSlot(JobState job, PlanningContext context, OpenExecution open, OpenAttempt attempt) =>
-        context.Slots.IsLimited(job.Definition)
+        context.Slots.HasConcurrencyLimit(job.Definition)
         && !context.Slots.IsGranted(attempt.Id)
         && CountAttemptsWhenPlaced(job, context, open, attempt) > 0;
 
     public static string WhyUnplaced(JobState job, PlanningContext context, OpenExecution open, OpenAttempt attempt) =>
         WaitsForSlot(job, context, open, attempt)
-            ? $"waiting for a slot under the concurrency limit {string.Join(" and ", context.Slots.LimitsOf(job.Definition))}"
+            ? $"waiting for a slot under the concurrency limit {string.Join(" and ", context.Slots.GetLimitNames(job.Definition))}"
             : "waiting for a node: " + Targeting.WhyNoEligibleNode(job.Definition.EffectiveTarget, context.Nodes);
 
     /// <summary>The number of attempts that placement would create, or 0 if no node is eligible.</summary>
@@ -207,13 +218,13 @@ public static class PendingPlacement
     {
         var isFirstPlacement = HasPlaceholderNode(attempt.Id) && open.Attempts.Length == 1;
         if (isFirstPlacement)
-            return Placement.Choose(job, context, open.Id);
-        if (Placement.ChooseOther(job, context, open.Id, Results.GetExcludedNodes(open, attempt.Id)) is { } other)
+            return Placement.ChooseNodes(job, context, open.Id);
+        if (Placement.ChooseUnusedNode(job, context, open.Id, Results.GetExcludedNodes(open, attempt.Id)) is { } other)
             return [other];
         return [];
     }
 
-    internal static TimeSpan GetNodeGrace(JobState job, PlanningContext context) =>
+    internal static TimeSpan GetNodeWaitTimeout(JobState job, PlanningContext context) =>
         job.Definition.Target.Wait ?? context.NoNodeGrace;
 
     /// <summary>
@@ -238,7 +249,7 @@ public static class PendingPlacement
                 node.Incarnation,
                 attempt.Id.Number,
                 HasPlaceholderNode(attempt.Id)
-                    ? Planning.GetStartTimeOn(node, job, open.Trigger, attempt.StartAt, decision.Now)
+                    ? Planning.GetStartTimeOnNode(node, job, open.Trigger, attempt.StartAt, decision.Now)
                     : attempt.StartAt
             );
     }

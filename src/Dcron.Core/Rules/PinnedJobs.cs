@@ -7,7 +7,7 @@ namespace Dcron.Core.Rules;
 public static class PinnedJobs
 {
     /// <summary>The jobs that no other working node can run, sorted by name.</summary>
-    public static IReadOnlyList<JobId> FindPinnedTo(
+    public static IReadOnlyList<JobId> FindJobsPinnedTo(
         NodeView node,
         IEnumerable<NodeView> members,
         IEnumerable<JobView> jobs

@@ -7,27 +7,27 @@ namespace Dcron.Core.Rules;
 public static class Placement
 {
     /// <summary>Assumed for a node that has not reported its capacity.</summary>
-    private const int DefaultCapacity = 200;
+    private const int DefaultNodeCapacity = 200;
 
-    private const int MinSampleSize = 64;
+    private const int MinSampledNodes = 64;
 
     /// <summary>Up to as many eligible nodes as the target requests. Empty if none is eligible.</summary>
-    public static IReadOnlyList<NodeInfo> Choose(JobState job, PlanningContext context, ExecutionId execution)
+    public static IReadOnlyList<NodeInfo> ChooseNodes(JobState job, PlanningContext context, ExecutionId execution)
     {
         var target = job.Definition.EffectiveTarget;
         if (target.Place == PlacementPolicy.Random)
-            return Targeting.Choose(target, context.Nodes, execution);
+            return Targeting.ChooseNodes(target, context.Nodes, execution);
         var eligible = Targeting.GetEligibleNodes(target, context.Nodes);
         if (target.Nodes is not { } wanted || wanted >= eligible.Count)
             return eligible;
         if (wanted == 1)
-            return [ChooseOne(job, eligible, execution)];
+            return [ChooseSingleNode(job, eligible, execution)];
         return target.Place == PlacementPolicy.LeastRunning
-            ? LeastBusy(job, eligible, execution, wanted)
-            : Targeting.TakeWrapping(eligible, IndexAfter(job.LastNode, eligible), wanted);
+            ? ChooseLeastBusyNodes(job, eligible, execution, wanted)
+            : Targeting.TakeWrapping(eligible, GetNextRoundRobinIndex(job.LastNode, eligible), wanted);
     }
 
-    public static NodeInfo? ChooseOther(
+    public static NodeInfo? ChooseUnusedNode(
         JobState job,
         PlanningContext context,
         ExecutionId execution,
@@ -36,18 +36,18 @@ public static class Placement
     {
         var target = job.Definition.EffectiveTarget;
         if (target.Place == PlacementPolicy.Random)
-            return Targeting.ChooseOther(target, context.Nodes, execution, taken);
+            return Targeting.ChooseUnusedNode(target, context.Nodes, execution, taken);
         var free = Targeting.GetUnusedNodes(target, context.Nodes, taken);
-        return free.Count == 0 ? null : ChooseOne(job, free, execution);
+        return free.Count == 0 ? null : ChooseSingleNode(job, free, execution);
     }
 
-    private static NodeInfo ChooseOne(JobState job, IReadOnlyList<NodeInfo> nodes, ExecutionId execution)
+    private static NodeInfo ChooseSingleNode(JobState job, IReadOnlyList<NodeInfo> nodes, ExecutionId execution)
     {
         if (job.Definition.Target.Place == PlacementPolicy.RoundRobin)
-            return nodes[IndexAfter(job.LastNode, nodes)];
+            return nodes[GetNextRoundRobinIndex(job.LastNode, nodes)];
         if (nodes.Count == 1)
             return nodes[0];
-        var hash = Targeting.HashOf(execution);
+        var hash = Targeting.ComputeExecutionHash(execution);
         var count = (ulong)nodes.Count;
         var first = hash % count;
         var second = (first + 1 + hash / count % (count - 1)) % count;
@@ -57,7 +57,7 @@ public static class Placement
     }
 
     // The first node after the last used one in name order, wrapping around. Requires sorted nodes.
-    private static int IndexAfter(string last, IReadOnlyList<NodeInfo> nodes)
+    private static int GetNextRoundRobinIndex(string last, IReadOnlyList<NodeInfo> nodes)
     {
         var low = 0;
         var high = nodes.Count;
@@ -74,7 +74,7 @@ public static class Placement
     }
 
     // With many nodes, only a sample is compared, starting at a position chosen by the hash.
-    private static IReadOnlyList<NodeInfo> LeastBusy(
+    private static IReadOnlyList<NodeInfo> ChooseLeastBusyNodes(
         JobState job,
         IReadOnlyList<NodeInfo> nodes,
         ExecutionId execution,
@@ -83,8 +83,8 @@ public static class Placement
     {
         var drawn = Targeting.TakeWrapping(
             nodes,
-            (int)(Targeting.HashOf(execution) % (ulong)nodes.Count),
-            Math.Min(nodes.Count, Math.Max(MinSampleSize, 2 * wanted))
+            (int)(Targeting.ComputeExecutionHash(execution) % (ulong)nodes.Count),
+            Math.Min(nodes.Count, Math.Max(MinSampledNodes, 2 * wanted))
         );
         return
         [
@@ -104,6 +104,6 @@ public static class Placement
         foreach (var attempt in open.Attempts)
             if (!attempt.IsFinished && attempt.Id.Node == node.Name)
                 own++;
-        return (double)(node.Busy + own) / (node.Capacity > 0 ? node.Capacity : DefaultCapacity);
+        return (double)(node.AssignedAttemptCount + own) / (node.Capacity > 0 ? node.Capacity : DefaultNodeCapacity);
     }
 }

@@ -13,14 +13,14 @@ public static class Planning
 
     /// <summary>Plans all due times up to the horizon.</summary>
     /// <param name="cause">Why due times may be late, for the skip reason.</param>
-    public static void Plan(Decision decision, string cause = SchedulerUnavailableCause) =>
-        PlanThrough(decision, decision.Context.Horizon, cause);
+    public static void PlanDueTimes(Decision decision, string cause = SchedulerUnavailableCause) =>
+        PlanDueTimesThrough(decision, decision.Context.PlanningHorizon, cause);
 
     /// <summary>Arms nothing ahead, because future due times are subject to the change being applied.</summary>
-    internal static void PlanOnlyDue(Decision decision) =>
-        PlanThrough(decision, decision.Now, SchedulerUnavailableCause);
+    internal static void PlanPastDueTimes(Decision decision) =>
+        PlanDueTimesThrough(decision, decision.Now, SchedulerUnavailableCause);
 
-    private static void PlanThrough(Decision decision, DateTimeOffset horizon, string cause)
+    private static void PlanDueTimesThrough(Decision decision, DateTimeOffset horizon, string cause)
     {
         if (decision.State is null || decision.Job.IsRevoking)
             return;
@@ -31,42 +31,42 @@ public static class Planning
             return;
         }
 
-        Rollbacks.Settle(decision);
+        Rollbacks.DiscardPossiblyStartedWork(decision);
         Pauses.EndIfExpired(decision);
         if (decision.State is { Definition.IsLocal: true })
             return;
-        Runaway.PauseIfRunaway(decision);
-        PendingPlacement.PlaceAll(decision);
+        RunawayGuard.PauseIfRunaway(decision);
+        PendingPlacement.PlaceWaitingAttempts(decision);
         while (decision.State is { } job && job.NextDue is { } due && due <= horizon)
         {
             if (job.Definition.WhyExcluded(due) is not null)
             {
-                if (!SkipExcluded(decision, due))
+                if (!TrySkipCalendarExclusion(decision, due))
                     break;
                 continue;
             }
 
-            if (SkipCooldown(decision, due))
+            if (TrySkipForCooldown(decision, due))
                 continue;
             var settled = Misfires.IsMisfire(job.Definition.GetPlannedStart(due), decision.Now)
-                ? Misfires.Settle(decision, cause)
-                : PlanOne(decision, due, Trigger.Schedule);
+                ? Misfires.TryApplyPolicy(decision, cause)
+                : TryPlanDueTime(decision, due, Trigger.Schedule);
             if (!settled)
                 break;
         }
 
         if (decision.State is not { Deleted: false })
             return;
-        Joins.Plan(decision, cause);
-        Backfills.Plan(decision);
+        Joins.StartReadyJoins(decision, cause);
+        Backfills.PlanNextExecutions(decision);
     }
 
     /// <summary>
-    /// When <see cref="Plan"/> next has work for this job. Null if it has none until the job's state changes.
+    /// When <see cref="PlanDueTimes"/> next has work for this job. Null if it has none until the job's state changes.
     /// </summary>
     /// <param name="nextDue">The job's <see cref="JobState.NextDue"/>, passed in because it is expensive to compute and
     /// the caller has it.</param>
-    public static DateTimeOffset? GetWakeTime(JobState job, DateTimeOffset? nextDue, PlanningContext context)
+    public static DateTimeOffset? GetNextPlanningTime(JobState job, DateTimeOffset? nextDue, PlanningContext context)
     {
         if (job.IsRevoking)
             return null;
@@ -80,8 +80,8 @@ public static class Planning
         if (nextDue is not { } due)
             return Instants.Earliest(waits, job.Pause is { Rule: null } own ? own.Until : null);
         var isDecidedWhenDue =
-            OverlapRules.IsDecidedWhenDue(job, context)
-            || context.Slots.IsLimited(job.Definition)
+            OverlapRules.MustPlanAtDueTime(job, context)
+            || context.Slots.HasConcurrencyLimit(job.Definition)
             || job.Definition.WhyExcluded(due) is not null;
         var wake = isDecidedWhenDue ? due : due - context.ArmAhead;
         // An overdue due time that is still unplanned is waiting for a node.
@@ -94,7 +94,7 @@ public static class Planning
     {
         if (!job.HasAttempt(AttemptPhase.Unplaced))
             return null;
-        if (!context.Slots.IsLimited(job.Definition))
+        if (!context.Slots.HasConcurrencyLimit(job.Definition))
             return again;
         var start = job
             .Open.SelectMany(o => o.Attempts)
@@ -104,7 +104,7 @@ public static class Planning
     }
 
     /// <summary>Plans or skips one due time. Returns false if the decision must wait for a later call.</summary>
-    internal static bool PlanOne(Decision decision, DateTimeOffset due, Trigger trigger)
+    internal static bool TryPlanDueTime(Decision decision, DateTimeOffset due, Trigger trigger)
     {
         var job = decision.Job;
         // Placing the previous catch-up may have ended an execution and so paused the job.
@@ -112,21 +112,21 @@ public static class Planning
             return false;
         if (due > decision.Now && decision.Context.ShouldWaitForNodes(job.Definition.EffectiveTarget, due))
             return false;
-        if (due > decision.Now && OverlapRules.IsDecidedWhenDue(job, decision.Context))
+        if (due > decision.Now && OverlapRules.MustPlanAtDueTime(job, decision.Context))
             return false;
         if (OverlapRules.WhyCoolingDown(job, due) is { } cooldown)
-            return SkipOne(decision, due, cooldown, unintended: false);
+            return SkipDueTime(decision, due, cooldown, unintended: false);
         if (due <= decision.Now && OverlapRules.WhySkipped(job) is { } overlap)
-            return SkipOne(decision, due, overlap);
+            return SkipDueTime(decision, due, overlap);
 
         var id = ExecutionId.Scheduled(job.Name, due);
         // With jitter, later due times may start first, so this one must not block their planning.
-        if (decision.Context.Slots.IsLimited(job.Definition))
-            return PlanWithoutNode(decision, id, trigger);
+        if (decision.Context.Slots.HasConcurrencyLimit(job.Definition))
+            return TryPlanWithoutNode(decision, id, trigger);
         if (OverlapRules.ChooseNodes(job, decision.Context, id, forced: false) is not { } nodes)
         {
-            PendingPlacement.Plan(decision, id, trigger, job.Definition.GetPlannedStart(due));
-            PendingPlacement.PlaceAll(decision);
+            PendingPlacement.PlanUnplacedExecution(decision, id, trigger, job.Definition.GetPlannedStart(due));
+            PendingPlacement.PlaceWaitingAttempts(decision);
             return true;
         }
 
@@ -140,30 +140,30 @@ public static class Planning
 
         // The job's wait for a node may exceed the misfire threshold, and must not delay later due times.
         if (job.Definition.Target.Wait > TimeSpan.Zero)
-            return PlanWithoutNode(decision, id, trigger);
-        if (MayFindNode(decision, due, trigger))
+            return TryPlanWithoutNode(decision, id, trigger);
+        if (ShouldKeepWaitingForNode(decision, due, trigger))
             return false;
-        return SkipOne(
+        return SkipDueTime(
             decision,
             due,
             Targeting.WhyNoEligibleNode(job.Definition.EffectiveTarget, decision.Context.Nodes)
         );
     }
 
-    private static bool SkipOne(Decision decision, DateTimeOffset due, string reason, bool unintended = true)
+    private static bool SkipDueTime(Decision decision, DateTimeOffset due, string reason, bool unintended = true)
     {
         decision.Emit(CreateSkippedEvent(decision.Job, decision.Context, SecondBefore(due), due, reason, unintended));
         return true;
     }
 
     // Checked before the misfire policy, because due times missed during a cooldown would not have run anyway.
-    private static bool SkipCooldown(Decision decision, DateTimeOffset due)
+    private static bool TrySkipForCooldown(Decision decision, DateTimeOffset due)
     {
         if (due > decision.Now || decision.Job is not { Open.IsEmpty: true, CooldownUntil: { } until } job)
             return false;
         if (OverlapRules.WhyCoolingDown(job, due) is not { } reason)
             return false;
-        SkipThrough(
+        SkipDueTimesThrough(
             decision,
             Instants.Earlier(JobState.TruncateToSecond(decision.Now), SecondBefore(until)),
             reason,
@@ -173,11 +173,11 @@ public static class Planning
     }
 
     // Opens an execution that then waits for a node or a slot.
-    private static bool PlanWithoutNode(Decision decision, ExecutionId id, Trigger trigger)
+    private static bool TryPlanWithoutNode(Decision decision, ExecutionId id, Trigger trigger)
     {
         if (id.Due > decision.Now)
             return false;
-        PendingPlacement.Plan(
+        PendingPlacement.PlanUnplacedExecution(
             decision,
             id,
             trigger,
@@ -187,17 +187,17 @@ public static class Planning
     }
 
     // A catch-up is already late, so it waits only as long as nodes need to report to a new scheduler.
-    private static bool MayFindNode(Decision decision, DateTimeOffset due, Trigger trigger)
+    private static bool ShouldKeepWaitingForNode(Decision decision, DateTimeOffset due, Trigger trigger)
     {
         var job = decision.Job;
         var wantedFrom = trigger == Trigger.CatchUp ? DateTimeOffset.MinValue : job.Definition.GetPlannedStart(due);
         return decision.Now
             < decision.Context.GetNodeWaitStart(job.Definition.EffectiveTarget, wantedFrom)
-                + PendingPlacement.GetNodeGrace(job, decision.Context);
+                + PendingPlacement.GetNodeWaitTimeout(job, decision.Context);
     }
 
     // Never skip in advance: the calendar, schedule or pause may change, and a skip is final.
-    private static bool SkipExcluded(Decision decision, DateTimeOffset due)
+    private static bool TrySkipCalendarExclusion(Decision decision, DateTimeOffset due)
     {
         if (due > decision.Now)
             return false;
@@ -205,7 +205,7 @@ public static class Planning
             due,
             JobState.TruncateToSecond(decision.Now)
         );
-        SkipThrough(decision, through, reason!, unintended: false);
+        SkipDueTimesThrough(decision, through, reason!, unintended: false);
         return true;
     }
 
@@ -213,9 +213,9 @@ public static class Planning
     /// Skips every due time through <paramref name="through"/> that has no execution. Calendar exclusions get their own
     /// reason.
     /// </summary>
-    /// <param name="unintended">See <see cref="JobEvent.DueTimesSkipped.Unintended"/>. It does not apply to calendar
+    /// <param name="unintended">See <see cref="JobEvent.DueTimesSkipped.IsUnintended"/>. It does not apply to calendar
     /// exclusions.</param>
-    internal static void SkipThrough(Decision decision, DateTimeOffset through, string reason, bool unintended)
+    internal static void SkipDueTimesThrough(Decision decision, DateTimeOffset through, string reason, bool unintended)
     {
         while (decision.Job.NextUnsettled is { } next && next <= through)
         {
@@ -249,9 +249,9 @@ public static class Planning
     {
         var skipped = new JobEvent.DueTimesSkipped(job.Name, context.Now, after, through, reason)
         {
-            Unintended = unintended,
+            IsUnintended = unintended,
         };
-        return context.DependentsOf(job.Name) is { IsEmpty: false } dependents
+        return context.GetDependents(job.Name) is { IsEmpty: false } dependents
             ? skipped with
             {
                 Dependents = dependents,
@@ -279,14 +279,14 @@ public static class Planning
                     nodes[i].Name,
                     nodes[i].Incarnation,
                     1,
-                    GetStartTimeOn(nodes[i], job, trigger, startAt, now)
+                    GetStartTimeOnNode(nodes[i], job, trigger, startAt, now)
                 )
             );
         return new JobEvent.ExecutionPlanned(job.Name, now, id, trigger, attempts.MoveToImmutable());
     }
 
     /// <summary>The start time of a node's first attempt, including the node's offset.</summary>
-    internal static DateTimeOffset GetStartTimeOn(
+    internal static DateTimeOffset GetStartTimeOnNode(
         NodeInfo node,
         JobState job,
         Trigger trigger,

@@ -10,12 +10,12 @@ namespace Dcron.Core.Rules;
 public static class Results
 {
     /// <summary>An attempt on a lost node counts as not started only if its start is further ahead than this.</summary>
-    public static readonly TimeSpan ClockTolerance = TimeSpan.FromSeconds(1);
+    public static readonly TimeSpan MaxClockSkew = TimeSpan.FromSeconds(1);
 
     /// <summary>Records an attempt's result. A result for an unknown or finished attempt is ignored.</summary>
-    public static void Finish(Decision decision, AttemptId id, AttemptResult result)
+    public static void FinishAttempt(Decision decision, AttemptId id, AttemptResult result)
     {
-        if (Find(decision.State, id) is not { IsFinished: false })
+        if (FindAttempt(decision.State, id) is not { IsFinished: false })
             return;
         result = CutOff.UpgradeLegacyResult(id, result);
         decision.Emit(new JobEvent.AttemptFinished(id.Execution.Job, decision.Now, id, result));
@@ -24,20 +24,20 @@ public static class Results
     }
 
     /// <summary>The executor has confirmed that a revoked attempt has not started and never will.</summary>
-    public static void HandleDisarmed(Decision decision, AttemptId id)
+    public static void HandleRevocationConfirmed(Decision decision, AttemptId id)
     {
-        var attempt = Find(decision.State, id);
+        var attempt = FindAttempt(decision.State, id);
         if (
             attempt is not { Phase: AttemptPhase.Revoking or AttemptPhase.Unplaced }
-            || Rollbacks.EndIfInDoubt(decision, attempt)
+            || Rollbacks.TryEndPossiblyStartedAttempt(decision, attempt)
         )
             return;
         decision.Emit(new JobEvent.AttemptDisarmed(id.Execution.Job, decision.Now, id));
         if (decision.State?.Find(id.Execution) is not { } open)
             return;
 
-        if (MayRunElsewhere(decision, open, id))
-            Replan(decision, open, attempt);
+        if (MayRunOnAnotherNode(decision, open, id))
+            ReassignRevokedAttempt(decision, open, attempt);
         else
             EndExecutionIfFinished(decision, id.Execution);
     }
@@ -45,7 +45,7 @@ public static class Results
     /// <summary>Handles a revoked attempt that had already started. It keeps running.</summary>
     public static void HandleRevocationRefused(Decision decision, AttemptId id)
     {
-        if (Find(decision.State, id) is { Phase: AttemptPhase.Revoking })
+        if (FindAttempt(decision.State, id) is { Phase: AttemptPhase.Revoking })
             decision.Emit(new JobEvent.RevocationRefused(id.Execution.Job, decision.Now, id));
     }
 
@@ -53,17 +53,19 @@ public static class Results
     /// Revokes the unstarted attempts of a drained or stopping executor. They move to other nodes once it confirms.
     /// </summary>
     public static void HandleNodeLeaving(Decision decision, Incarnation on) =>
-        RevokeUnstarted(decision, on, "its node is drained");
+        RevokeUnstartedAttempts(decision, on, "its node is drained");
 
     /// <summary>
     /// Revokes the armed attempts that have not started. Each is placed again when its executor has confirmed.
     /// </summary>
     /// <param name="on">Restricts the revocation to this process. Null revokes on all processes.</param>
-    public static void RevokeUnstarted(Decision decision, Incarnation? on, string reason)
+    public static void RevokeUnstartedAttempts(Decision decision, Incarnation? on, string reason)
     {
         var armed = decision
             .Job.Open.SelectMany(o => o.Attempts)
-            .Where(a => a.On == (on ?? a.On) && a.Phase == AttemptPhase.Armed && !decision.Context.HasStarted(a.Id))
+            .Where(a =>
+                a.On == (on ?? a.On) && a.Phase == AttemptPhase.Armed && !decision.Context.HasAttemptStarted(a.Id)
+            )
             .Select(a => a.Id)
             .ToImmutableArray();
         if (!armed.IsEmpty)
@@ -73,26 +75,26 @@ public static class Results
     /// <summary>
     /// Handles an executor that is gone and can start nothing more. Attempts scheduled for after it stopped move to
     /// another node. Attempts that started, or may have, are lost, unless <paramref name="doubt"/> keeps them open for
-    /// <see cref="HandleNodeReturned"/>.
+    /// <see cref="HandleNodeRestarted"/>.
     /// </summary>
     /// <param name="stoppedBy">The time, by the executor's clock, after which it started nothing. If null, it may have
     /// started attempts until now.</param>
     public static void HandleNodeGone(Decision decision, Incarnation on, DateTimeOffset? stoppedBy, InDoubtPolicy doubt)
     {
-        var doubtfulThrough = stoppedBy ?? decision.Now + ClockTolerance;
+        var doubtfulThrough = stoppedBy ?? decision.Now + MaxClockSkew;
         foreach (var open in decision.State?.Open ?? [])
         {
             foreach (var attempt in open.Attempts)
             {
                 if (attempt.On != on || attempt.Phase is not (AttemptPhase.Armed or AttemptPhase.Revoking))
                     continue;
-                var hasStarted = decision.Context.HasStarted(attempt.Id);
+                var hasStarted = decision.Context.HasAttemptStarted(attempt.Id);
                 if (attempt.StartAt > doubtfulThrough && !hasStarted)
-                    MoveOffNode(decision, attempt);
-                else if (StaysOpen(decision.Job, attempt, hasStarted, doubt))
+                    MoveAttemptOffNode(decision, attempt);
+                else if (ShouldKeepAttemptOpen(decision.Job, attempt, hasStarted, doubt))
                     continue;
-                else if (hasStarted || !Rollbacks.EndIfInDoubt(decision, attempt))
-                    Finish(decision, attempt.Id, CreateLostResult(attempt, hasStarted, decision.Now));
+                else if (hasStarted || !Rollbacks.TryEndPossiblyStartedAttempt(decision, attempt))
+                    FinishAttempt(decision, attempt.Id, CreateLostResult(attempt, hasStarted, decision.Now));
                 if (decision.State is null)
                     return;
             }
@@ -103,7 +105,7 @@ public static class Results
     /// Handles a restarted node that reports what its previous process <paramref name="on"/> had started. Attempts
     /// unknown to it never started, so they are placed again, if the misfire policy still allows it.
     /// </summary>
-    public static void HandleNodeReturned(Decision decision, Incarnation on, Func<AttemptId, bool> isKnown)
+    public static void HandleNodeRestarted(Decision decision, Incarnation on, Func<AttemptId, bool> isKnown)
     {
         foreach (var open in decision.State?.Open ?? [])
         {
@@ -116,7 +118,7 @@ public static class Results
                 )
                     continue;
                 if (attempt.Phase == AttemptPhase.Revoking || TryPrepareRearm(decision, attempt))
-                    MoveOffNode(decision, attempt);
+                    MoveAttemptOffNode(decision, attempt);
                 if (decision.State is null)
                     return;
             }
@@ -129,11 +131,11 @@ public static class Results
     /// </summary>
     public static bool TryPrepareRearm(Decision decision, OpenAttempt attempt)
     {
-        if (Rollbacks.EndIfInDoubt(decision, attempt))
+        if (Rollbacks.TryEndPossiblyStartedAttempt(decision, attempt))
             return false;
         if (decision.Job.Find(attempt.Id.Execution)?.KillReason is { } killed)
         {
-            Finish(decision, attempt.Id, new AttemptResult(Outcome.Cancelled, null, killed, null, decision.Now));
+            FinishAttempt(decision, attempt.Id, new AttemptResult(Outcome.Cancelled, null, killed, null, decision.Now));
             return false;
         }
 
@@ -144,27 +146,32 @@ public static class Results
         if (late <= MisfirePolicy.Threshold || (misfire.Policy != CatchUp.Skip && late <= misfire.Window))
             return true;
         var reason = $"misfire: it never reached node {attempt.Id.Node}, and is now {late:c} late";
-        Finish(decision, attempt.Id, new AttemptResult(Outcome.Skipped, null, reason, null, decision.Now));
+        FinishAttempt(decision, attempt.Id, new AttemptResult(Outcome.Skipped, null, reason, null, decision.Now));
         return false;
     }
 
-    private static bool StaysOpen(JobState job, OpenAttempt attempt, bool hasStarted, InDoubtPolicy doubt) =>
+    private static bool ShouldKeepAttemptOpen(
+        JobState job,
+        OpenAttempt attempt,
+        bool hasStarted,
+        InDoubtPolicy doubt
+    ) =>
         doubt switch
         {
-            InDoubtPolicy.AwaitsAll => true,
-            InDoubtPolicy.AwaitsUnconfirmed => !hasStarted
+            InDoubtPolicy.KeepAllOpen => true,
+            InDoubtPolicy.KeepUnconfirmedOpen => !hasStarted
                 && attempt.Phase == AttemptPhase.Armed
                 && job.Definition.OnLost != OnLost.Rerun,
             _ => false,
         };
 
-    private static void MoveOffNode(Decision decision, OpenAttempt attempt)
+    private static void MoveAttemptOffNode(Decision decision, OpenAttempt attempt)
     {
-        if (Rollbacks.EndIfInDoubt(decision, attempt))
+        if (Rollbacks.TryEndPossiblyStartedAttempt(decision, attempt))
             return;
         if (attempt.Phase == AttemptPhase.Revoking)
         {
-            HandleDisarmed(decision, attempt.Id);
+            HandleRevocationConfirmed(decision, attempt.Id);
             return;
         }
 
@@ -172,14 +179,14 @@ public static class Results
         var open = job.Find(attempt.Id.Execution)!;
         if (open.KillReason is { } killed)
         {
-            Finish(decision, attempt.Id, new AttemptResult(Outcome.Cancelled, null, killed, null, decision.Now));
+            FinishAttempt(decision, attempt.Id, new AttemptResult(Outcome.Cancelled, null, killed, null, decision.Now));
             return;
         }
 
-        if (IsDroppableAllNodesAttempt(job, open, attempt.Id) || !MayStart(job, open))
+        if (IsDroppableAllNodesAttempt(job, open, attempt.Id) || !MayStartAttempt(job, open))
         {
             var reason = $"node {attempt.Id.Node} left the cluster before the due time";
-            Finish(decision, attempt.Id, new AttemptResult(Outcome.Skipped, null, reason, null, decision.Now));
+            FinishAttempt(decision, attempt.Id, new AttemptResult(Outcome.Skipped, null, reason, null, decision.Now));
             return;
         }
 
@@ -187,7 +194,12 @@ public static class Results
         // together, once none is left on this one.
         var node =
             job.Definition.Overlap == OverlapPolicy.Allow
-                ? Placement.ChooseOther(job, decision.Context, attempt.Id.Execution, GetExcludedNodes(open, attempt.Id))
+                ? Placement.ChooseUnusedNode(
+                    job,
+                    decision.Context,
+                    attempt.Id.Execution,
+                    GetExcludedNodes(open, attempt.Id)
+                )
                 : null;
         var to = node is null
             ? null
@@ -201,7 +213,7 @@ public static class Results
             null,
             started
                 ? $"node {attempt.Id.Node} left the cluster while it ran"
-                : $"node {attempt.Id.Node} left the cluster; whether it had started by {Instants.Text(attempt.StartAt)} is not known",
+                : $"node {attempt.Id.Node} left the cluster; whether it had started by {Instants.Format(attempt.StartAt)} is not known",
             null,
             now
         );
@@ -211,7 +223,7 @@ public static class Results
     {
         var job = decision.Job;
         var open = job.Find(id.Execution)!;
-        if (!MayStart(job, open))
+        if (!MayStartAttempt(job, open))
             return false;
         var definition = job.Definition;
         var retry = IsRetryable(definition.Work, result) ? definition.Retry.DelayAfter(id) : null;
@@ -219,7 +231,7 @@ public static class Results
             result.Outcome == Outcome.Lost
             && definition.OnLost == OnLost.Rerun
             && id.Number < Math.Max(definition.Retry.Attempts, MaxReruns)
-            && !IsLostAndExcluded(job, open);
+            && !IsLostAndExcludedByCalendar(job, open);
         // A declined attempt never started. The delay lets the node's new crontab lines reach the scheduler.
         var isDeclined =
             result.Outcome == Outcome.Skipped
@@ -238,7 +250,7 @@ public static class Results
         // If another attempt already has this ID, the two could not be distinguished.
         if (open.Find(next) is not null)
             return false;
-        var node = NodeForRetry(
+        var node = ChooseNodeForRetry(
             job,
             decision.Context,
             open,
@@ -246,7 +258,7 @@ public static class Results
             taken,
             elsewhere: rerun || definition.Retry.OtherNode
         );
-        if (node is null && NotAllowed.Matches(result))
+        if (node is null && NotAllowed.IsNotAllowedResult(result))
             return false;
         // The lost attempt's start time may still be slightly in the future by this node's clock.
         var previous = open.Find(id)!;
@@ -276,7 +288,7 @@ public static class Results
             _ => result.Outcome is Outcome.Failed or Outcome.TimedOut,
         };
 
-    private static NodeInfo? NodeForRetry(
+    private static NodeInfo? ChooseNodeForRetry(
         JobState job,
         PlanningContext context,
         OpenExecution open,
@@ -286,35 +298,35 @@ public static class Results
     )
     {
         var place = OverlapRules.GetPlacementConstraint(job, context, open, next);
-        if (place.WaitsFor is not null)
+        if (place.BlockingExecution is not null)
             return null;
         if (place.RequiredNode is { } only)
             return taken.Contains(only.Name) ? null : only;
         var same =
-            SameNode(context, next) is { } own
+            FindAssignedNode(context, next) is { } own
             && !taken.Contains(own.Name)
             && Targeting.Matches(job.Definition.EffectiveTarget, own)
                 ? own
                 : null;
         return elsewhere
-            ? Placement.ChooseOther(job, context, next.Execution, [next.Node, .. taken]) ?? same
-            : same ?? Placement.ChooseOther(job, context, next.Execution, taken);
+            ? Placement.ChooseUnusedNode(job, context, next.Execution, [next.Node, .. taken]) ?? same
+            : same ?? Placement.ChooseUnusedNode(job, context, next.Execution, taken);
     }
 
-    private static bool MayRunElsewhere(Decision decision, OpenExecution open, AttemptId id)
+    private static bool MayRunOnAnotherNode(Decision decision, OpenExecution open, AttemptId id)
     {
         var job = decision.Job;
         // A withdrawn execution's first attempt is planned again from the schedule. A retry is not, because its
         // execution has started.
         var isPlannedAnew = open.Withdrawn && id.Number == 1;
-        return MayStart(job, open)
+        return MayStartAttempt(job, open)
             && !isPlannedAnew
-            && !IsLostAndExcluded(job, open)
-            && IsWithinNodeCount(job, open, id)
-            && !IsDroppedWithNode(job, decision.Context, open, id);
+            && !IsLostAndExcludedByCalendar(job, open)
+            && IsWithinTargetNodeCount(job, open, id)
+            && !ShouldDropAttemptOfIneligibleNode(job, decision.Context, open, id);
     }
 
-    private static bool MayStart(JobState job, OpenExecution open)
+    private static bool MayStartAttempt(JobState job, OpenExecution open)
     {
         if (job.Deleted || open.KillReason is not null)
             return false;
@@ -326,14 +338,14 @@ public static class Results
     /// Whether the execution may have started on a lost node, and a calendar has since excluded its due time. Such an
     /// execution is not rerun.
     /// </summary>
-    internal static bool IsLostAndExcluded(JobState job, OpenExecution open) =>
+    internal static bool IsLostAndExcludedByCalendar(JobState job, OpenExecution open) =>
         open.IsScheduled
         && open.Attempts.Any(a => a.Result is { Outcome: Outcome.Lost })
         && open.Attempts.All(a => a.Result is null or { Outcome: Outcome.Lost })
         && job.Definition.WhyExcluded(open.Due) is not null;
 
     // An edit may have reduced the target's node count since the execution was planned.
-    private static bool IsWithinNodeCount(JobState job, OpenExecution open, AttemptId id) =>
+    private static bool IsWithinTargetNodeCount(JobState job, OpenExecution open, AttemptId id) =>
         job.Definition.Target.Nodes is not { } wanted
         || open.Attempts.Count(a =>
             a.Id.Number == id.Number && a.Phase is AttemptPhase.Armed or AttemptPhase.Unplaced or AttemptPhase.Ended
@@ -346,15 +358,21 @@ public static class Results
 
     // A job that targets all nodes skips a drained or stopping node. A retry moves to another node instead, because its
     // execution has started.
-    private static bool IsDroppedWithNode(JobState job, PlanningContext context, OpenExecution open, AttemptId id) =>
+    private static bool ShouldDropAttemptOfIneligibleNode(
+        JobState job,
+        PlanningContext context,
+        OpenExecution open,
+        AttemptId id
+    ) =>
         id.Number == 1
         && IsDroppableAllNodesAttempt(job, open, id)
-        && !(SameNode(context, id) is { } node && Targeting.Matches(job.Definition.EffectiveTarget, node));
+        && !(FindAssignedNode(context, id) is { } node && Targeting.Matches(job.Definition.EffectiveTarget, node));
 
     // Limits at-least-once reruns, so that a job that crashes its node cannot take down the whole cluster.
     private const int MaxReruns = 3;
 
-    private static NodeInfo? SameNode(PlanningContext context, AttemptId id) => Targeting.Find(context.Nodes, id.Node);
+    private static NodeInfo? FindAssignedNode(PlanningContext context, AttemptId id) =>
+        Targeting.FindNode(context.Nodes, id.Node);
 
     /// <summary>
     /// Nodes that an attempt cannot move to: those that have an attempt with the same or a higher number (even an
@@ -369,13 +387,13 @@ public static class Results
                 && (
                     a.Id.Number >= moving.Number
                     || a is { IsFinished: false, Phase: not AttemptPhase.Unplaced }
-                    || NotAllowed.Matches(a.Result)
+                    || NotAllowed.IsNotAllowedResult(a.Result)
                 )
             select a.Id.Node,
         ];
 
     // The job was edited between arming and start. The execution remains and uses the current definition.
-    private static void Replan(Decision decision, OpenExecution open, OpenAttempt attempt)
+    private static void ReassignRevokedAttempt(Decision decision, OpenExecution open, OpenAttempt attempt)
     {
         var job = decision.Job;
         // The attempt stays unplaced if it never had a node, must queue because overlap is forbidden, or needs a slot
@@ -383,13 +401,13 @@ public static class Results
         var waits =
             PendingPlacement.HasPlaceholderNode(attempt.Id)
             || job.Definition.Overlap != OverlapPolicy.Allow
-            || decision.Context.Slots.IsLimited(job.Definition);
+            || decision.Context.Slots.HasConcurrencyLimit(job.Definition);
         var node =
             waits ? null
-            : SameNode(decision.Context, attempt.Id) is { } same
+            : FindAssignedNode(decision.Context, attempt.Id) is { } same
             && Targeting.Matches(job.Definition.EffectiveTarget, same)
                 ? same
-            : Placement.ChooseOther(job, decision.Context, open.Id, GetExcludedNodes(open, attempt.Id));
+            : Placement.ChooseUnusedNode(job, decision.Context, open.Id, GetExcludedNodes(open, attempt.Id));
         var to = node is null
             ? null
             : new PlannedAttempt(node.Name, node.Incarnation, attempt.Id.Number, attempt.StartAt);
@@ -402,10 +420,10 @@ public static class Results
             return;
         var (outcome, reason) = open.Attempts is [{ Result: { } only }]
             ? (only.Outcome, only.Reason)
-            : Summarize(open, decision.Job);
+            : GetExecutionOutcome(open, decision.Job);
         // An execution of a deleted job must not affect a new job with the same name.
         var orphan = decision.Job.IsOrphan(open);
-        var dependents = decision.Context.DependentsOf(id.Job);
+        var dependents = decision.Context.GetDependents(id.Job);
         decision.Emit(
             new JobEvent.ExecutionEnded(id.Job, decision.Now, id, outcome, reason)
             {
@@ -414,7 +432,7 @@ public static class Results
             }
         );
         if (!orphan)
-            FailureGuard.PauseIfReached(decision, id, outcome);
+            FailureGuard.PauseIfFailureLimitReached(decision, id, outcome);
         if (
             !orphan
             && outcome == Outcome.Succeeded
@@ -424,7 +442,7 @@ public static class Results
             JobDecisions.Remove(decision);
     }
 
-    private static (Outcome Outcome, string Reason) Summarize(OpenExecution open, JobState job)
+    private static (Outcome Outcome, string Reason) GetExecutionOutcome(OpenExecution open, JobState job)
     {
         var ended = open.Attempts.Where(a => a.Result is not null).ToList();
         if (ended.Count == 0)
@@ -443,5 +461,5 @@ public static class Results
         return job.Pause is not null && open.StopsWithPause ? "paused" : "edited";
     }
 
-    private static OpenAttempt? Find(JobState? job, AttemptId id) => job?.Find(id.Execution)?.Find(id);
+    private static OpenAttempt? FindAttempt(JobState? job, AttemptId id) => job?.Find(id.Execution)?.Find(id);
 }

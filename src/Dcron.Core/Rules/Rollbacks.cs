@@ -11,20 +11,21 @@ namespace Dcron.Core.Rules;
 /// </summary>
 public static class Rollbacks
 {
-    public const string Reason = "the store was rolled back to an earlier state; this may have run before the rollback";
+    public const string MayHaveRunReason =
+        "the store was rolled back to an earlier state; this may have run before the rollback";
 
     /// <summary>Skips or ends all work without an executor that may have started in the missing window.</summary>
-    internal static void Settle(Decision decision)
+    internal static void DiscardPossiblyStartedWork(Decision decision)
     {
         if (FindApplicableRollback(decision) is { } rollback)
-            Settle(decision, rollback);
+            DiscardPossiblyStartedWork(decision, rollback);
     }
 
-    private static void Settle(Decision decision, StoreRollback rollback)
+    private static void DiscardPossiblyStartedWork(Decision decision, StoreRollback rollback)
     {
         var name = decision.Job.Name;
         if (decision.Job.Pause is null && decision.Job.Cursor < rollback.Through)
-            Planning.SkipThrough(decision, rollback.Through, Reason, unintended: true);
+            Planning.SkipDueTimesThrough(decision, rollback.Through, MayHaveRunReason, unintended: true);
         if (decision.Job.Backfill is { EndedAt: null, Left.IsEmpty: false } backfill && backfill.At <= rollback.At)
             decision.Emit(new JobEvent.BackfillCancelled(name, decision.Now));
         foreach (
@@ -32,10 +33,10 @@ public static class Rollbacks
         )
         {
             decision.Emit(
-                new JobEvent.JoinSkipped(name, decision.Now, join.Due, join.Suffix, Reason)
+                new JobEvent.JoinSkipped(name, decision.Now, join.Due, join.Suffix, MayHaveRunReason)
                 {
-                    Cause = Cause.FromSkip(name, Reason),
-                    Dependents = decision.Context.DependentsOf(name),
+                    Cause = Cause.FromSkip(name, MayHaveRunReason),
+                    Dependents = decision.Context.GetDependents(name),
                     Again = join.Again,
                 }
             );
@@ -48,7 +49,7 @@ public static class Rollbacks
                 .Job.Open.SelectMany(open => open.Attempts)
                 .Where(attempt => attempt.Phase == AttemptPhase.Unplaced)
         )
-            EndIfInDoubt(decision, attempt);
+            TryEndPossiblyStartedAttempt(decision, attempt);
     }
 
     /// <summary>
@@ -56,7 +57,7 @@ public static class Rollbacks
     /// finished and been acknowledged.
     /// </summary>
     /// <returns>True if the attempt was ended as lost and must not be armed again.</returns>
-    internal static bool EndIfInDoubt(Decision decision, OpenAttempt attempt)
+    internal static bool TryEndPossiblyStartedAttempt(Decision decision, OpenAttempt attempt)
     {
         if (
             FindApplicableRollback(decision) is not { } rollback
@@ -64,7 +65,11 @@ public static class Rollbacks
             || attempt.PlannedAt > rollback.At
         )
             return false;
-        Results.Finish(decision, attempt.Id, new AttemptResult(Outcome.Lost, null, Reason, null, decision.Now));
+        Results.FinishAttempt(
+            decision,
+            attempt.Id,
+            new AttemptResult(Outcome.Lost, null, MayHaveRunReason, null, decision.Now)
+        );
         return true;
     }
 

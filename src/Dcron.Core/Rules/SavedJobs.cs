@@ -14,7 +14,7 @@ public static class SavedJobs
     /// Executions that may have started, including those of dependent jobs with an undelivered result. A restore never
     /// starts them again.
     /// </summary>
-    public static IEnumerable<ExecutionId> GetPossiblyStarted(JobState job, DateTimeOffset now) =>
+    public static IEnumerable<ExecutionId> GetPossiblyStartedExecutions(JobState job, DateTimeOffset now) =>
         job
             .Open.Where(open => open.Due <= now)
             .Select(open => open.Id)
@@ -27,7 +27,7 @@ public static class SavedJobs
 
     /// <summary>The job's state without references to nodes or messages. Future due times that are only armed will be
     /// planned again, and all others count as handled.</summary>
-    public static JobState FromJob(JobState job, DateTimeOffset now)
+    public static JobState CreateBackupState(JobState job, DateTimeOffset now)
     {
         var scheduled = job.Open.Where(open => open.IsScheduled).ToList();
         var started = scheduled.Select(open => open.Due).Where(due => due <= now).Append(job.StartedThrough).Max();
@@ -60,7 +60,7 @@ public static class SavedJobs
     /// The state of a job in the trash, with its deletion as the update time. Null if its document is unreadable, so it
     /// cannot be restored.
     /// </summary>
-    public static JobState? FromDeletedJob(DeletedJob job)
+    public static JobState? CreateBackupStateOfDeletedJob(DeletedJob job)
     {
         using var document = JsonDocument.Parse(job.Definitions[0].Document.AsMemory());
         return !JobDocument.TryRead(document.RootElement, job.Name, out var definition, out _)
@@ -70,15 +70,15 @@ public static class SavedJobs
                 Definition = definition,
                 Revision = job.Definitions[0].Revision,
                 EarlierDefinitions = job.Definitions.RemoveAt(0),
-                CreatedAt = job.At,
-                UpdatedAt = job.At,
-                Cursor = job.At,
+                CreatedAt = job.DeletedAt,
+                UpdatedAt = job.DeletedAt,
+                Cursor = job.DeletedAt,
                 Deleted = true,
                 Pause = job.Pause,
-                Counters = job.Record?.Counters ?? Counters.None,
-                Last = job.Record?.Last ?? [],
-                Recent = job.Record?.Recent ?? RecentOutcomes.None,
-                ConsecutiveFailures = job.Record?.ConsecutiveFailures ?? 0,
+                Counters = job.RunStatistics?.Counters ?? Counters.None,
+                Last = job.RunStatistics?.LastOutcomes ?? [],
+                Recent = job.RunStatistics?.RecentOutcomes ?? RecentOutcomes.None,
+                ConsecutiveFailures = job.RunStatistics?.ConsecutiveFailures ?? 0,
             };
     }
 
@@ -94,7 +94,10 @@ public static class SavedJobs
             return decision.WithReply(new JobReply.Accepted(JobChange.None, present.Revision, []));
 
         decision.Emit(
-            new JobEvent.Put(name, now, saved.Definition, saved.Revision) { Saved = saved with { Deleted = false } }
+            new JobEvent.Put(name, now, saved.Definition, saved.Revision)
+            {
+                RestoredState = saved with { Deleted = false },
+            }
         );
         decision.WithReply(new JobReply.Accepted(JobChange.Created, saved.Revision, []));
         if (saved.Deleted)
@@ -116,14 +119,14 @@ public static class SavedJobs
         else if (decision.Context.PauseRules.FindFor(saved.Definition) is { } rule)
             decision.Emit(Pauses.CreateRulePausedEvent(decision, rule));
         Pauses.ApplyPauseRules(decision);
-        Planning.Plan(decision);
+        Planning.PlanDueTimes(decision);
         return decision;
     }
 
     private static void SkipPastDueTimes(Decision decision)
     {
         var job = decision.Job;
-        Planning.SkipThrough(decision, JobState.TruncateToSecond(decision.Now), SkipReason, unintended: false);
+        Planning.SkipDueTimesThrough(decision, JobState.TruncateToSecond(decision.Now), SkipReason, unintended: false);
         if (job.Backfill is { EndedAt: null })
             decision.Emit(new JobEvent.BackfillCancelled(job.Name, decision.Now));
         // Do not notify dependent jobs, because one that runs on any outcome would start.

@@ -4,41 +4,41 @@ namespace Dcron.Core.Rules;
 /// Grants concurrency slots by priority, then start time, then name. It has no durable state: each new scheduler
 /// rebuilds it from the partitions' reports, and grants nothing until all of them have reported their running attempts.
 /// </summary>
-public sealed class SlotQueue(SlotLimits limits, int partitions)
+public sealed class SlotQueue(SlotLimits limits, int partitionCount)
 {
     // Bounds how long free slots are held for a multi-slot request, since running attempts may hang.
     private static readonly TimeSpan MaxReservationTime = TimeSpan.FromMinutes(10);
 
-    private readonly ImmutableArray<(string Name, int Max)> all = [.. limits.All];
-    private readonly Dictionary<JobId, JobSlots> jobs = [];
-    private readonly Dictionary<string, int> taken = limits.All.ToDictionary(
+    private readonly ImmutableArray<(string Name, int Max)> allLimits = [.. limits.AllLimits];
+    private readonly Dictionary<JobId, JobSlots> slotsByJob = [];
+    private readonly Dictionary<string, int> usedSlotsByLimit = limits.AllLimits.ToDictionary(
         l => l.Name,
         _ => 0,
         StringComparer.Ordinal
     );
-    private readonly Dictionary<string, int> waitingCounts = limits.All.ToDictionary(
+    private readonly Dictionary<string, int> waitingCountByLimit = limits.AllLimits.ToDictionary(
         l => l.Name,
         _ => 0,
         StringComparer.Ordinal
     );
-    private readonly SortedSet<QueueEntry> waiting = [];
+    private readonly SortedSet<QueueEntry> waitingEntries = [];
     private readonly HashSet<int> reportedPartitions = [];
-    private readonly List<Grant> granted = [];
+    private readonly List<Grant> unacknowledgedGrants = [];
 
     // Per limit, the attempt that free slots were first reserved for, and when. The attempt may have been queued much
     // earlier.
     private readonly Dictionary<string, (AttemptId For, DateTimeOffset Since)> reservations = new(
         StringComparer.Ordinal
     );
-    private long lastGrant;
+    private long lastGrantNumber;
 
     /// <summary>Discards a partition's state when it starts, before it reports all its jobs.</summary>
     public void ResetPartition(int partition)
     {
         reportedPartitions.Add(partition);
-        foreach (var grant in granted.Where(g => g.Partition == partition).ToList())
+        foreach (var grant in unacknowledgedGrants.Where(g => g.Partition == partition).ToList())
             ReleaseGrant(grant);
-        foreach (var job in jobs.Keys.Where(j => j.PartitionOf(partitions) == partition).ToList())
+        foreach (var job in slotsByJob.Keys.Where(j => j.GetPartition(partitionCount) == partition).ToList())
             RemoveJob(job);
     }
 
@@ -48,72 +48,83 @@ public sealed class SlotQueue(SlotLimits limits, int partitions)
         foreach (var job in changed)
         {
             RemoveJob(job.Job);
-            if (job.Taken == 0 && job.Waiting.IsEmpty)
+            if (job.UsedSlots == 0 && job.WaitingRequests.IsEmpty)
                 continue;
-            jobs[job.Job] = job;
+            slotsByJob[job.Job] = job;
             AdjustCounts(job, 1);
-            foreach (var request in job.Waiting)
-                waiting.Add(new QueueEntry(job.Priority, request, job.Limits));
+            foreach (var request in job.WaitingRequests)
+                waitingEntries.Add(new QueueEntry(job.Priority, request, job.LimitNames));
         }
 
         // The report already reflects these grants.
-        foreach (var grant in granted.Where(g => g.Partition == partition && g.Number <= lastReceivedGrant).ToList())
+        foreach (
+            var grant in unacknowledgedGrants
+                .Where(g => g.Partition == partition && g.Number <= lastReceivedGrant)
+                .ToList()
+        )
             ReleaseGrant(grant);
     }
 
-    public ImmutableArray<Grant> GrantNext(DateTimeOffset now)
+    public ImmutableArray<Grant> GrantFreeSlots(DateTimeOffset now)
     {
-        if (reportedPartitions.Count < partitions || waiting.Count == 0)
+        if (reportedPartitions.Count < partitionCount || waitingEntries.Count == 0)
             return [];
         foreach (var (limit, (attempt, _)) in reservations)
             if (!IsWaiting(attempt))
                 reservations.Remove(limit);
         var given = ImmutableArray.CreateBuilder<Grant>();
         var kept = new Dictionary<string, AttemptId>(StringComparer.Ordinal);
-        foreach (var place in waiting)
+        foreach (var place in waitingEntries)
         {
-            if (all.All(l => taken[l.Name] >= l.Max || kept.ContainsKey(l.Name)))
+            if (allLimits.All(l => usedSlotsByLimit[l.Name] >= l.Max || kept.ContainsKey(l.Name)))
                 break;
             if (IsGranted(place) || FindBlockingLimits(place, kept, now).Count > 0)
                 continue;
-            var grant = new Grant(place.Request.Attempt.Execution.Job.PartitionOf(partitions), ++lastGrant, place);
-            foreach (var limit in place.Limits)
+            var grant = new Grant(
+                place.Request.Attempt.Execution.Job.GetPartition(partitionCount),
+                ++lastGrantNumber,
+                place
+            );
+            foreach (var limit in place.LimitNames)
             {
-                taken[limit] += place.Request.Weight;
+                usedSlotsByLimit[limit] += place.Request.SlotCount;
                 if (reservations.TryGetValue(limit, out var stands) && stands.For == place.Request.Attempt)
                     reservations.Remove(limit);
             }
 
-            granted.Add(grant);
+            unacknowledgedGrants.Add(grant);
             given.Add(grant);
         }
 
         foreach (var (limit, attempt) in kept)
-            if (taken[limit] < MaxOf(limit))
+            if (usedSlotsByLimit[limit] < GetMaxSlots(limit))
                 reservations.TryAdd(limit, (attempt, now));
         return given.ToImmutable();
     }
 
     public ImmutableArray<LimitView> Limits =>
-        [.. all.Select(l => new LimitView(l.Name, l.Max, taken[l.Name], waitingCounts[l.Name]))];
+        [.. allLimits.Select(l => new LimitView(l.Name, l.Max, usedSlotsByLimit[l.Name], waitingCountByLimit[l.Name]))];
 
     /// <summary>The waiting requests in queue order, each with the limits that block it.</summary>
-    public IEnumerable<QueuedView> Queued(DateTimeOffset now)
+    public IEnumerable<QueuedView> GetQueuedExecutions(DateTimeOffset now)
     {
         var position = 0;
         var kept = new Dictionary<string, AttemptId>(StringComparer.Ordinal);
-        foreach (var place in waiting)
+        foreach (var place in waitingEntries)
         {
             if (IsGranted(place))
                 continue;
             var full = FindBlockingLimits(place, kept, now);
             var reason =
-                reportedPartitions.Count < partitions ? "the new active scheduler is still counting running attempts"
+                reportedPartitions.Count < partitionCount
+                    ? "the new active scheduler is still counting running attempts"
                 : full.Count == 0 ? "being assigned to a node"
                 : "waiting for a slot under the concurrency limit "
                     + string.Join(
                         " and ",
-                        full.Select(l => $"{l} ({taken[l]} of {MaxOf(l)} in use{DescribeReservation(l, place, kept)})")
+                        full.Select(l =>
+                            $"{l} ({usedSlotsByLimit[l]} of {GetMaxSlots(l)} in use{DescribeReservation(l, place, kept)})"
+                        )
                     );
             yield return new QueuedView(
                 ++position,
@@ -126,18 +137,20 @@ public sealed class SlotQueue(SlotLimits limits, int partitions)
     }
 
     private bool IsWaiting(AttemptId attempt) =>
-        jobs.TryGetValue(attempt.Execution.Job, out var job) && job.Waiting.Any(r => r.Attempt == attempt);
+        slotsByJob.TryGetValue(attempt.Execution.Job, out var job)
+        && job.WaitingRequests.Any(r => r.Attempt == attempt);
 
-    private bool IsGranted(QueueEntry place) => granted.Exists(g => g.Place.Request.Attempt == place.Request.Attempt);
+    private bool IsGranted(QueueEntry place) =>
+        unacknowledgedGrants.Exists(g => g.Entry.Request.Attempt == place.Request.Attempt);
 
     // The limits that block an entry. Slots freed under a full limit are reserved for the entry, so that smaller jobs
     // cannot starve a multi-node job.
     private List<string> FindBlockingLimits(QueueEntry place, Dictionary<string, AttemptId> kept, DateTimeOffset now)
     {
         var lacking = new List<string>();
-        foreach (var limit in place.Limits)
+        foreach (var limit in place.LimitNames)
         {
-            var full = !Fits(limit, place.Request.Weight);
+            var full = !HasEnoughFreeSlots(limit, place.Request.SlotCount);
             if (full || kept.ContainsKey(limit))
                 lacking.Add(limit);
             if (full && now - GetReservationStart(limit, place, now) < MaxReservationTime)
@@ -156,16 +169,17 @@ public sealed class SlotQueue(SlotLimits limits, int partitions)
     }
 
     private string DescribeReservation(string limit, QueueEntry place, Dictionary<string, AttemptId> kept) =>
-        Fits(limit, place.Request.Weight)
+        HasEnoughFreeSlots(limit, place.Request.SlotCount)
             ? $", the rest reserved for {kept[limit].Execution.Job}, which needs more slots"
             : "";
 
     // A request larger than the limit takes all slots, or it would wait forever.
-    private bool Fits(string limit, int weight) => taken[limit] + Math.Min(weight, MaxOf(limit)) <= MaxOf(limit);
+    private bool HasEnoughFreeSlots(string limit, int weight) =>
+        usedSlotsByLimit[limit] + Math.Min(weight, GetMaxSlots(limit)) <= GetMaxSlots(limit);
 
-    private int MaxOf(string limit)
+    private int GetMaxSlots(string limit)
     {
-        foreach (var (name, most) in all)
+        foreach (var (name, most) in allLimits)
             if (name == limit)
                 return most;
         return int.MaxValue;
@@ -173,30 +187,30 @@ public sealed class SlotQueue(SlotLimits limits, int partitions)
 
     private void ReleaseGrant(Grant grant)
     {
-        granted.Remove(grant);
-        foreach (var limit in grant.Place.Limits)
-            taken[limit] -= grant.Place.Request.Weight;
+        unacknowledgedGrants.Remove(grant);
+        foreach (var limit in grant.Entry.LimitNames)
+            usedSlotsByLimit[limit] -= grant.Entry.Request.SlotCount;
     }
 
     private void RemoveJob(JobId job)
     {
-        if (!jobs.Remove(job, out var known))
+        if (!slotsByJob.Remove(job, out var known))
             return;
         AdjustCounts(known, -1);
-        foreach (var request in known.Waiting)
-            waiting.Remove(new QueueEntry(known.Priority, request, known.Limits));
+        foreach (var request in known.WaitingRequests)
+            waitingEntries.Remove(new QueueEntry(known.Priority, request, known.LimitNames));
     }
 
     private void AdjustCounts(JobSlots job, int sign)
     {
-        foreach (var limit in job.Limits)
+        foreach (var limit in job.LimitNames)
         {
-            taken[limit] += sign * job.Taken;
-            waitingCounts[limit] += sign * job.Waiting.Length;
+            usedSlotsByLimit[limit] += sign * job.UsedSlots;
+            waitingCountByLimit[limit] += sign * job.WaitingRequests.Length;
         }
     }
 
-    public sealed record QueueEntry(int Priority, SlotRequest Request, ImmutableArray<string> Limits)
+    public sealed record QueueEntry(int Priority, SlotRequest Request, ImmutableArray<string> LimitNames)
         : IComparable<QueueEntry>
     {
         public int CompareTo(QueueEntry? other)
@@ -215,7 +229,7 @@ public sealed class SlotQueue(SlotLimits limits, int partitions)
     /// <summary>A slot granted to a waiting request.</summary>
     /// <param name="Number">Increases with each grant. A partition reports the highest number that it has
     /// received.</param>
-    public sealed record Grant(int Partition, long Number, QueueEntry Place);
+    public sealed record Grant(int Partition, long Number, QueueEntry Entry);
 }
 
 /// <summary>A concurrency limit and its usage, for display.</summary>

@@ -9,35 +9,37 @@ namespace Dcron.Core.Rules;
 /// </summary>
 public sealed class SlotState(SlotLimits limits)
 {
-    private readonly HashSet<AttemptId> granted = [];
-    private readonly Dictionary<AttemptId, DateTimeOffset> asked = [];
-    private readonly Dictionary<JobId, JobSlots> reported = [];
+    private readonly HashSet<AttemptId> grantedAttempts = [];
+    private readonly Dictionary<AttemptId, DateTimeOffset> lastRequestTimes = [];
+    private readonly Dictionary<JobId, JobSlots> reportedUsageByJob = [];
 
     /// <summary>After a change, call <see cref="UpdateUsage"/> for each job whose limits differ.</summary>
     public SlotLimits Limits { get; set; } = limits;
 
     /// <summary>False if no limit is set and no job is still counted under a removed limit.</summary>
-    public bool IsInUse => Limits.Cluster > 0 || !Limits.Labels.IsEmpty || reported.Count > 0;
+    public bool HasLimitsOrUsage =>
+        Limits.ClusterLimit > 0 || !Limits.LabelLimits.IsEmpty || reportedUsageByJob.Count > 0;
 
     /// <summary>The latest <see cref="UpdateUsage"/> of each job that holds a slot or waits for one.</summary>
-    public IEnumerable<JobSlots> Reported => reported.Values;
+    public IEnumerable<JobSlots> ReportedUsage => reportedUsageByJob.Values;
 
     /// <summary>A job under a limit is not armed ahead, because slots are granted at the due time.</summary>
-    public bool IsLimited(JobDefinition job) => !Limits.GetLimitNames(job).IsEmpty;
+    public bool HasConcurrencyLimit(JobDefinition job) => !Limits.GetLimitNames(job).IsEmpty;
 
-    public ImmutableArray<string> LimitsOf(JobDefinition job) => Limits.GetLimitNames(job);
+    public ImmutableArray<string> GetLimitNames(JobDefinition job) => Limits.GetLimitNames(job);
 
-    public bool IsGranted(AttemptId attempt) => granted.Contains(attempt);
+    public bool IsGranted(AttemptId attempt) => grantedAttempts.Contains(attempt);
 
     /// <summary>
     /// When the attempt last had an eligible node and waited only for a slot, or null if it never did.
     /// </summary>
-    public DateTimeOffset? GetLastRequestTime(AttemptId attempt) => asked.TryGetValue(attempt, out var at) ? at : null;
+    public DateTimeOffset? GetLastRequestTime(AttemptId attempt) =>
+        lastRequestTimes.TryGetValue(attempt, out var at) ? at : null;
 
-    public void Grant(AttemptId attempt) => granted.Add(attempt);
+    public void GrantSlot(AttemptId attempt) => grantedAttempts.Add(attempt);
 
     /// <summary>Grants last for one planning round. An attempt that was not placed requests a slot again.</summary>
-    public void ClearGrants() => granted.Clear();
+    public void ClearGrants() => grantedAttempts.Clear();
 
     /// <summary>
     /// Records and returns the job's slot usage if it differs from the last report, or else returns null.
@@ -49,20 +51,20 @@ public sealed class SlotState(SlotLimits limits)
     {
         var slots = ComputeUsage(id, after, context);
         if (isSuspended || after is { IsRevoking: true })
-            slots = slots with { Waiting = [] };
+            slots = slots with { WaitingRequests = [] };
         if (
-            reported.TryGetValue(id, out var before)
+            reportedUsageByJob.TryGetValue(id, out var before)
                 ? before.Equals(slots)
-                : slots.Limits.IsEmpty || slots is { Taken: 0, Waiting.IsEmpty: true }
+                : slots.LimitNames.IsEmpty || slots is { UsedSlots: 0, WaitingRequests.IsEmpty: true }
         )
             return null;
-        if (slots is { Taken: 0, Waiting.IsEmpty: true })
-            reported.Remove(id);
+        if (slots is { UsedSlots: 0, WaitingRequests.IsEmpty: true })
+            reportedUsageByJob.Remove(id);
         else
-            reported[id] = slots;
-        foreach (var request in before?.Waiting ?? [])
+            reportedUsageByJob[id] = slots;
+        foreach (var request in before?.WaitingRequests ?? [])
             if (!IsUnplaced(after, request.Attempt))
-                asked.Remove(request.Attempt);
+                lastRequestTimes.Remove(request.Attempt);
         return slots;
     }
 
@@ -84,11 +86,11 @@ public sealed class SlotState(SlotLimits limits)
                 // Before its start time, the attempt would hold a slot without running.
                 if (attempt.Phase != AttemptPhase.Unplaced || attempt.StartAt > context.Now)
                     continue;
-                if (OverlapRules.GetPlacementConstraint(job, context, open, attempt.Id).WaitsFor is not null)
+                if (OverlapRules.GetPlacementConstraint(job, context, open, attempt.Id).BlockingExecution is not null)
                     continue;
                 if (PendingPlacement.CountAttemptsWhenPlaced(job, context, open, attempt) is not (> 0 and var weight))
                     continue;
-                asked[attempt.Id] = context.Now;
+                lastRequestTimes[attempt.Id] = context.Now;
                 waiting.Add(new SlotRequest(attempt.Id, attempt.StartAt, weight));
             }
         }

@@ -13,36 +13,36 @@ namespace Dcron.Core.Rules;
 /// rules.</remarks>
 public sealed class SteadyJob
 {
-    private const int MinArmed = 2;
+    private const int MinArmedExecutions = 2;
 
-    private readonly Queue<SteadyFire> armed;
-    private readonly (DateTimeOffset Due, DateTimeOffset At)[] last = new (DateTimeOffset, DateTimeOffset)[
+    private readonly Queue<SteadyFire> armedExecutions;
+    private readonly (DateTimeOffset Due, DateTimeOffset At)[] recentSuccesses = new (DateTimeOffset, DateTimeOffset)[
         JobState.MaxLastOutcomes
     ];
-    private readonly DateTimeOffset firstDue;
-    private DateTimeOffset cursor;
-    private DateTimeOffset lastSuccess;
-    private RecentOutcomes recent;
-    private JobRate rate;
+    private readonly DateTimeOffset firstDueTime;
+    private DateTimeOffset lastPlannedDueTime;
+    private DateTimeOffset lastSuccessAt;
+    private RecentOutcomes recentOutcomes;
+    private JobRate executionRate;
     private Durations durations;
-    private long succeeded;
-    private JobState? state;
+    private long successCount;
+    private JobState? cachedState;
 
     private SteadyJob(JobState job)
     {
         InitialState = job with { Open = [] };
-        state = job;
-        cursor = job.Cursor;
-        recent = job.Recent;
-        rate = job.Rate;
+        cachedState = job;
+        lastPlannedDueTime = job.Cursor;
+        recentOutcomes = job.Recent;
+        executionRate = job.Rate;
         NextDue = job.NextDue;
-        firstDue = job.Open[0].Due;
+        firstDueTime = job.Open[0].Due;
         durations = job.Counters.Durations;
 
         // Leave room for executions planned before the first one ends.
-        armed = new Queue<SteadyFire>(job.Open.Length + 2);
+        armedExecutions = new Queue<SteadyFire>(job.Open.Length + 2);
         foreach (var open in job.Open)
-            armed.Enqueue(SteadyFire.FromAttempt(open.Attempts[0]));
+            armedExecutions.Enqueue(SteadyFire.FromAttempt(open.Attempts[0]));
     }
 
     /// <summary>
@@ -53,25 +53,27 @@ public sealed class SteadyJob
 
     public DateTimeOffset? NextDue { get; private set; }
 
-    public int ArmedCount => armed.Count;
+    public int ArmedCount => armedExecutions.Count;
 
-    public bool WasDueBy(DateTimeOffset instant) => armed.TryPeek(out var oldest) && oldest.Due <= instant.UtcTicks;
+    public bool HasOpenExecutionDueBy(DateTimeOffset instant) =>
+        armedExecutions.TryPeek(out var oldest) && oldest.DueTicks <= instant.UtcTicks;
 
     /// <summary>False if there are no armed executions.</summary>
-    public bool IsArmedWithin(DateTimeOffset after, DateTimeOffset through) =>
-        armed.Count > 0 && !WasDueBy(after) && cursor <= through;
+    public bool AreAllArmedExecutionsDueWithin(DateTimeOffset after, DateTimeOffset through) =>
+        armedExecutions.Count > 0 && !HasOpenExecutionDueBy(after) && lastPlannedDueTime <= through;
 
     /// <summary>The current state, as the rules would have computed it.</summary>
-    public JobState State => state ??= ToState();
+    public JobState State => cachedState ??= ToState();
 
-    private (DateTimeOffset Due, DateTimeOffset At) Latest => last[(succeeded - 1) % last.Length];
+    private (DateTimeOffset Due, DateTimeOffset At) LatestSuccess =>
+        recentSuccesses[(successCount - 1) % recentSuccesses.Length];
 
-    private DateTimeOffset EarliestStart
+    private DateTimeOffset EarliestStartWithoutOverlap
     {
         get
         {
-            if (succeeded > 0)
-                return Latest.At;
+            if (successCount > 0)
+                return LatestSuccess.At;
             return InitialState.Last is [var latest, ..] ? latest.At : DateTimeOffset.MinValue;
         }
     }
@@ -82,7 +84,7 @@ public sealed class SteadyJob
         if (
             job
             is not {
-                Open.Length: >= MinArmed,
+                Open.Length: >= MinArmedExecutions,
                 Pause: null,
                 Deleted: false,
                 EndedAhead.IsEmpty: true,
@@ -98,41 +100,44 @@ public sealed class SteadyJob
         if (definition.Overlap != OverlapPolicy.Allow && !OverlapRules.IsEnforcedByExecutor(definition))
             return null;
         if (
-            context.Slots.IsLimited(definition)
-            || !context.DependentsOf(job.Name).IsEmpty
+            context.Slots.HasConcurrencyLimit(definition)
+            || !context.GetDependents(job.Name).IsEmpty
             || !HasOnlyPlainArmedExecutions(job)
         )
             return null;
-        return JobFields.OffFastPath.FindFirstSetField(definition) is null ? new SteadyJob(job) : null;
+        return JobFields.UnsupportedByFastPath.FindFirstSetField(definition) is null ? new SteadyJob(job) : null;
     }
 
     /// <summary>
     /// Plans <see cref="NextDue"/>. Returns null if it is beyond the horizon or needs the full rules.
     /// </summary>
-    public JobEvent.ExecutionPlanned? Plan(PlanningContext context)
+    public JobEvent.ExecutionPlanned? TryPlanNextExecution(PlanningContext context)
     {
-        if (NextDue is not { } due || due > context.Horizon || due <= context.Rollback?.Through)
+        if (NextDue is not { } due || due > context.PlanningHorizon || due <= context.Rollback?.Through)
             return null;
-        if (context.Runaway.Floor > 0 && rate.Count > context.Runaway.Floor)
+        if (
+            context.RunawayLimits.MinLimitPerMinute > 0
+            && executionRate.Count > context.RunawayLimits.MinLimitPerMinute
+        )
             return null;
         var definition = InitialState.Definition;
         // Plan slightly late due times here too, so that a lagging scheduler does not slow down further.
         if (
             Misfires.IsMisfire(due, context.Now)
-            || (definition.Overlap != OverlapPolicy.Allow && (due <= context.Now || due < EarliestStart))
+            || (definition.Overlap != OverlapPolicy.Allow && (due <= context.Now || due < EarliestStartWithoutOverlap))
         )
             return null;
         var id = ExecutionId.Scheduled(definition.Name, due);
-        if (NodeFor(id, context) is not { } node)
+        if (ChooseNode(id, context) is not { } node)
             return null;
 
         var attempt = new PlannedAttempt(node.Name, node.Incarnation, 1, definition.GetPlannedStart(due));
-        var minute = rate.GetWindowAt(context.Now);
+        var minute = executionRate.GetWindowAt(context.Now);
         NextDue = definition.NextDue(due);
-        cursor = due;
-        rate = minute with { Count = minute.Count + 1 };
-        state = null;
-        armed.Enqueue(
+        lastPlannedDueTime = due;
+        executionRate = minute with { Count = minute.Count + 1 };
+        cachedState = null;
+        armedExecutions.Enqueue(
             new SteadyFire(node.Name, node.Incarnation, due.UtcTicks, attempt.StartAt.UtcTicks, context.Now.UtcTicks)
         );
         return new JobEvent.ExecutionPlanned(id.Job, context.Now, id, Trigger.Schedule, [attempt]);
@@ -149,23 +154,23 @@ public sealed class SteadyJob
         var now = context.Now;
         if (result is not { Outcome: Outcome.Succeeded, Reason: "", StartedAt: not null } || due > now)
             return null;
-        if (!armed.TryPeek(out var fire) || !fire.Matches(on, id) || !context.DependentsOf(job).IsEmpty)
+        if (!armedExecutions.TryPeek(out var fire) || !fire.Matches(on, id) || !context.GetDependents(job).IsEmpty)
             return null;
 
-        armed.Dequeue();
+        armedExecutions.Dequeue();
         if (InitialState.Definition.Overlap != OverlapPolicy.Allow)
-            fire = fire with { StartAt = Math.Max(fire.StartAt, EarliestStart.UtcTicks) };
-        last[succeeded++ % last.Length] = (due, now);
-        lastSuccess = result.FinishedAt;
+            fire = fire with { StartAtTicks = Math.Max(fire.StartAtTicks, EarliestStartWithoutOverlap.UtcTicks) };
+        recentSuccesses[successCount++ % recentSuccesses.Length] = (due, now);
+        lastSuccessAt = result.FinishedAt;
         durations = durations.Add(result);
-        recent = recent.With(Outcome.Succeeded);
-        state = null;
+        recentOutcomes = recentOutcomes.Prepend(Outcome.Succeeded);
+        cachedState = null;
         return new SteadyEnd(job, InitialState.Revision, fire, result, now);
     }
 
     public bool IsAttemptArmedOn(Incarnation on, AttemptId id)
     {
-        foreach (var fire in armed)
+        foreach (var fire in armedExecutions)
             if (fire.Matches(on, id))
                 return true;
         return false;
@@ -173,22 +178,22 @@ public sealed class SteadyJob
 
     public bool HasAttemptsOn(Incarnation on)
     {
-        foreach (var fire in armed)
-            if (fire.On == on)
+        foreach (var fire in armedExecutions)
+            if (fire.ExecutorProcess == on)
                 return true;
         return false;
     }
 
-    public IEnumerable<Incarnation> Processes => armed.Select(fire => fire.On);
+    public IEnumerable<Incarnation> ArmedExecutorProcesses => armedExecutions.Select(fire => fire.ExecutorProcess);
 
     /// <summary>Whether the execution ended while the job was on the fast path.</summary>
     public bool HasEnded(ExecutionId id) =>
-        succeeded > 0 && id.Suffix is "" && id.Due >= firstDue && id.Due <= Latest.Due;
+        successCount > 0 && id.Suffix is "" && id.Due >= firstDueTime && id.Due <= LatestSuccess.Due;
 
     /// <summary>
     /// Whether <paramref name="job"/> is still this instance's <see cref="State"/>, unchanged by any rule.
     /// </summary>
-    public bool IsCurrentState(JobState? job) => job is not null && ReferenceEquals(job, state);
+    public bool IsCurrentState(JobState? job) => job is not null && ReferenceEquals(job, cachedState);
 
     private static bool HasOnlyPlainArmedExecutions(JobState job)
     {
@@ -209,50 +214,52 @@ public sealed class SteadyJob
         return true;
     }
 
-    private NodeInfo? NodeFor(ExecutionId id, PlanningContext context)
+    private NodeInfo? ChooseNode(ExecutionId id, PlanningContext context)
     {
         var definition = InitialState.Definition;
-        if (definition.Overlap == OverlapPolicy.Allow || armed.Count == 0)
-            return Targeting.Choose(definition.EffectiveTarget, context.Nodes, id) is [var chosen] ? chosen : null;
-        return armed.Count < OverlapRules.MaxQueued
-            ? OverlapRules.EligibleNode(definition, context, armed.Peek().On)
+        if (definition.Overlap == OverlapPolicy.Allow || armedExecutions.Count == 0)
+            return Targeting.ChooseNodes(definition.EffectiveTarget, context.Nodes, id) is [var chosen] ? chosen : null;
+        return armedExecutions.Count < OverlapRules.MaxQueuedExecutions
+            ? OverlapRules.GetNodeIfEligible(definition, context, armedExecutions.Peek().ExecutorProcess)
             : null;
     }
 
     private JobState ToState()
     {
-        var open = ImmutableArray.CreateBuilder<OpenExecution>(armed.Count);
-        foreach (var fire in armed)
+        var open = ImmutableArray.CreateBuilder<OpenExecution>(armedExecutions.Count);
+        foreach (var fire in armedExecutions)
             open.Add(fire.ToExecution(InitialState.Name, InitialState.Revision, result: null));
         return InitialState with
         {
-            Cursor = cursor,
-            Rate = rate,
+            Cursor = lastPlannedDueTime,
+            Rate = executionRate,
             Open = open.MoveToImmutable(),
-            Recent = recent,
-            Last = LastOutcomes(),
+            Recent = recentOutcomes,
+            Last = BuildLastOutcomes(),
             StartedThrough =
-                succeeded > 0 && Latest.Due > InitialState.StartedThrough ? Latest.Due : InitialState.StartedThrough,
+                successCount > 0 && LatestSuccess.Due > InitialState.StartedThrough
+                    ? LatestSuccess.Due
+                    : InitialState.StartedThrough,
             Counters =
-                succeeded > 0
+                successCount > 0
                     ? InitialState.Counters with
                     {
-                        Succeeded = InitialState.Counters.Succeeded + succeeded,
-                        LastSuccess = lastSuccess,
+                        Succeeded = InitialState.Counters.Succeeded + successCount,
+                        LastSuccess = lastSuccessAt,
                         Durations = durations,
                     }
                     : InitialState.Counters,
         };
     }
 
-    private ImmutableArray<LastOutcome> LastOutcomes()
+    private ImmutableArray<LastOutcome> BuildLastOutcomes()
     {
         var outcomes = ImmutableArray.CreateBuilder<LastOutcome>(
-            (int)Math.Min(last.Length, succeeded + InitialState.Last.Length)
+            (int)Math.Min(recentSuccesses.Length, successCount + InitialState.Last.Length)
         );
-        for (var number = succeeded - 1; number >= 0 && outcomes.Count < last.Length; number--)
+        for (var number = successCount - 1; number >= 0 && outcomes.Count < recentSuccesses.Length; number--)
         {
-            var (due, at) = last[number % last.Length];
+            var (due, at) = recentSuccesses[number % recentSuccesses.Length];
             outcomes.Add(new LastOutcome(ExecutionId.Scheduled(InitialState.Name, due), Outcome.Succeeded, "", at));
         }
 

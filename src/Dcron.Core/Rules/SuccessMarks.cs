@@ -8,10 +8,11 @@ internal static class SuccessMarks
     public static Decision MarkSucceeded(Decision decision, JobCommand.MarkSucceeded mark)
     {
         var job = decision.Job;
-        var id = mark.InPlaceOf with { Suffix = mark.Suffix };
+        var id = mark.ReplacedExecution with { Suffix = mark.Suffix };
         if (job.Last.Any(last => last.Execution == id))
             return decision.WithReply(new JobReply.Accepted(JobChange.None, job.Revision, []));
-        var reason = ManualRuns.WhyNotReplaceable(job, mark.InPlaceOf, decision.Context) ?? WhyOutdated(job, mark);
+        var reason = ManualRuns.WhyNotReplaceable(job, mark.ReplacedExecution, decision.Context)
+            ?? WhyOutdated(job, mark);
         if (reason is not null)
             return decision.WithReply(new JobReply.Refused(reason));
 
@@ -20,13 +21,13 @@ internal static class SuccessMarks
                 job.Name,
                 decision.Now,
                 id,
-                mark.InPlaceOf.Suffix ?? "",
-                mark.By,
-                StoredReason.Mark(mark.By, mark.Reason)
+                mark.ReplacedExecution.Suffix ?? "",
+                mark.RequestedBy,
+                StoredReason.FormatMarkedSucceeded(mark.RequestedBy, mark.Reason)
             )
             {
                 BackfillId = mark.BackfillId,
-                Dependents = decision.Context.DependentsOf(job.Name),
+                Dependents = decision.Context.GetDependents(job.Name),
             }
         );
         return decision.WithReply(new JobReply.Accepted(JobChange.Updated, job.Revision, []));
@@ -34,13 +35,13 @@ internal static class SuccessMarks
 
     private static string? WhyOutdated(JobState job, JobCommand.MarkSucceeded mark)
     {
-        var due = mark.InPlaceOf.Due;
-        var checkedThrough = mark.CheckedThrough?.ToUnixTimeMilliseconds() ?? long.MinValue;
+        var due = mark.ReplacedExecution.Due;
+        var checkedThrough = mark.LatestCheckedResultAt?.ToUnixTimeMilliseconds() ?? long.MinValue;
         if (
             job.Backfill?.Left.Contains(due) == true
             || job.Open.Any(open => open.Due == due && open.Trigger == Trigger.Backfill)
         )
-            return $"a rerun or backfill of {mark.InPlaceOf} is running or queued; wait for it to finish, or cancel it";
+            return $"a rerun or backfill of {mark.ReplacedExecution} is running or queued; wait for it to finish, or cancel it";
 
         var ended = job.Last.FirstOrDefault(last =>
             last.Execution.Due == due && last.At.ToUnixTimeMilliseconds() > checkedThrough

@@ -10,24 +10,28 @@ namespace Dcron.Core.Rules;
 public static class Unreported
 {
     /// <summary>A shorter reporting gap is normal during a restart or a failover.</summary>
-    public static readonly TimeSpan Tolerance = TimeSpan.FromMinutes(5);
+    public static readonly TimeSpan ReportGracePeriod = TimeSpan.FromMinutes(5);
 
-    private const string Prefix = "not reported yet by node ";
+    private const string ReasonPrefix = "not reported yet by node ";
 
-    public static bool IsReason(string? text) => text?.StartsWith(Prefix, StringComparison.Ordinal) == true;
+    public static bool IsUnreportedReason(string? text) =>
+        text?.StartsWith(ReasonPrefix, StringComparison.Ordinal) == true;
 
-    internal static string Reason(JobDefinition mirror) => Prefix + mirror.Crontab!.Nodes[0];
+    internal static string FormatReason(JobDefinition mirror) => ReasonPrefix + mirror.Crontab!.Nodes[0];
 
     /// <summary>
     /// The first unreported due time, which may be in the future. Null if there is none, or the job is not a mirror.
     /// </summary>
-    public static DateTimeOffset? FirstDue(JobDefinition job, DateTimeOffset cursor, DateTimeOffset updatedAt) =>
-        job.IsLocal ? job.NextDue(Instants.Later(cursor, updatedAt)) : null;
+    public static DateTimeOffset? GetFirstUnreportedDueTime(
+        JobDefinition job,
+        DateTimeOffset cursor,
+        DateTimeOffset updatedAt
+    ) => job.IsLocal ? job.NextDue(Instants.Later(cursor, updatedAt)) : null;
 
-    internal static string? WhyOverdue(JobView job, DateTimeOffset now) =>
-        job is { Pause: null, Fault: null }
-        && FirstDue(job.Definition, job.Cursor, job.UpdatedAt) is { } due
-        && now - due > Tolerance
-            ? $"{Reason(job.Definition)}: runs due since {Instants.Text(due)}"
+    internal static string? DescribeOverdueReport(JobView job, DateTimeOffset now) =>
+        job is { Pause: null, QuarantineReason: null }
+        && GetFirstUnreportedDueTime(job.Definition, job.ScheduleCursor, job.UpdatedAt) is { } due
+        && now - due > ReportGracePeriod
+            ? $"{FormatReason(job.Definition)}: runs due since {Instants.Format(due)}"
             : null;
 }

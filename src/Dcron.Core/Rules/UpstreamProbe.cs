@@ -20,8 +20,8 @@ public sealed record UpstreamProbe
         Parent = parent;
         Due = due;
         Suffix = suffix;
-        Remaining = [(parent, false)];
-        Seen = [parent];
+        JobsToCheck = [(parent, false)];
+        VisitedJobs = [parent];
     }
 
     public JobId Dependent { get; }
@@ -32,81 +32,81 @@ public sealed record UpstreamProbe
 
     public string Suffix { get; }
 
-    private ImmutableStack<(JobId Job, bool ParentsAsked)> Remaining { get; init; }
+    private ImmutableStack<(JobId Job, bool ParentsAsked)> JobsToCheck { get; init; }
 
-    private ImmutableHashSet<JobId> Seen { get; init; }
+    private ImmutableHashSet<JobId> VisitedJobs { get; init; }
 
     /// <summary>Null if no job is left.</summary>
-    public JobId? Next => Remaining.IsEmpty ? null : Remaining.Peek().Job;
+    public JobId? NextJobToCheck => JobsToCheck.IsEmpty ? null : JobsToCheck.Peek().Job;
 
     /// <summary>Null until a job has been checked.</summary>
-    public Cause? Cause { get; private init; }
+    public Cause? MissingResultCause { get; private init; }
 
     /// <summary>
-    /// Checks the job <see cref="Next"/> and returns the advanced state, or null if that job may still produce a
+    /// Checks the job <see cref="NextJobToCheck"/> and returns the advanced state, or null if that job may still produce a
     /// result.
     /// </summary>
     /// <param name="job">Null if no job has that name.</param>
-    public UpstreamProbe? CheckNext(JobState? job, PlanningContext context)
+    public UpstreamProbe? CheckNextJob(JobState? job, PlanningContext context)
     {
-        var rest = Remaining.Pop(out var asked);
-        if (job is not null && (IsPending(job) || MayYetBegin(job, context)))
+        var rest = JobsToCheck.Pop(out var asked);
+        if (job is not null && (HasPendingResult(job) || MayStillStart(job, context)))
             return null;
         if (job is { Deleted: false, Parents: { IsEmpty: false } parents } && !asked.ParentsAsked)
         {
             // Check the parents first, so that the cause names the most upstream job without a result.
-            var further = parents.Where(parent => !Seen.Contains(parent)).ToList();
+            var further = parents.Where(parent => !VisitedJobs.Contains(parent)).ToList();
             return this with
             {
-                Remaining = further.Aggregate(rest.Push((asked.Job, true)), (stack, parent) =>
+                JobsToCheck = further.Aggregate(rest.Push((asked.Job, true)), (stack, parent) =>
                     stack.Push((parent, false))
                 ),
-                Seen = Seen.Union(further),
+                VisitedJobs = VisitedJobs.Union(further),
             };
         }
 
         return this with
         {
-            Remaining = rest,
-            Cause = Cause ?? WhyNoResult(asked.Job, job, context),
+            JobsToCheck = rest,
+            MissingResultCause = MissingResultCause ?? WhyNoResult(asked.Job, job, context),
         };
     }
 
     // Whether the job has an open execution or an undelivered result for the due time.
-    private bool IsPending(JobState job) =>
+    private bool HasPendingResult(JobState job) =>
         job.Open.Any(open => open.Due == Due && (open.InPlaceOf ?? open.Id.Suffix ?? "") == Suffix)
         || job.ParentOutbox.Undelivered.Any(end => end.Due == Due && end.Suffix == Suffix);
 
-    private bool MayYetBegin(JobState job, PlanningContext context)
+    private bool MayStillStart(JobState job, PlanningContext context)
     {
-        if (job.Deleted || context.Fault is not null)
+        if (job.Deleted || context.QuarantineReason is not null)
             return false;
         if (!job.Parents.IsEmpty)
-            return job.DependentInbox.Find(Due, Suffix) is { Settled: false } join
+            return job.DependentInbox.FindJoin(Due, Suffix) is { Settled: false } join
                 && (job.Pause is null || WouldCatchUpAfterPause(job, join.ReadyAt, context));
         if (Suffix.Length > 0)
             return job.Backfill is { } backfill && backfill.Id == Suffix && backfill.Left.Contains(Due);
         if (Due > context.Now)
             return true;
         return Due > job.Cursor
-            && IsDue(job)
+            && IsScheduledAtDueTime(job)
             && (job.Pause is null || WouldCatchUpAfterPause(job, job.Definition.GetPlannedStart(Due), context));
     }
 
     private static bool WouldCatchUpAfterPause(JobState job, DateTimeOffset since, PlanningContext context) =>
         job.Definition.Misfire is { Policy: not CatchUp.Skip } misfire && since >= context.Now - misfire.Window;
 
-    private bool IsDue(JobState job) => job.Definition.NextDue(Due.AddTicks(-1)) == Due;
+    private bool IsScheduledAtDueTime(JobState job) => job.Definition.NextDue(Due.AddTicks(-1)) == Due;
 
     private Cause WhyNoResult(JobId name, JobState? job, PlanningContext context)
     {
         if (job is null or { Deleted: true })
             return new Cause($"there is no job '{name}'");
-        if (context.Fault is not null)
+        if (context.QuarantineReason is not null)
             return new Cause($"'{name}' is quarantined");
         if (Suffix.Length > 0)
             return new Cause($"'{name}' has no part in this run");
-        if (job.Parents.IsEmpty && !IsDue(job))
+        if (job.Parents.IsEmpty && !IsScheduledAtDueTime(job))
             return new Cause($"'{name}' is not due then") { Expected = true };
         return new Cause(job.Pause is null ? $"'{name}' did not run for this due time" : $"'{name}' is paused");
     }

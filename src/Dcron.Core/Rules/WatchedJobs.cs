@@ -15,7 +15,7 @@ public static class WatchedJobs
     public static JobDefinition? SanitizeDeclaration(JobDefinition job, string node) =>
         job is not { Crontab.Nodes: [var holder], Work: ShellWork work, Schedule: not AfterSchedule }
         || holder != node
-        || !WatchedNames.IsValid(job)
+        || !WatchedNames.HasValidNameSuffix(job)
             ? null
             : new JobDefinition
             {
@@ -55,10 +55,10 @@ public static class WatchedJobs
                 $"job '{command.Job}' belongs to a removed crontab line that is still running; choose another name",
             (_, null) => null,
             (JobCommand.Put, _) => WhyReadOnly(present),
-            (JobCommand.Delete, _) when present.Crontab!.Nodes.Any(hasDeclared) => WhyNoDelete(present),
-            (JobCommand.Run { Overrides.IsEmpty: false }, _) => WhyNoOverrides(present),
-            (JobCommand.Backfill or JobCommand.Run { InPlaceOf: not null }, _) => WhyNoRerun(present),
-            (JobCommand.MarkSucceeded, _) => WhyNoMark(present),
+            (JobCommand.Delete, _) when present.Crontab!.Nodes.Any(hasDeclared) => WhyDeleteRefused(present),
+            (JobCommand.Run { Overrides.IsEmpty: false }, _) => WhyOverridesRefused(present),
+            (JobCommand.Backfill or JobCommand.Run { InPlaceOf: not null }, _) => WhyRerunRefused(present),
+            (JobCommand.MarkSucceeded, _) => WhyMarkSucceededRefused(present),
             _ => null,
         };
         return why is null ? null : new JobReply.Refused(why);
@@ -69,25 +69,25 @@ public static class WatchedJobs
     public static string? WhyReadOnly(JobDefinition job) =>
         job.Crontab is null ? null : $"job '{job.Name}' is defined by {job.Crontab}; edit that file instead";
 
-    public static string? WhyNoDelete(JobDefinition job) =>
+    public static string? WhyDeleteRefused(JobDefinition job) =>
         job.Crontab is null ? null : $"job '{job.Name}' is defined by {job.Crontab}; remove that line instead";
 
-    public static string? WhyNoOverrides(JobDefinition job) =>
+    public static string? WhyOverridesRefused(JobDefinition job) =>
         job.Crontab is null
             ? null
             : $"job '{job.Name}' runs exactly as {job.Crontab} defines it; run it without variables or arguments";
 
-    public static string? WhyNoRerun(JobDefinition job) =>
+    public static string? WhyRerunRefused(JobDefinition job) =>
         job.IsLocal
             ? $"job '{job.Name}' is planned by its node and cannot rerun a past due time; start a manual run, or add '# dcron: once' above {job.Crontab}"
             : null;
 
-    public static string? WhyNoMark(JobDefinition job) =>
+    public static string? WhyMarkSucceededRefused(JobDefinition job) =>
         job.IsLocal
             ? $"job '{job.Name}' is a plain crontab line ({job.Crontab}), whose results only its node records; start a manual run instead"
             : null;
 
-    public static string? WhyNoDependents(JobDefinition job) =>
+    public static string? WhyDependentJobsRefused(JobDefinition job) =>
         job.IsLocal
             ? $"job '{job.Name}' is a plain crontab line ({job.Crontab}); dependent jobs require '# dcron: once' above the line"
             : null;

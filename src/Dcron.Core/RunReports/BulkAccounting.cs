@@ -9,21 +9,26 @@ namespace Dcron.Core.RunReports;
 /// <see cref="Accounting"/> on its full history. Successes and trimmed due times are counted without details. A job is
 /// not counted if the scheduler may have more information.</summary>
 /// <param name="now">A time after the views were taken and before the summaries were read.</param>
-/// <param name="isLive">If false, the views' open and pending entries are not trusted.</param>
-public sealed class BulkAccounting(RunReportTally tally, RunReportWindow window, DateTimeOffset now, bool isLive)
+/// <param name="areViewsCurrent">If false, the views' open and pending entries are not trusted.</param>
+public sealed class BulkAccounting(
+    RunReportTally tally,
+    RunReportWindow window,
+    DateTimeOffset now,
+    bool areViewsCurrent
+)
 {
-    private readonly SharedDueTimes shared = new(window.After, window.Through);
-    private readonly DateTimeOffset after = window.After,
-        through = window.Through;
+    private readonly SharedDueTimes dueTimeCache = new(window.SecondBeforeStart, window.LastIncludedSecond);
+    private readonly DateTimeOffset windowStartExclusive = window.SecondBeforeStart,
+        windowEndInclusive = window.LastIncludedSecond;
 
     // Unix seconds, ascending; reused from job to job.
-    private readonly List<long> successes = [],
-        missing = [];
+    private readonly List<long> succeededDueTimes = [],
+        dueTimesWithoutSuccess = [];
 
     public ScheduledJob GetScheduledJob(JobView job) =>
-        shared.GetDueTimes(job.Definition) is { } all
-            ? new(job, all, Since(all, job.CreatedAt).Length)
-            : new(job, null, Records: 1_000);
+        dueTimeCache.GetDueTimes(job.Definition) is { } all
+            ? new(job, all, GetDueTimesAfter(all, job.CreatedAt).Length)
+            : new(job, null, EstimatedRecordCount: 1_000);
 
     /// <summary>
     /// Counts a job without reading its history, if its recent outcomes include a success for every due time.
@@ -34,20 +39,20 @@ public sealed class BulkAccounting(RunReportTally tally, RunReportWindow window,
         if (
             records > JobState.MaxLastOutcomes
             || all is null
-            || job.Fault is not null
+            || job.QuarantineReason is not null
             || job.Definition.Schedule is Schedules.AfterSchedule
         )
             return false;
-        var scheduled = Since(all, job.CreatedAt);
+        var scheduled = GetDueTimesAfter(all, job.CreatedAt);
         if ((job.UpdatedAt >= window.From && job.UpdatedAt != job.CreatedAt) || HasOpenExecution(job))
             return false;
 
         var count = 0;
-        foreach (var last in job.Last)
+        foreach (var last in job.LastOutcomes)
         {
             if (!IsInWindow(last.Execution))
                 continue;
-            if (!IsPlainSuccess(last) || last.Execution.Due < job.CreatedAt)
+            if (!IsScheduledRunSuccess(last) || last.Execution.Due < job.CreatedAt)
                 return false;
             count++;
         }
@@ -59,97 +64,102 @@ public sealed class BulkAccounting(RunReportTally tally, RunReportWindow window,
     }
 
     /// <returns>False if nothing was counted, and the job must be read individually.</returns>
-    public bool TryCount(ScheduledJob asked, JobSummary summary)
+    public bool TryCountFromSummary(ScheduledJob asked, JobSummary summary)
     {
         var job = asked.View;
-        var others = summary.Others;
-        if (summary.IsOmitted || job.Fault is not null || asked.DueTimes is not { } all)
+        var others = summary.OtherRecords;
+        if (summary.IsOmitted || job.QuarantineReason is not null || asked.DueTimes is not { } all)
             return false;
-        successes.Clear();
-        foreach (var series in summary.Successes)
-            series.CopyTo(successes);
-        if (!TryAddUnrecorded(job, others) || MayBeIncomplete(job, others))
+        succeededDueTimes.Clear();
+        foreach (var series in summary.SuccessfulDueTimes)
+            series.CopyTo(succeededDueTimes);
+        if (!TryAddUnrecordedSuccesses(job, others) || MayHistoryBeIncomplete(job, others))
             return false;
 
-        FindMissing(Since(all, job.UpdatedAt));
+        CollectDueTimesWithoutSuccess(GetDueTimesAfter(all, job.UpdatedAt));
         var trimmed = others.TrimmedThrough is { } mark
-            ? CountThrough(CollectionsMarshal.AsSpan(missing), TrimmedThrough(job, mark))
+            ? CountDueTimesThrough(CollectionsMarshal.AsSpan(dueTimesWithoutSuccess), GetEffectiveTrimCutoff(job, mark))
             : 0;
-        if (trimmed < missing.Count || !others.Executions.IsEmpty || !others.Skips.IsEmpty || HasOpenExecution(job))
+        if (
+            trimmed < dueTimesWithoutSuccess.Count
+            || !others.Executions.IsEmpty
+            || !others.Skips.IsEmpty
+            || HasOpenExecution(job)
+        )
         {
-            if (ClassifyDueTimes(job, others, missing[trimmed..]) is not { } fates)
+            if (ClassifyDueTimes(job, others, dueTimesWithoutSuccess[trimmed..]) is not { } fates)
                 return false;
-            missing.RemoveRange(trimmed, missing.Count - trimmed);
+            dueTimesWithoutSuccess.RemoveRange(trimmed, dueTimesWithoutSuccess.Count - trimmed);
             foreach (var due in fates)
             {
-                Remove(successes, due.Due);
-                Remove(missing, due.Due);
+                RemoveDueTime(succeededDueTimes, due.Due);
+                RemoveDueTime(dueTimesWithoutSuccess, due.Due);
             }
 
             tally.Add(job.Definition, fates);
         }
 
-        tally.AddSuccesses(job.Definition, CollectionsMarshal.AsSpan(successes));
-        tally.AddTrimmed(job.Definition, CollectionsMarshal.AsSpan(missing));
+        tally.AddSuccesses(job.Definition, CollectionsMarshal.AsSpan(succeededDueTimes));
+        tally.AddTrimmedDueTimes(job.Definition, CollectionsMarshal.AsSpan(dueTimesWithoutSuccess));
         return true;
     }
 
-    private static bool IsPlainSuccess(LastOutcome last) =>
+    private static bool IsScheduledRunSuccess(LastOutcome last) =>
         last.Outcome == Outcome.Succeeded && string.IsNullOrEmpty(last.Execution.Suffix);
 
-    private static int CountThrough(ReadOnlySpan<long> dueTimes, DateTimeOffset instant) =>
+    private static int CountDueTimesThrough(ReadOnlySpan<long> dueTimes, DateTimeOffset instant) =>
         dueTimes.BinarySearch(instant.ToUnixTimeSeconds()) is var at && at >= 0 ? at + 1 : ~at;
 
-    private static ReadOnlySpan<long> Since(long[] dueTimes, DateTimeOffset instant) =>
-        dueTimes.AsSpan(CountThrough(dueTimes, instant));
+    private static ReadOnlySpan<long> GetDueTimesAfter(long[] dueTimes, DateTimeOffset instant) =>
+        dueTimes.AsSpan(CountDueTimesThrough(dueTimes, instant));
 
-    private static void Remove(List<long> dueTimes, DateTimeOffset due)
+    private static void RemoveDueTime(List<long> dueTimes, DateTimeOffset due)
     {
         if (dueTimes.BinarySearch(due.ToUnixTimeSeconds()) is >= 0 and var at)
             dueTimes.RemoveAt(at);
     }
 
-    private bool IsInWindow(ExecutionId id) => id.Due > after && id.Due <= through;
+    private bool IsInWindow(ExecutionId id) => id.Due > windowStartExclusive && id.Due <= windowEndInclusive;
 
     private bool HasOpenExecution(JobView job)
     {
-        foreach (var open in job.Open)
+        foreach (var open in job.OpenExecutions)
             if (IsInWindow(open.Id))
                 return true;
         return false;
     }
 
     // Due times after the cursor, now or a pause are pending, even if the history is trimmed past them.
-    private DateTimeOffset TrimmedThrough(JobView job, DateTimeOffset mark) =>
-        Instants.Earlier(Instants.Earlier(mark, job.Cursor), Instants.Earlier(now, job.Pause?.At ?? now));
+    private DateTimeOffset GetEffectiveTrimCutoff(JobView job, DateTimeOffset mark) =>
+        Instants.Earlier(Instants.Earlier(mark, job.ScheduleCursor), Instants.Earlier(now, job.Pause?.At ?? now));
 
     // Outcomes reach the view before the history. A missing success can be added as it is; any other difference
     // requires asking the scheduler.
-    private bool TryAddUnrecorded(JobView job, RecordedRange others)
+    private bool TryAddUnrecordedSuccesses(JobView job, RecordedRange others)
     {
         var added = 0;
-        foreach (var last in job.Last)
+        foreach (var last in job.LastOutcomes)
         {
             var id = last.Execution;
             if (!IsInWindow(id))
                 continue;
-            var at = successes.BinarySearch(id.Due.ToUnixTimeSeconds());
-            if (at >= 0 && IsPlainSuccess(last))
+            var at = succeededDueTimes.BinarySearch(id.Due.ToUnixTimeSeconds());
+            if (at >= 0 && IsScheduledRunSuccess(last))
                 continue;
             if (at >= 0)
                 return false;
 
-            if (FindDue(others.Executions, id) is { } recorded)
+            if (FindExecutionByIdOrDueTime(others.Executions, id) is { } recorded)
             {
                 if (recorded.Id != id || ExecutionViews.GetDecidingAttempt(recorded).Result.Outcome != last.Outcome)
                     return false;
             }
-            else if (now - last.At < ExecutionFacts.RecordingGrace)
+            else if (now - last.At < ExecutionFacts.RecordingGracePeriod)
             {
                 // If all recent outcomes are unrecorded, older ones may be unrecorded too.
-                if (!IsPlainSuccess(last) || ++added == JobState.MaxLastOutcomes)
+                if (!IsScheduledRunSuccess(last) || ++added == JobState.MaxLastOutcomes)
                     return false;
-                successes.Insert(~at, id.Due.ToUnixTimeSeconds());
+                succeededDueTimes.Insert(~at, id.Due.ToUnixTimeSeconds());
             }
             else if (!(id.Due <= others.TrimmedThrough))
             {
@@ -160,7 +170,10 @@ public sealed class BulkAccounting(RunReportTally tally, RunReportWindow window,
         return true;
     }
 
-    private static RecordedExecution? FindDue(ImmutableArray<RecordedExecution> executions, ExecutionId id)
+    private static RecordedExecution? FindExecutionByIdOrDueTime(
+        ImmutableArray<RecordedExecution> executions,
+        ExecutionId id
+    )
     {
         RecordedExecution? found = null;
         for (var i = executions.Length - 1; i >= 0 && executions[i].Id.Due >= id.Due && found?.Id != id; i--)
@@ -171,9 +184,9 @@ public sealed class BulkAccounting(RunReportTally tally, RunReportWindow window,
 
     // Recently trimmed executions are still known to the scheduler, and may be missing here unless the view's outcomes
     // reach further back. An execution that began after the view was taken may have more attempts.
-    private bool MayBeIncomplete(JobView job, RecordedRange others)
+    private bool MayHistoryBeIncomplete(JobView job, RecordedRange others)
     {
-        if (others.TrimmedThrough > now - (2 * ExecutionFacts.RecordingGrace) && !HasAllRecentOutcomes(job))
+        if (others.TrimmedThrough > now - (2 * ExecutionFacts.RecordingGracePeriod) && !HasAllRecentOutcomes(job))
             return true;
         foreach (var execution in others.Executions)
         foreach (var attempt in execution.Attempts)
@@ -182,22 +195,24 @@ public sealed class BulkAccounting(RunReportTally tally, RunReportWindow window,
         return false;
 
         static bool Knows(JobView job, ExecutionId id) =>
-            job.Open.Any(open => open.Id == id) || job.Last.Any(last => last.Execution == id);
+            job.OpenExecutions.Any(open => open.Id == id) || job.LastOutcomes.Any(last => last.Execution == id);
     }
 
     private bool HasAllRecentOutcomes(JobView job) =>
-        isLive && job.Last is [.., var oldest] && now - oldest.At > ExecutionFacts.RecordingGrace;
+        areViewsCurrent
+        && job.LastOutcomes is [.., var oldest]
+        && now - oldest.At > ExecutionFacts.RecordingGracePeriod;
 
-    private void FindMissing(ReadOnlySpan<long> scheduled)
+    private void CollectDueTimesWithoutSuccess(ReadOnlySpan<long> scheduled)
     {
-        missing.Clear();
+        dueTimesWithoutSuccess.Clear();
         var next = 0;
         foreach (var due in scheduled)
         {
-            while (next < successes.Count && successes[next] < due)
+            while (next < succeededDueTimes.Count && succeededDueTimes[next] < due)
                 next++;
-            if (next == successes.Count || successes[next] != due)
-                missing.Add(due);
+            if (next == succeededDueTimes.Count || succeededDueTimes[next] != due)
+                dueTimesWithoutSuccess.Add(due);
         }
     }
 
@@ -210,15 +225,15 @@ public sealed class BulkAccounting(RunReportTally tally, RunReportWindow window,
                 .BuildEntries(
                     job,
                     others,
-                    after,
-                    through,
+                    windowStartExclusive,
+                    windowEndInclusive,
                     now,
                     scheduled: scheduled.Select(DateTimeOffset.FromUnixTimeSeconds)
                 )
                 .Where(entry =>
                     entry.Outcome == DueTimeOutcome.Open
                     || entry.Suffix.Length > 0
-                    || successes.BinarySearch(entry.Due.ToUnixTimeSeconds()) < 0
+                    || succeededDueTimes.BinarySearch(entry.Due.ToUnixTimeSeconds()) < 0
                 );
             var fates = DueFate.FromEntries(job, entries, now).ToList();
             return fates.Exists(NeedsScheduler) ? null : fates;
@@ -233,8 +248,8 @@ public sealed class BulkAccounting(RunReportTally tally, RunReportWindow window,
             due.Entry.Outcome switch
             {
                 DueTimeOutcome.Unknown => true,
-                DueTimeOutcome.Open => !isLive || tally.IsNotable(job.Definition, due),
-                DueTimeOutcome.Pending => !isLive,
+                DueTimeOutcome.Open => !areViewsCurrent || tally.ShouldDescribeIndividually(job.Definition, due),
+                DueTimeOutcome.Pending => !areViewsCurrent,
                 _ => false,
             };
     }
@@ -242,5 +257,5 @@ public sealed class BulkAccounting(RunReportTally tally, RunReportWindow window,
 
 /// <param name="DueTimes">Due times of the current schedule in the window, in Unix seconds, or null if unknown. The
 /// array is shared with other jobs.</param>
-/// <param name="Records">Estimated number of history records in the window, before trimming.</param>
-public readonly record struct ScheduledJob(JobView View, long[]? DueTimes, int Records);
+/// <param name="EstimatedRecordCount">Estimated number of history records in the window, before trimming.</param>
+public readonly record struct ScheduledJob(JobView View, long[]? DueTimes, int EstimatedRecordCount);

@@ -44,7 +44,7 @@ public sealed record DueFate(JobId Job, Fate Fate, AccountingEntry Entry)
     public bool IsRerun => Entry.Execution is { Suffix: { Length: > 0 } suffix } && suffix != Entry.Suffix;
 
     /// <summary>Whether an upstream job prevented it from running.</summary>
-    public bool IsBlockedByUpstream => Fate == Fate.NeverRan && StoredReason.IsDependency(Entry.Reason);
+    public bool IsBlockedByUpstream => Fate == Fate.NeverRan && StoredReason.IsDependencySkip(Entry.Reason);
 
     /// <summary>
     /// Excludes blocked due times, which would run without their dependencies, and unknown ones, which may have run.
@@ -59,7 +59,7 @@ public sealed record DueFate(JobId Job, Fate Fate, AccountingEntry Entry)
     public bool IsLocal { get; init; }
 
     /// <summary>The upstream job that the reason names, in the format of <see cref="Cause.Text"/>.</summary>
-    public JobId? BlockingJob => IsBlockedByUpstream ? StoredReason.UpstreamJob(Entry.Reason) : null;
+    public JobId? BlockingJob => IsBlockedByUpstream ? StoredReason.FindUpstreamJob(Entry.Reason) : null;
 
     /// <summary>
     /// One outcome per due time. Runs triggered by a manual run are ignored; runs triggered by a backfill replace the
@@ -121,7 +121,7 @@ public sealed record DueFate(JobId Job, Fate Fate, AccountingEntry Entry)
             now
         );
 
-        static bool IsMark(ExecutionView run) => StoredReason.IsMark(run.Outcome, run.Reason);
+        static bool IsMark(ExecutionView run) => StoredReason.IsMarkedSucceeded(run.Outcome, run.Reason);
 
         DateTimeOffset? TimeOf(ExecutionView run) =>
             isMarked ? run.Attempts.Min(one => one.PlannedAt) : run.Attempts.Max(one => one.Result?.FinishedAt);
@@ -154,10 +154,10 @@ public sealed record DueFate(JobId Job, Fate Fate, AccountingEntry Entry)
             DueTimeOutcome.Skipped => entry.Execution is null && StoredReason.IsIntendedSkip(entry.Reason)
                 ? Fate.LeftOut
                 : Fate.NeverRan,
-            DueTimeOutcome.Pending when job.Definition.IsLocal && now - entry.Due > Unreported.Tolerance =>
+            DueTimeOutcome.Pending when job.Definition.IsLocal && now - entry.Due > Unreported.ReportGracePeriod =>
                 Fate.Unknown,
             DueTimeOutcome.Open or DueTimeOutcome.Pending => Fate.Open,
-            DueTimeOutcome.Unknown when entry.Due > now - ExecutionFacts.RecordingGrace => Fate.Open,
+            DueTimeOutcome.Unknown when entry.Due > now - ExecutionFacts.RecordingGracePeriod => Fate.Open,
             _ => Fate.Unknown,
         };
         return new DueFate(job.Definition.Name, fate, entry) { IsLocal = job.Definition.IsLocal };

@@ -5,41 +5,46 @@ using Dcron.Core.Schedules;
 namespace Dcron.Core.RunReports;
 
 /// <summary>The dependency graph of the jobs that are visible to a user.</summary>
-public sealed class JobChains(Func<JobId, JobView?> find)
+public sealed class JobChains(Func<JobId, JobView?> findJob)
 {
-    private readonly Dictionary<JobId, int> depths = [];
+    private readonly Dictionary<JobId, int> depthCache = [];
 
-    public JobView? Find(JobId job) => find(job);
+    public JobView? Find(JobId job) => findJob(job);
 
-    public bool IsStandalone(JobId job) => !Parents(job).Any() && !Dependents(job).Any();
+    public bool IsStandalone(JobId job) => !GetVisibleParents(job).Any() && !GetVisibleDependents(job).Any();
 
     /// <summary>All direct and indirect upstream jobs, nearest first.</summary>
-    public IEnumerable<JobId> GetAncestors(IEnumerable<JobId> jobs) => Walk(jobs, Parents);
+    public IEnumerable<JobId> GetAncestors(IEnumerable<JobId> jobs) => TraverseBreadthFirst(jobs, GetVisibleParents);
 
     /// <summary>The job and all jobs connected to it by dependencies in either direction, nearest first.</summary>
-    public IEnumerable<JobId> Workflow(JobId job) =>
-        Walk([job], step => Parents(step).Concat(Dependents(step))).Prepend(job);
+    public IEnumerable<JobId> GetWorkflowJobs(JobId job) =>
+        TraverseBreadthFirst([job], step => GetVisibleParents(step).Concat(GetVisibleDependents(step))).Prepend(job);
 
     /// <summary>Sorts jobs so that each comes after its upstream jobs.</summary>
-    public IEnumerable<JobId> InRunOrder(IEnumerable<JobId> jobs) => jobs.OrderBy(DepthOf).ThenBy(job => job);
+    public IEnumerable<JobId> SortByRunOrder(IEnumerable<JobId> jobs) =>
+        jobs.OrderBy(GetDependencyDepth).ThenBy(job => job);
 
     /// <summary>Sorts into run order within each workflow. Workflows keep the order of their first jobs.</summary>
-    public IEnumerable<JobId> ByWorkflow(IReadOnlyList<JobId> jobs)
+    public IEnumerable<JobId> SortByWorkflow(IReadOnlyList<JobId> jobs)
     {
         var left = jobs.ToHashSet();
-        return jobs.SelectMany(job => left.Contains(job) ? InRunOrder(Workflow(job).Where(left.Remove).ToList()) : [])
+        return jobs.SelectMany(job =>
+                left.Contains(job) ? SortByRunOrder(GetWorkflowJobs(job).Where(left.Remove).ToList()) : []
+            )
             .ToList();
     }
 
     /// <summary>
     /// The latest due time that the job or an upstream job has reached, or null if there is none yet.
     /// </summary>
-    public DateTimeOffset? LatestDue(JobId job, DateTimeOffset now) =>
+    public DateTimeOffset? GetLatestDueTime(JobId job, DateTimeOffset now) =>
         GetAncestors([job])
             .Append(job)
-            .Select(find)
+            .Select(findJob)
             .OfType<JobView>()
-            .SelectMany(view => view.Open.Select(open => open.Id).Concat(view.Last.Select(last => last.Execution)))
+            .SelectMany(view =>
+                view.OpenExecutions.Select(open => open.Id).Concat(view.LastOutcomes.Select(last => last.Execution))
+            )
             .Where(id => string.IsNullOrEmpty(id.Suffix) && id.Due <= now)
             .Max(id => (DateTimeOffset?)id.Due);
 
@@ -47,15 +52,15 @@ public sealed class JobChains(Func<JobId, JobView?> find)
     /// <param name="isImportant">Selects steps to keep regardless of distance, up to half of the step limit.</param>
     public WorkflowRun GetWorkflowAround(JobId job, Func<JobId, bool> isImportant)
     {
-        var all = Workflow(job).ToList();
+        var all = GetWorkflowJobs(job).ToList();
         if (all.Count == 1)
             return WorkflowRun.None;
         var kept = all.Where(isImportant).Take(WorkflowRun.MaxSteps / 2).Union(all).Take(WorkflowRun.MaxSteps).ToList();
-        var steps = InRunOrder(kept)
-            .Select(step => new ChainStep(step, DepthOf(step), null)
+        var steps = SortByRunOrder(kept)
+            .Select(step => new WorkflowStep(step, GetDependencyDepth(step), null)
             {
-                Parents = [.. Parents(step)],
-                HiddenParents = (find(step)?.Definition.Schedule as AfterSchedule)?.Jobs.Count(parent =>
+                Parents = [.. GetVisibleParents(step)],
+                HiddenParentCount = (findJob(step)?.Definition.Schedule as AfterSchedule)?.Jobs.Count(parent =>
                     !IsVisible(parent)
                 )
                     ?? 0,
@@ -65,11 +70,11 @@ public sealed class JobChains(Func<JobId, JobView?> find)
 
     /// <summary>Removes the name of an upstream job that the user cannot see from a recorded reason.</summary>
     public string Redact(string reason) =>
-        StoredReason.UpstreamJob(reason) is { } upstream && !IsVisible(upstream)
+        StoredReason.FindUpstreamJob(reason) is { } upstream && !IsVisible(upstream)
             ? "an upstream job outside your label scope did not succeed"
             : reason;
 
-    public ExecutionView Redact(ExecutionView run) =>
+    public ExecutionView RedactHiddenUpstreamJob(ExecutionView run) =>
         run with
         {
             Reason = Redact(run.Reason),
@@ -87,7 +92,7 @@ public sealed class JobChains(Func<JobId, JobView?> find)
         };
 
     /// <summary>The length of the longest dependency path to the job.</summary>
-    public int DepthOf(JobId job)
+    public int GetDependencyDepth(JobId job)
     {
         // Iterative, because a chain may have thousands of jobs, and a read model taken during edits may contain a
         // dependency cycle.
@@ -95,29 +100,32 @@ public sealed class JobChains(Func<JobId, JobView?> find)
         var entered = new HashSet<JobId>();
         while (open.TryPeek(out var top))
         {
-            if (depths.ContainsKey(top))
+            if (depthCache.ContainsKey(top))
                 open.Pop();
             else if (!entered.Add(top))
-                depths[top] = Parents(top)
-                    .Select(parent => depths.GetValueOrDefault(parent) + 1)
+                depthCache[top] = GetVisibleParents(top)
+                    .Select(parent => depthCache.GetValueOrDefault(parent) + 1)
                     .DefaultIfEmpty()
                     .Max();
             else
-                foreach (var parent in Parents(top))
+                foreach (var parent in GetVisibleParents(top))
                     open.Push(parent);
         }
 
-        return depths[job];
+        return depthCache[job];
     }
 
-    internal IEnumerable<JobId> Parents(JobId job) =>
-        find(job)?.Definition.Schedule is AfterSchedule after ? after.Jobs.Where(IsVisible) : [];
+    internal IEnumerable<JobId> GetVisibleParents(JobId job) =>
+        findJob(job)?.Definition.Schedule is AfterSchedule after ? after.Jobs.Where(IsVisible) : [];
 
-    internal IEnumerable<JobId> Dependents(JobId job) => find(job)?.Dependents.Where(IsVisible) ?? [];
+    internal IEnumerable<JobId> GetVisibleDependents(JobId job) => findJob(job)?.Dependents.Where(IsVisible) ?? [];
 
-    private bool IsVisible(JobId job) => find(job) is not null;
+    private bool IsVisible(JobId job) => findJob(job) is not null;
 
-    internal static IEnumerable<JobId> Walk(IEnumerable<JobId> from, Func<JobId, IEnumerable<JobId>> next)
+    internal static IEnumerable<JobId> TraverseBreadthFirst(
+        IEnumerable<JobId> from,
+        Func<JobId, IEnumerable<JobId>> next
+    )
     {
         var open = new Queue<JobId>(from);
         var seen = open.ToHashSet();

@@ -11,25 +11,26 @@ namespace Dcron.Core.RunReports;
 /// <param name="IsFiring">False if the alerts have since resolved.</param>
 public sealed record ReportedAlert(AlertKind Kind, ImmutableArray<JobId> Jobs, string Cause, bool IsFiring)
 {
-    /// <summary>With job names in backticks, as in <see cref="RunReportWords"/>.</summary>
-    public string Sentence =>
-        $"{(IsFiring ? "Firing" : "Resolved")}: " + $"{Headline} ({StoredReason.Display(Cause).Replace('`', '\'')}).";
+    /// <summary>With job names in backticks, as in <see cref="RunReportFormatter"/>.</summary>
+    public string SummaryText =>
+        $"{(IsFiring ? "Firing" : "Resolved")}: "
+        + $"{Headline} ({StoredReason.ToDisplayText(Cause).Replace('`', '\'')}).";
 
     private string Headline =>
         (IsFiring, Kind) switch
         {
-            (false, AlertKind.TooLong) => $"{RunReportWords.FormatJobNames(Jobs)} took too long",
-            (false, AlertKind.Late) => $"{RunReportWords.FormatJobNames(Jobs)} started late",
-            _ => AlertWords.Headline(
+            (false, AlertKind.TooLong) => $"{RunReportFormatter.FormatJobNames(Jobs)} took too long",
+            (false, AlertKind.Late) => $"{RunReportFormatter.FormatJobNames(Jobs)} started late",
+            _ => AlertWords.FormatHeadline(
                 new Alert(Kind, "", default, ""),
-                RunReportWords.FormatJobNames(Jobs),
+                RunReportFormatter.FormatJobNames(Jobs),
                 isPlural: Jobs.Length > 1
             ),
         };
 
     /// <param name="history">Alerts of all jobs and times, latest first.</param>
     /// <param name="groups">Failures and skips in these groups are not reported again.</param>
-    public static List<ReportedAlert> Collect(
+    public static List<ReportedAlert> CollectForReport(
         IEnumerable<JobView> jobs,
         IEnumerable<Alert> history,
         IEnumerable<RunReportGroup> groups,
@@ -38,7 +39,7 @@ public sealed record ReportedAlert(AlertKind Kind, ImmutableArray<JobId> Jobs, s
     {
         var explained = groups
             .Where(group => group.NeedsAttention)
-            .SelectMany(group => group.Roots.Concat(group.Downstream))
+            .SelectMany(group => group.RootFailures.Concat(group.DownstreamDueTimes))
             .Where(due => due.IsFailure)
             .Select(due => due.Job)
             .ToHashSet();
@@ -67,15 +68,15 @@ public sealed record ReportedAlert(AlertKind Kind, ImmutableArray<JobId> Jobs, s
             );
         }
 
-        return [.. Group(firing, isFiring: true), .. Group(resolved, isFiring: false)];
+        return [.. GroupByKindAndCause(firing, isFiring: true), .. GroupByKindAndCause(resolved, isFiring: false)];
     }
 
-    private static IEnumerable<ReportedAlert> Group(List<Alert> alerts, bool isFiring) =>
+    private static IEnumerable<ReportedAlert> GroupByKindAndCause(List<Alert> alerts, bool isFiring) =>
         from ofKind in alerts.GroupBy(alert => alert.Kind).OrderBy(ofKind => ofKind.Key)
         from same in AlertWords.GroupByReason(ofKind)
         select new ReportedAlert(
             ofKind.Key,
-            [.. same.Select(alert => JobId.Of(alert.Subject))],
+            [.. same.Select(alert => JobId.Parse(alert.Subject))],
             same[0].Cause,
             isFiring
         );

@@ -14,18 +14,19 @@ public static class RerunOrder
     public static readonly TimeSpan DependentStartTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>Whether every job of the workflow has finished all due times before this one.</summary>
-    public static bool IsReady(IReadOnlyList<JobView> workflow, DateTimeOffset due, DateTimeOffset now)
+    public static bool IsWorkflowReadyForRerun(IReadOnlyList<JobView> workflow, DateTimeOffset due, DateTimeOffset now)
     {
         var jobs = workflow.ToDictionary(job => job.Definition.Name);
         return !workflow.Any(job =>
-            job.Open.Any(open => open.Id.Due < due) || (job.Pause is null && IsAboutToStart(job, jobs, due, now))
+            job.OpenExecutions.Any(open => open.Id.Due < due)
+            || (job.Pause is null && IsAboutToStart(job, jobs, due, now))
         );
     }
 
     /// <summary>Whether a rerun would now be skipped, or would kill a running execution.</summary>
     public static bool WouldOverlap(JobView job, DateTimeOffset now) =>
         job.Definition.Overlap is OverlapPolicy.Skip or OverlapPolicy.Replace
-        && job.Open.Any(open => open.Id.Due <= now);
+        && job.OpenExecutions.Any(open => open.Id.Due <= now);
 
     // Covers the gap between a parent's end and its dependent job's start, when no execution is open.
     private static bool IsAboutToStart(
@@ -37,10 +38,10 @@ public static class RerunOrder
     {
         if (job.Definition.Schedule is not AfterSchedule after)
             return false;
-        if (job.Waiting.Any(join => join.Due < before && join.Missing.IsEmpty))
+        if (job.WaitingJoins.Any(join => join.Due < before && join.Missing.IsEmpty))
             return true;
         var ends = after.Jobs.SelectMany(parent =>
-            jobs.GetValueOrDefault(parent)?.Last.DistinctBy(last => last.Execution.Due) ?? []
+            jobs.GetValueOrDefault(parent)?.LastOutcomes.DistinctBy(last => last.Execution.Due) ?? []
         );
         foreach (var same in ends.Where(end => end.Execution.Due < before).GroupBy(end => end.Execution.Due))
         {
@@ -49,7 +50,11 @@ public static class RerunOrder
             var wanted = same.Count(end => after.On == AfterOn.Done || after.IsTriggeredBy(end.Outcome));
             if (now - at > DependentStartTimeout || wanted < (after.Join == AfterJoin.All ? same.Count() : 1))
                 continue;
-            if (!job.Last.Any(last => last.Execution.Due == due && (last.Outcome != Outcome.Skipped || last.At >= at)))
+            if (
+                !job.LastOutcomes.Any(last =>
+                    last.Execution.Due == due && (last.Outcome != Outcome.Skipped || last.At >= at)
+                )
+            )
                 return true;
         }
 

@@ -6,16 +6,16 @@ using Dcron.Core.Rules;
 namespace Dcron.Core.RunReports;
 
 /// <summary>Why a due time failed or did not run.</summary>
-/// <param name="IsShared">Whether the same text from other jobs implies the same cause. That is not true of "exit code
+/// <param name="IsGroupableAcrossJobs">Whether the same text from other jobs implies the same cause. That is not true of "exit code
 /// 1".</param>
-public sealed record Diagnosis(string Text, bool IsShared)
+public sealed record Diagnosis(string Text, bool IsGroupableAcrossJobs)
 {
     /// <param name="attempt">The attempt that determined the outcome, with its output.</param>
     /// <param name="isHttp">The output is an HTTP response, so its last line does not indicate the cause.</param>
     public static Diagnosis FromAttempt(AttemptView attempt, bool isHttp) =>
-        !isHttp && OutputLines.FindCause(OutputLines.Split(attempt.Output)) is { } line
-            ? new Diagnosis(line, IsShared: !CauseExtractor.IsTrailer(line))
-            : new Diagnosis(attempt.Reason, IsShared: attempt.Result?.ExitCode is null);
+        !isHttp && OutputLines.FindCause(OutputLines.SplitAndSanitize(attempt.Output)) is { } line
+            ? new Diagnosis(line, IsGroupableAcrossJobs: !CauseExtractor.IsGenericFailureLine(line))
+            : new Diagnosis(attempt.Reason, IsGroupableAcrossJobs: attempt.Result?.ExitCode is null);
 }
 
 /// <summary>Traces blocked due times to their upstream failures, and groups failures with the same cause.</summary>
@@ -55,16 +55,16 @@ public static class RootCauses
                     [
                         .. roots
                             .SelectMany(root => downstream[root.RerunTarget])
-                            .OrderBy(due => chains.DepthOf(due.Job))
+                            .OrderBy(due => chains.GetDependencyDepth(due.Job))
                             .ThenBy(due => due.Job),
                     ]
                     : []
             ))
-            .Select(group => anyDownstream ? WithBlocked(group, known, chains) : group);
+            .Select(group => anyDownstream ? WithBlockedSteps(group, known, chains) : group);
         return
         [
             .. groups
-                .OrderBy(Rank)
+                .OrderBy(GetSortRank)
                 .ThenByDescending(group => group.BlockedJobs.Count())
                 .ThenByDescending(group => group.Jobs.Length),
         ];
@@ -77,7 +77,10 @@ public static class RootCauses
                     root.Entry.StartedAt is null && !root.IsRerun ? root.Entry.Reason : "",
                     chains.IsStandalone(root.Job)
                 ),
-                Fate.Marked => new Diagnosis(StoredReason.GetMarkNote(root.Entry.Reason), IsShared: true),
+                Fate.Marked => new Diagnosis(
+                    StoredReason.GetMarkedSucceededNote(root.Entry.Reason),
+                    IsGroupableAcrossJobs: true
+                ),
                 _ => new Diagnosis(
                     root.Entry.Reason,
                     root.Entry.Outcome != DueTimeOutcome.TimedOut && !StoredReason.IsOverlap(root.Entry.Reason)
@@ -98,17 +101,17 @@ public static class RootCauses
             var (text, isShared) = Diagnose(root);
             // The note of a run marked as succeeded is user text, so compare it verbatim.
             if (root.Fate == Fate.Marked)
-                return (RunReportWords.State(root), false, text, null);
+                return (RunReportFormatter.State(root), false, text, null);
 
             // The grouping key ignores digits, so it would merge reasons about nodes web1 and web2.
-            if (Unreported.IsReason(text) || StoredReason.IsUnrecorded(text))
-                return (RunReportWords.State(root), false, text, null);
+            if (Unreported.IsUnreportedReason(text) || StoredReason.IsUnrecorded(text))
+                return (RunReportFormatter.State(root), false, text, null);
             if (!shapes.TryGetValue((root.Job, text), out var shape))
                 shapes[(root.Job, text)] = shape = OutputLines.ToGroupingKey(
                     text.Replace($"'{root.Job}'", "", StringComparison.Ordinal)
                 );
             return (
-                RunReportWords.State(root),
+                RunReportFormatter.State(root),
                 root is { Fate: Fate.Open, IsRerun: true },
                 shape,
                 isShared ? null : root.Job
@@ -116,17 +119,17 @@ public static class RootCauses
         }
     }
 
-    private static int Rank(RunReportGroup group)
+    private static int GetSortRank(RunReportGroup group)
     {
-        if (group.Root.IsFailure)
+        if (group.PrimaryFailure.IsFailure)
             return 0;
         if (group.NeedsAttention)
             return 1;
-        return group.Root.Fate is Fate.Ran or Fate.Marked ? 2 : 3;
+        return group.PrimaryFailure.Fate is Fate.Ran or Fate.Marked ? 2 : 3;
     }
 
     // Finds the skipped downstream steps, then every other upstream failure that blocks them.
-    private static RunReportGroup WithBlocked(
+    private static RunReportGroup WithBlockedSteps(
         RunReportGroup group,
         Dictionary<(JobId, DateTimeOffset), DueFate> known,
         JobChains chains
@@ -134,11 +137,19 @@ public static class RootCauses
     {
         var blocked = new List<DueFate>();
         var others = new List<DueFate>();
-        foreach (var roots in RunReportGroup.Latest(group.Roots).GroupBy(root => root.Due, root => root.Job))
+        foreach (
+            var roots in RunReportGroup
+                .SelectLatestPerJob(group.RootFailures)
+                .GroupBy(root => root.Due, root => root.Job)
+        )
         {
-            var skipped = JobChains.Walk(roots, job => chains.Dependents(job).Where(IsSkipped)).ToList();
-            var upstream = JobChains.Walk(skipped, job => IsSkipped(job) ? chains.Parents(job) : []);
-            blocked.AddRange(chains.InRunOrder(skipped).Select(job => known[(job, roots.Key)]));
+            var skipped = JobChains
+                .TraverseBreadthFirst(roots, job => chains.GetVisibleDependents(job).Where(IsSkipped))
+                .ToList();
+            var upstream = JobChains.TraverseBreadthFirst(skipped, job =>
+                IsSkipped(job) ? chains.GetVisibleParents(job) : []
+            );
+            blocked.AddRange(chains.SortByRunOrder(skipped).Select(job => known[(job, roots.Key)]));
             others.AddRange(upstream.Except(roots).Select(FateOf).OfType<DueFate>().Where(due => due.CanRunAgain));
 
             DueFate? FateOf(JobId job) => known.GetValueOrDefault((job, roots.Key));
@@ -146,7 +157,13 @@ public static class RootCauses
             bool IsSkipped(JobId job) => FateOf(job) is { IsBlockedByUpstream: true };
         }
 
-        return blocked.Count == 0 ? group : group with { Blocked = [.. blocked], OtherBlockers = [.. others] };
+        return blocked.Count == 0
+            ? group
+            : group with
+            {
+                BlockedSteps = [.. blocked],
+                OtherBlockingFailures = [.. others],
+            };
     }
 
     // The skip reason names the job that first failed. If that job has since been repaired, the root cause is another
@@ -169,7 +186,7 @@ public static class RootCauses
             .ToList();
         return before.Find(one => one.CanRunAgain)
             ?? before.Find(one => one is { IsRerun: true, IsBlockedByUpstream: false })
-            ?? before.Where(one => one.IsBlockedByUpstream).MinBy(one => chains.DepthOf(one.Job))
+            ?? before.Where(one => one.IsBlockedByUpstream).MinBy(one => chains.GetDependencyDepth(one.Job))
             ?? due;
     }
 }

@@ -4,29 +4,29 @@ using Dcron.Core.Executions;
 namespace Dcron.Core.RunReports;
 
 /// <summary>One property's value in the last successful run and in the failed run.</summary>
-public sealed record Difference(string What, string Before, string After);
+public sealed record Difference(string PropertyName, string Before, string After);
 
 /// <summary>How a failed run differs from the last successful one.</summary>
-/// <param name="LastGood">Null if no earlier successful run is recorded.</param>
-/// <param name="Same">Names of the compared properties that are unchanged.</param>
-/// <param name="Lines">The first output lines that the successful run did not write, or the last lines if there is no
+/// <param name="LastSuccessfulRun">Null if no earlier successful run is recorded.</param>
+/// <param name="UnchangedProperties">Names of the compared properties that are unchanged.</param>
+/// <param name="OutputExcerpt">The first output lines that the successful run did not write, or the last lines if there is no
 /// successful run.</param>
 public sealed record RunComparison(
-    ExecutionId? LastGood,
+    ExecutionId? LastSuccessfulRun,
     ImmutableArray<Difference> Differences,
-    ImmutableArray<string> Same,
-    ImmutableArray<string> Lines
+    ImmutableArray<string> UnchangedProperties,
+    ImmutableArray<string> OutputExcerpt
 )
 {
-    public const string Revision = "Revision";
+    public const string RevisionPropertyName = "Revision";
 
-    private const int MaxLines = 6;
+    private const int MaxOutputLines = 6;
 
     /// <summary>Job fields that differ between the two revisions, if both are still stored.</summary>
-    public ImmutableArray<Difference> Edits { get; init; } = [];
+    public ImmutableArray<Difference> EditedFields { get; init; } = [];
 
     /// <summary>Empty if the audit log does not have them.</summary>
-    public ImmutableArray<string> Authors { get; init; } = [];
+    public ImmutableArray<string> EditAuthors { get; init; } = [];
 
     /// <summary>
     /// When the failed run's revision was saved. Null if unknown, or if both runs have the same revision.
@@ -34,39 +34,40 @@ public sealed record RunComparison(
     public DateTimeOffset? EditedAt { get; init; }
 
     public string Title =>
-        LastGood is null ? "No earlier successful run is recorded" : "Changes since the last successful run";
+        LastSuccessfulRun is null ? "No earlier successful run is recorded" : "Changes since the last successful run";
 
-    public string LinesTitle => LastGood is null ? "Last lines of output" : "First new lines of output";
+    public string OutputExcerptTitle =>
+        LastSuccessfulRun is null ? "Last lines of output" : "First new lines of output";
 
     /// <summary>Such as <c>edited by Ada, Thu 24 Dec 17:42</c>. Empty if neither author nor time is known.</summary>
     public string DescribeEdit(RunReportWindow window) =>
-        (Authors.IsEmpty, EditedAt) switch
+        (EditAuthors.IsEmpty, EditedAt) switch
         {
             (true, null) => "",
             (true, { } at) => $"edited {window.FormatTime(at)}",
             (false, var at) =>
-                $"edited by {string.Join(" and ", Authors)}{(at is null ? "" : $", {window.FormatTime(at.Value)}")}",
+                $"edited by {string.Join(" and ", EditAuthors)}{(at is null ? "" : $", {window.FormatTime(at.Value)}")}",
         };
 
-    public bool HasLinesBeyond(string cause) => Lines.Any(line => line.Trim() != cause);
+    public bool HasOutputOtherThan(string cause) => OutputExcerpt.Any(line => line.Trim() != cause);
 
     /// <summary>Compares two runs. Both must include their output.</summary>
     public static RunComparison Compare(ExecutionView failed, ExecutionView? good)
     {
         var failedAttempt = FindDecidingAttempt(failed);
-        var lines = OutputLines.Split(failedAttempt?.Output);
+        var lines = OutputLines.SplitAndSanitize(failedAttempt?.Output);
         if (
             failedAttempt is null
             || good is null
             || FindDecidingAttempt(good, failedAttempt.Id.Node) is not { } goodAttempt
         )
-            return new RunComparison(null, [], [], [.. lines.TakeLast(MaxLines)]);
+            return new RunComparison(null, [], [], [.. lines.TakeLast(MaxOutputLines)]);
 
         List<Difference> all =
         [
             new("Node", goodAttempt.Id.Node, failedAttempt.Id.Node),
             new("Arguments", FormatOverrides(good), FormatOverrides(failed)),
-            new(Revision, good.Revision.ToString(), failed.Revision.ToString()),
+            new(RevisionPropertyName, good.Revision.ToString(), failed.Revision.ToString()),
         ];
         // Do not report the arguments as unchanged, because the edit may have changed the job's default arguments.
         if (good.Revision != failed.Revision && all[1].Before == all[1].After)
@@ -81,8 +82,8 @@ public sealed record RunComparison(
         return new RunComparison(
             good.Id,
             [.. all.Where(one => one.Before != one.After)],
-            [.. all.Where(one => one.Before == one.After).Select(one => one.What.ToLowerInvariant())],
-            [.. OutputLines.FindNewLines(lines, OutputLines.Split(goodAttempt.Output)).Take(MaxLines)]
+            [.. all.Where(one => one.Before == one.After).Select(one => one.PropertyName.ToLowerInvariant())],
+            [.. OutputLines.FindNewLines(lines, OutputLines.SplitAndSanitize(goodAttempt.Output)).Take(MaxOutputLines)]
         );
     }
 

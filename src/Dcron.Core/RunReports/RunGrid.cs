@@ -5,15 +5,19 @@ namespace Dcron.Core.RunReports;
 public sealed record RunGridRow(JobId Job, ImmutableArray<DueFate?> Cells);
 
 /// <summary>A grid of outcomes, with a row per job and a column per recent due time.</summary>
-/// <param name="Columns">Newest first.</param>
-/// <param name="HasOlder">There are due times before the last column.</param>
-public sealed record RunGrid(ImmutableArray<DateTimeOffset> Columns, ImmutableArray<RunGridRow> Rows, bool HasOlder)
+/// <param name="ColumnDueTimes">Newest first.</param>
+/// <param name="HasOlderDueTimes">There are due times before the last column.</param>
+public sealed record RunGrid(
+    ImmutableArray<DateTimeOffset> ColumnDueTimes,
+    ImmutableArray<RunGridRow> Rows,
+    bool HasOlderDueTimes
+)
 {
     public const int MaxRows = 50;
     public const int MaxColumns = 24;
 
     /// <summary>Jobs whose history could not be read. Their rows are empty.</summary>
-    public ImmutableArray<JobId> UnreadJobs { get; init; } = [];
+    public ImmutableArray<JobId> JobsWithUnreadableHistory { get; init; } = [];
 
     public static RunGrid Create(IEnumerable<JobId> jobs, IEnumerable<DueFate> fates)
     {

@@ -3,15 +3,15 @@ using Dcron.Core.Jobs;
 namespace Dcron.Core.RunReports;
 
 /// <summary>The outcomes of all due times in a time window, with their causes.</summary>
-/// <param name="Steps">The counts per time bucket, oldest first.</param>
-/// <param name="Groups">Groups that need attention come first. At most <see cref="MaxGroups"/>.</param>
+/// <param name="TimeBuckets">The counts per time bucket, oldest first.</param>
+/// <param name="CauseGroups">Groups that need attention come first. At most <see cref="MaxGroups"/>.</param>
 /// <param name="Notes">Sentences that explain what the counts or groups omit.</param>
 /// <param name="IsComplete">False if some jobs could not be counted.</param>
 public sealed record RunReport(
-    RunReportQuestion Question,
+    RunReportQuery Query,
     RunReportCounts Counts,
-    ImmutableArray<RunReportStep> Steps,
-    ImmutableArray<RunReportGroup> Groups,
+    ImmutableArray<RunReportBucket> TimeBuckets,
+    ImmutableArray<RunReportGroup> CauseGroups,
     ImmutableArray<string> Notes,
     bool IsComplete
 )
@@ -27,23 +27,23 @@ public sealed record RunReport(
     /// How many of <see cref="ProblemCount"/> have since recovered, because their jobs succeeded or their alerts
     /// resolved.
     /// </summary>
-    public int Recovered { get; init; }
+    public int RecoveredProblemCount { get; init; }
 
     /// <summary>At most <see cref="MaxGroups"/>.</summary>
     public ImmutableArray<ReportedAlert> Alerts { get; init; } = [];
 
     public bool IsAllClear => IsComplete && ProblemCount == 0;
 
-    public string Verdict =>
+    public string StatusSummary =>
         ProblemCount switch
         {
             0 when !IsComplete => "The report is incomplete",
-            0 when Counts.Due == 0 => "No runs were scheduled",
-            0 => Counts[Fate.Ran] == Counts.Due ? "All runs succeeded" : "Nothing needs attention",
-            1 when Recovered == 1 => "1 problem, since recovered",
+            0 when Counts.TotalDueTimes == 0 => "No runs were scheduled",
+            0 => Counts[Fate.Ran] == Counts.TotalDueTimes ? "All runs succeeded" : "Nothing needs attention",
+            1 when RecoveredProblemCount == 1 => "1 problem, since recovered",
             1 => "1 problem needs attention",
-            _ when Recovered > 0 =>
-                $"{ProblemCount:N0} problems, {(Recovered == ProblemCount ? "all" : $"{Recovered:N0}")} since recovered",
+            _ when RecoveredProblemCount > 0 =>
+                $"{ProblemCount:N0} problems, {(RecoveredProblemCount == ProblemCount ? "all" : $"{RecoveredProblemCount:N0}")} since recovered",
             _ => $"{ProblemCount:N0} problems need attention",
         };
 }
@@ -53,87 +53,95 @@ public sealed class RunReportCounts
 {
     private readonly long[] counts = new long[(int)Fate.Unknown + 1];
 
-    public long Due => counts.Sum();
+    public long TotalDueTimes => counts.Sum();
 
     public long this[Fate fate] => counts[(int)fate];
 
     /// <summary>Succeeded, failed and did not run are always shown, the other outcomes only if nonzero.</summary>
-    public IEnumerable<Fate> DisplayedFates =>
+    public IEnumerable<Fate> DisplayedOutcomes =>
         Enum.GetValues<Fate>().Where(fate => fate <= Fate.NeverRan || this[fate] > 0);
 
     public override string ToString() =>
         string.Join(
             ", ",
-            DisplayedFates.Select(fate => $"{this[fate]:N0} {fate.DisplayName()}").Prepend($"{Due:N0} scheduled")
+            DisplayedOutcomes
+                .Select(fate => $"{this[fate]:N0} {fate.DisplayName()}")
+                .Prepend($"{TotalDueTimes:N0} scheduled")
         );
 
     internal void Add(Fate fate, int count = 1) => counts[(int)fate] += count;
 }
 
-public sealed record RunReportStep(DateTimeOffset From, RunReportCounts Counts);
+public sealed record RunReportBucket(DateTimeOffset From, RunReportCounts Counts);
 
 /// <summary>All due times affected by one cause.</summary>
 /// <param name="Cause">A line of output, or the recorded reason; may be empty.</param>
-/// <param name="Roots">The root failures. The first represents the group: it is the latest of those that blocked the
+/// <param name="RootFailures">The root failures. The first represents the group: it is the latest of those that blocked the
 /// most runs.</param>
-/// <param name="Downstream">The due times that the roots blocked, nearest first.</param>
-public sealed record RunReportGroup(string Cause, ImmutableArray<DueFate> Roots, ImmutableArray<DueFate> Downstream)
+/// <param name="DownstreamDueTimes">The due times that the roots blocked, nearest first.</param>
+public sealed record RunReportGroup(
+    string Cause,
+    ImmutableArray<DueFate> RootFailures,
+    ImmutableArray<DueFate> DownstreamDueTimes
+)
 {
     /// <summary>The maximum number of due times in one rerun request.</summary>
     public const int MaxReruns = 1000;
 
-    public DueFate Root => Roots[0];
+    public DueFate PrimaryFailure => RootFailures[0];
 
-    public ImmutableArray<JobId> Jobs { get; } = [.. Roots.Select(root => root.Job).Distinct()];
+    public ImmutableArray<JobId> Jobs { get; } = [.. RootFailures.Select(root => root.Job).Distinct()];
 
     /// <summary>The latest root failures of each job, up to the number of missed due times that dependent jobs
     /// retain.</summary>
-    public ImmutableArray<ExecutionId> Reruns =>
+    public ImmutableArray<ExecutionId> RerunTargets =>
         field.IsDefault
-            ? field = [.. Latest(Roots.Where(root => root.CanRunAgain)).Select(root => root.RerunTarget)]
+            ? field = [
+                .. SelectLatestPerJob(RootFailures.Where(root => root.CanRunAgain)).Select(root => root.RerunTarget),
+            ]
             : field;
 
-    /// <summary>
-    /// Steps waiting for the latest roots. Unlike <see cref="Downstream"/>, it includes steps counted under another
-    /// failed parent.
-    /// </summary>
-    public ImmutableArray<DueFate> Blocked { get; init; } = [];
+    /// <summary>Steps waiting for the latest roots. Unlike <see cref="DownstreamDueTimes"/>, it includes steps counted
+    /// under another failed parent.</summary>
+    public ImmutableArray<DueFate> BlockedSteps { get; init; } = [];
 
-    /// <summary>
-    /// Failures with another cause that <see cref="Blocked"/> also waits for, such as the second branch of a diamond.
-    /// </summary>
-    public ImmutableArray<DueFate> OtherBlockers { get; init; } = [];
+    /// <summary>Failures with another cause that <see cref="BlockedSteps"/> also waits for, such as the second branch
+    /// of a diamond.</summary>
+    public ImmutableArray<DueFate> OtherBlockingFailures { get; init; } = [];
 
     public IEnumerable<ExecutionId> Repairs =>
-        Reruns.IsEmpty ? [] : Reruns.Concat(OtherBlockers.Select(due => due.RerunTarget)).Take(MaxReruns);
+        RerunTargets.IsEmpty
+            ? []
+            : RerunTargets.Concat(OtherBlockingFailures.Select(due => due.RerunTarget)).Take(MaxReruns);
 
     /// <summary>The jobs that did not run as a result.</summary>
-    public IEnumerable<JobId> BlockedJobs => Downstream.Concat(Blocked).Select(due => due.Job).Distinct();
+    public IEnumerable<JobId> BlockedJobs => DownstreamDueTimes.Concat(BlockedSteps).Select(due => due.Job).Distinct();
 
-    public bool NeedsAttention => Root.Fate is not (Fate.Ran or Fate.Marked or Fate.LeftOut) || !Downstream.IsEmpty;
+    public bool NeedsAttention =>
+        PrimaryFailure.Fate is not (Fate.Ran or Fate.Marked or Fate.LeftOut) || !DownstreamDueTimes.IsEmpty;
 
-    /// <summary>The workflow run at the due time of <see cref="Root"/>.</summary>
+    /// <summary>The workflow run at the due time of <see cref="PrimaryFailure"/>.</summary>
     public WorkflowRun Workflow { get; init; } = WorkflowRun.None;
 
-    public ImmutableArray<ChainStep> Chain => Workflow.Steps;
+    public ImmutableArray<WorkflowStep> WorkflowSteps => Workflow.Steps;
 
-    /// <summary>Null if <see cref="Root"/> did not run or did not fail.</summary>
-    public RunComparison? Comparison { get; init; }
+    /// <summary>Null if <see cref="PrimaryFailure"/> did not run or did not fail.</summary>
+    public RunComparison? LastSuccessComparison { get; init; }
 
-    /// <summary>Describes what has happened to the job of <see cref="Root"/> since. May be empty.</summary>
-    public string Since { get; init; } = "";
+    /// <summary>Describes what has happened to the job of <see cref="PrimaryFailure"/> since. May be empty.</summary>
+    public string LaterEventsText { get; init; } = "";
 
-    internal static IEnumerable<DueFate> Latest(IEnumerable<DueFate> roots) =>
+    internal static IEnumerable<DueFate> SelectLatestPerJob(IEnumerable<DueFate> roots) =>
         roots
             .GroupBy(root => root.Job)
-            .SelectMany(job => job.OrderByDescending(root => root.Due).Take(DependencyInbox.MaxMissed))
+            .SelectMany(job => job.OrderByDescending(root => root.Due).Take(DependencyInbox.MaxMissedJoins))
             .Take(MaxReruns);
 }
 
 /// <summary>Jobs that are connected by dependencies, for one due time.</summary>
 /// <param name="Steps">In run order. Empty if the job has no upstream or dependent jobs.</param>
-/// <param name="Omitted">The number of jobs beyond <see cref="MaxSteps"/>.</param>
-public sealed record WorkflowRun(ImmutableArray<ChainStep> Steps, int Omitted)
+/// <param name="OmittedStepCount">The number of jobs beyond <see cref="MaxSteps"/>.</param>
+public sealed record WorkflowRun(ImmutableArray<WorkflowStep> Steps, int OmittedStepCount)
 {
     public const int MaxSteps = 30;
 
@@ -141,20 +149,20 @@ public sealed record WorkflowRun(ImmutableArray<ChainStep> Steps, int Omitted)
 }
 
 /// <param name="Depth">Steps of one depth do not wait for each other.</param>
-/// <param name="Due">Null if the workflow has not reached this step.</param>
-public sealed record ChainStep(JobId Job, int Depth, DueFate? Due)
+/// <param name="Result">Null if the workflow has not reached this step.</param>
+public sealed record WorkflowStep(JobId Job, int Depth, DueFate? Result)
 {
     /// <summary>The upstream jobs that the reader may see.</summary>
     public ImmutableArray<JobId> Parents { get; init; } = [];
 
     /// <summary>The number of upstream jobs that are deleted or outside the reader's label scope.</summary>
-    public int HiddenParents { get; init; }
+    public int HiddenParentCount { get; init; }
 
-    public string State => Due is null ? "not reached" : RunReportWords.State(Due);
+    public string State => Result is null ? "not reached" : RunReportFormatter.State(Result);
 
     /// <summary>The state in the HTTP API, which keeps its released values.</summary>
     public string ApiState =>
-        Due?.Fate switch
+        Result?.Fate switch
         {
             Fate.Ran => "ran",
             Fate.NeverRan => "never ran",

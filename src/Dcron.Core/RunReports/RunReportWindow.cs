@@ -9,21 +9,21 @@ namespace Dcron.Core.RunReports;
 /// <param name="Zone">The time zone in which the range is parsed and its times are shown.</param>
 public sealed record RunReportWindow(string Title, DateTimeOffset From, DateTimeOffset To, TimeZoneInfo Zone)
 {
-    public const string Default = "last night";
-    public const string Examples = "'last night', 'since Friday', 'yesterday', '12h' or '22:00 to 06:00'";
+    public const string DefaultRangeText = "last night";
+    public const string ExampleRangesText = "'last night', 'since Friday', 'yesterday', '12h' or '22:00 to 06:00'";
 
     internal const int MaxDays = 366;
 
-    private const int MaxLength = 100;
+    private const int MaxTextLength = 100;
 
     /// <summary>The whole second before the first possible due time in the range.</summary>
-    public DateTimeOffset After => JobState.TruncateToSecond(From.AddTicks(-1));
+    public DateTimeOffset SecondBeforeStart => JobState.TruncateToSecond(From.AddTicks(-1));
 
     /// <summary>The last possible due time in the range.</summary>
-    public DateTimeOffset Through => JobState.TruncateToSecond(To.AddTicks(-1));
+    public DateTimeOffset LastIncludedSecond => JobState.TruncateToSecond(To.AddTicks(-1));
 
     /// <summary>The range as absolute UTC timestamps, for links.</summary>
-    public string AbsoluteRangeText => $"{Instants.Text(From)} to {Instants.Text(To)}";
+    public string AbsoluteRangeText => $"{Instants.Format(From)} to {Instants.Format(To)}";
 
     public string DisplayRange => $"{FormatTime(From)} to {FormatTime(To)}, {Zone.Id}";
 
@@ -40,8 +40,8 @@ public sealed record RunReportWindow(string Title, DateTimeOffset From, DateTime
     {
         var text = string.Join(' ', words.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
         text =
-            text.Length == 0 ? Default
-            : text.Length > MaxLength ? Excerpt.First(text, MaxLength) + "..."
+            text.Length == 0 ? DefaultRangeText
+            : text.Length > MaxTextLength ? Excerpt.TakeWholeCharacters(text, MaxTextLength) + "..."
             : text;
         window = null;
         now = JobState.TruncateToSecond(now);
@@ -49,7 +49,7 @@ public sealed record RunReportWindow(string Title, DateTimeOffset From, DateTime
         {
             problem = text.All(char.IsAsciiDigit)
                 ? $"{text} has no unit; use {text}m, {text}h or {text}d"
-                : $"'{text}' is not a valid time range; try {Examples}";
+                : $"'{text}' is not a valid time range; try {ExampleRangesText}";
             return false;
         }
 
@@ -62,7 +62,7 @@ public sealed record RunReportWindow(string Title, DateTimeOffset From, DateTime
         if (problem is not null)
             return false;
         window = new RunReportWindow(
-            TimeRangeParser.Title(text.ToLowerInvariant()),
+            TimeRangeParser.FormatTitle(text.ToLowerInvariant()),
             from,
             Instants.Earlier(to, now),
             zone
@@ -72,7 +72,7 @@ public sealed record RunReportWindow(string Title, DateTimeOffset From, DateTime
 }
 
 /// <summary>Selects the due times of a run report. A null filter matches everything.</summary>
-public sealed record RunReportQuestion(RunReportWindow Window)
+public sealed record RunReportQuery(RunReportWindow Window)
 {
     public JobLabel? Label { get; init; }
 
@@ -80,10 +80,11 @@ public sealed record RunReportQuestion(RunReportWindow Window)
     public string? Owner { get; init; }
 
     /// <summary>The label and owner filters as text. Empty if the report covers all jobs.</summary>
-    public string Scope => string.Join(", ", new[] { Label?.ToString(), Owner }.OfType<string>());
+    public string FilterDescription => string.Join(", ", new[] { Label?.ToString(), Owner }.OfType<string>());
 
-    public bool Covers(JobDefinition job) =>
-        Label?.IsSetOn(job) != false && (Owner is null || IsOwner(job.Owner.Name) || IsOwner(job.Owner.Email));
+    public bool MatchesJob(JobDefinition job) =>
+        Label?.IsSetOn(job) != false
+        && (Owner is null || MatchesOwner(job.Owner.Name) || MatchesOwner(job.Owner.Email));
 
-    private bool IsOwner(string text) => text.Equals(Owner, StringComparison.OrdinalIgnoreCase);
+    private bool MatchesOwner(string text) => text.Equals(Owner, StringComparison.OrdinalIgnoreCase);
 }

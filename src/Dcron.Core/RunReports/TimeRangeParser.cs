@@ -11,7 +11,7 @@ internal sealed class TimeRangeParser(DateTimeOffset now, TimeZoneInfo zone)
     private static readonly TimeOnly EveningStart = new(18, 0);
     private static readonly TimeOnly MorningEnd = new(9, 0);
     private static readonly string[] RangeSeparators = [" to ", " until ", " till ", " - "];
-    private static readonly string[] Units = ["second", "minute", "hour", "day", "week"];
+    private static readonly string[] DurationUnitNames = ["second", "minute", "hour", "day", "week"];
     private static readonly string[] TimeFormats = ["H:mm", "H:mm:ss", "htt", "h:mmtt"];
     private static readonly string[] DateFormats =
     [
@@ -30,7 +30,7 @@ internal sealed class TimeRangeParser(DateTimeOffset now, TimeZoneInfo zone)
             .Replace(" am", "am", StringComparison.Ordinal)
             .Replace(" pm", "pm", StringComparison.Ordinal)
             .Split(RangeSeparators, StringSplitOptions.None);
-        if (ends.Length > 2 || ParseTerm(ends[0]) is not var (from, to))
+        if (ends.Length > 2 || ParseSinglePhrase(ends[0]) is not var (from, to))
             return null;
         if (ends.Length == 1)
             return (from, from == to || text.Split(' ')[0] is "since" or "from" ? now : to);
@@ -41,10 +41,10 @@ internal sealed class TimeRangeParser(DateTimeOffset now, TimeZoneInfo zone)
             : ParseWeekday(ends[1].Split(' ')[0]) is not null ? 7
             : 0;
         var anchor = days == 0 ? now : ToUtc(DateOnly.FromDateTime(local).AddDays(days), TimeOnly.FromDateTime(local));
-        return new TimeRangeParser(anchor, zone).ParseTerm(ends[1]) is { } end ? (from, end.To) : null;
+        return new TimeRangeParser(anchor, zone).ParseSinglePhrase(ends[1]) is { } end ? (from, end.To) : null;
     }
 
-    public static string Title(string text)
+    public static string FormatTitle(string text)
     {
         if (char.IsAsciiDigit(text[0]) && ParseDuration(text) is not null)
             return "Last " + text;
@@ -55,7 +55,7 @@ internal sealed class TimeRangeParser(DateTimeOffset now, TimeZoneInfo zone)
         return char.ToUpperInvariant(title[0]) + title[1..];
     }
 
-    private Stretch? ParseTerm(string text)
+    private Stretch? ParseSinglePhrase(string text)
     {
         text = RemovePrefix(text, "the ");
         var monday = PreviousWeekday(DayOfWeek.Monday, today.AddDays(1));
@@ -96,7 +96,7 @@ internal sealed class TimeRangeParser(DateTimeOffset now, TimeZoneInfo zone)
         if (ParseDay(text) is { } whole)
             return (ToUtc(whole), ToUtc(whole.AddDays(1)));
         if (ParseTimeOfDay(text) is { } lately)
-            return Instant(ToUtc(today, lately) <= now ? today : today.AddDays(-1), lately);
+            return CreateEmptyRangeAt(ToUtc(today, lately) <= now ? today : today.AddDays(-1), lately);
 
         text = text.Replace(" at ", " ", StringComparison.Ordinal);
         var blank = text.LastIndexOf(' ');
@@ -104,7 +104,7 @@ internal sealed class TimeRangeParser(DateTimeOffset now, TimeZoneInfo zone)
             return null;
         if (text[(blank + 1)..] is "night" or "evening")
             return OvernightRange(day);
-        return ParseTimeOfDay(text[(blank + 1)..]) is { } time ? Instant(day, time) : null;
+        return ParseTimeOfDay(text[(blank + 1)..]) is { } time ? CreateEmptyRangeAt(day, time) : null;
     }
 
     private DateOnly? ParseDay(string text)
@@ -158,7 +158,7 @@ internal sealed class TimeRangeParser(DateTimeOffset now, TimeZoneInfo zone)
         if (
             words.Length <= 2
             && words[^1].TrimEnd('s') is { Length: > 0 } unit
-            && Units.Any(known => known.StartsWith(unit, StringComparison.Ordinal))
+            && DurationUnitNames.Any(known => known.StartsWith(unit, StringComparison.Ordinal))
         )
             text = (words.Length == 1 || words[0] is "a" or "an" ? "1" : words[0]) + unit[0];
         return DurationText.TryParse(text, out var length)
@@ -174,7 +174,7 @@ internal sealed class TimeRangeParser(DateTimeOffset now, TimeZoneInfo zone)
 
     private Stretch OvernightRange(DateOnly day) => (ToUtc(day, EveningStart), ToUtc(day.AddDays(1), MorningEnd));
 
-    private Stretch Instant(DateOnly day, TimeOnly time) => (ToUtc(day, time), ToUtc(day, time));
+    private Stretch CreateEmptyRangeAt(DateOnly day, TimeOnly time) => (ToUtc(day, time), ToUtc(day, time));
 
     private DateTimeOffset ToUtc(DateOnly day, TimeOnly time = default) =>
         new DateTimeOffset(day.ToDateTime(time), zone.GetUtcOffset(day.ToDateTime(time))).ToUniversalTime();

@@ -28,7 +28,7 @@ public enum AfterJoin
 /// </summary>
 public sealed class AfterSchedule : Schedule
 {
-    public const int MaxJobs = 20;
+    public const int MaxParentJobs = 20;
 
     private const string TextPrefix = "after ";
 
@@ -48,9 +48,9 @@ public sealed class AfterSchedule : Schedule
 
     public AfterJoin Join { get; }
 
-    public static bool IsAfterText(string text) => text.StartsWith(TextPrefix, StringComparison.Ordinal);
+    public static bool IsAfterScheduleText(string text) => text.StartsWith(TextPrefix, StringComparison.Ordinal);
 
-    public override DateTimeOffset? Next(DateTimeOffset after) => null;
+    public override DateTimeOffset? GetNextDueTime(DateTimeOffset after) => null;
 
     public bool IsTriggeredBy(Outcome outcome) =>
         On switch

@@ -31,7 +31,7 @@ public sealed partial class AnchoredSchedule : Schedule
     /// <summary>The start in the schedule's zone. Later days use this time even if a clock change skipped it.</summary>
     internal DateTime LocalStart { get; }
 
-    public override DateTimeOffset? Next(DateTimeOffset after)
+    public override DateTimeOffset? GetNextDueTime(DateTimeOffset after)
     {
         if (after < Start)
             return Start;
@@ -43,7 +43,7 @@ public sealed partial class AnchoredSchedule : Schedule
         for (var count = inDays ? Math.Max(1, elapsed - 1) : elapsed + 1; ; count++)
         {
             var ticks = (inDays ? LocalStart.Ticks : Start.UtcTicks) + ((Int128)count * Period.Ticks);
-            if (ticks > ZoneClock.LastTick)
+            if (ticks > ZoneClock.MaxSupportedTicks)
                 return null;
             var due = inDays ? this.zone.ToUtcTicks((long)ticks) : (long)ticks;
             if (due > after.UtcTicks)
@@ -83,7 +83,7 @@ public sealed partial class AnchoredSchedule : Schedule
 
         Schedule? Refuse(string message)
         {
-            problems.Add(new Problem(ScheduleParser.Field, message, Example));
+            problems.Add(new Problem(ScheduleParser.ScheduleFieldName, message, Example));
             return null;
         }
     }

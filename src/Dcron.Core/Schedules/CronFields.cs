@@ -31,10 +31,11 @@ internal sealed class CronFields
 
     public override string ToString() => string.Join(' ', this.fields);
 
-    public static string[] Split(string text) => text.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries);
+    public static string[] SplitOnWhitespace(string text) =>
+        text.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries);
 
     /// <summary>A schedule text that is due when either the day of month or the day of week matches.</summary>
-    public static string EitherDay(string[] fields) =>
+    public static string BuildUnionOfDayFields(string[] fields) =>
         string.Join(
             ' ',
             [.. fields[..^1], "*", $"{UnionSchedule.Separator}", .. fields[..^3], "*", fields[^2], fields[^1]]
@@ -43,11 +44,15 @@ internal sealed class CronFields
     /// <summary>Returns null if Cronos rejects the expression, and adds a problem for each invalid field.</summary>
     public static CronFields? Parse(string text, JobId job, List<Problem> problems)
     {
-        var given = Split(text);
-        if (given.Length is not (5 or 6) || CronHints.IsProse(text))
+        var given = SplitOnWhitespace(text);
+        if (given.Length is not (5 or 6) || CronHints.LooksLikePlainEnglish(text))
         {
             problems.Add(
-                new Problem(ScheduleParser.Field, DescribeInvalidExpression(text, given.Length), CronSchedule.Example)
+                new Problem(
+                    ScheduleParser.ScheduleFieldName,
+                    DescribeInvalidExpression(text, given.Length),
+                    CronSchedule.Example
+                )
             );
             return null;
         }
@@ -65,7 +70,7 @@ internal sealed class CronFields
             wrong = CronHints.ForOversizedStep(given[i], first + i) ?? wrong;
             problems.Add(
                 new Problem(
-                    ScheduleParser.Field,
+                    ScheduleParser.ScheduleFieldName,
                     $"'{given[i]}' is not a valid {FieldRanges[first + i].Name}: {wrong}",
                     CronSchedule.Example
                 )
@@ -78,8 +83,8 @@ internal sealed class CronFields
     // Cronos accepts neither a star inside a list nor a lower-case h. '~' is Dcron's alias for H.
     private static string NormalizeField(string field, int position, JobId job)
     {
-        if (HashRanges.OccurIn(field))
-            field = HashRanges.Resolve(field, position, job) ?? field;
+        if (HashRanges.ContainsHashRange(field))
+            field = HashRanges.ReplaceWithJobValues(field, position, job) ?? field;
         if (field is "~" or "h")
             return "H";
         if (field.StartsWith("~/", StringComparison.Ordinal) || field.StartsWith("h/", StringComparison.Ordinal))
@@ -100,7 +105,7 @@ internal sealed class CronFields
         if (field.Length > 1 && field.AsSpan(1).Contains('~'))
             return "random ranges are not supported; use H or H(a-b) to derive a value from the job name";
         var (_, first, last) = FieldRanges[6 - count + index];
-        if (HashRanges.OccurIn(field))
+        if (HashRanges.ContainsHashRange(field))
             return $"expected H(a-b) or H(a-b)/n, with an ascending range within {first}-{last} and a step that fits in it";
 
         var alone = Enumerable.Repeat("*", count).ToArray();

@@ -5,7 +5,7 @@ namespace Dcron.Core.Schedules;
 /// <summary>Suggestions for text that is not a valid cron expression.</summary>
 internal static class CronHints
 {
-    private const string ProseHint = "; plain English is not supported, so use cron syntax";
+    private const string PlainEnglishHint = "; plain English is not supported, so use cron syntax";
 
     /// <summary>A hint that begins with a semicolon, or empty if there is none.</summary>
     public static string ForExpression(string text)
@@ -16,11 +16,11 @@ internal static class CronHints
             return $"; for every {text} write {EverySchedule.Keyword} {text}";
         if (NearestWord.Find("@" + text, CronMacros.Names) is { } word)
             return $"; did you mean {word}?";
-        return IsProse(text) ? ProseHint : "";
+        return LooksLikePlainEnglish(text) ? PlainEnglishHint : "";
     }
 
     /// <summary>Whether the text begins with a word too long to be a month or weekday abbreviation.</summary>
-    public static bool IsProse(string text) =>
+    public static bool LooksLikePlainEnglish(string text) =>
         text.Split(' ', '\t')[0] is { Length: > 3 } word && word.All(char.IsLetter);
 
     /// <summary>A hint for <c>*/n</c> where n exceeds the field's range, so cron would not run at that interval. Null

@@ -13,7 +13,7 @@ public sealed class CronSchedule : Schedule
     internal const string Example = "30 4 * * MON-FRI";
 
     private readonly CronExpression expression;
-    private readonly bool repeats;
+    private readonly bool runsTwiceInRepeatedHour;
     private readonly ZoneClock zone;
 
     private CronSchedule(
@@ -28,44 +28,47 @@ public sealed class CronSchedule : Schedule
     {
         Expression = spelled;
         this.expression = expression;
-        this.repeats = repeats;
+        this.runsTwiceInRepeatedHour = repeats;
         this.zone = zone;
     }
 
     /// <summary>The normalized Cronos expression, with any macro expanded.</summary>
     internal string Expression { get; }
 
-    internal bool IsHashed { get; private init; }
+    internal bool DependsOnJobName { get; private init; }
 
     /// <summary>cron calls such a line a wildcard job.</summary>
-    internal bool IsWildcard =>
-        CronFields.Split(Text[0] == '@' ? Expression : Text) is [.., var minute, var hour, _, _, _]
+    internal bool HasWildcardMinuteOrHour =>
+        CronFields.SplitOnWhitespace(Text[0] == '@' ? Expression : Text) is [.., var minute, var hour, _, _, _]
         && (minute[0] == '*' || hour[0] == '*');
 
-    private bool SkipsGap { get; init; }
+    private bool SkipsDaylightSavingGap { get; init; }
 
     public override Schedule WithCronDaylightSaving() =>
-        new CronSchedule(Text, TimeZone, Expression, expression, IsWildcard, zone)
+        new CronSchedule(Text, TimeZone, Expression, expression, HasWildcardMinuteOrHour, zone)
         {
-            IsHashed = IsHashed,
-            SkipsGap = IsWildcard,
+            DependsOnJobName = DependsOnJobName,
+            SkipsDaylightSavingGap = HasWildcardMinuteOrHour,
         };
 
-    public override DateTimeOffset? Next(DateTimeOffset after)
+    public override DateTimeOffset? GetNextDueTime(DateTimeOffset after)
     {
         var second = after.UtcTicks - (after.UtcTicks % TimeSpan.TicksPerSecond);
-        var next = this.zone.IsUtc ? NextLocal(second, inclusive: false) : NextInZone(second);
+        var next = this.zone.IsUtc ? GetNextLocalTicks(second, inclusive: false) : GetNextUtcTicksInZone(second);
         return next is null ? null : new DateTimeOffset(next.Value, TimeSpan.Zero);
     }
 
-    internal override bool HasSameTimesAs(Schedule other)
+    internal override bool HasSameDueTimesAs(Schedule other)
     {
         if (other is not CronSchedule cron || !Equals(other))
             return false;
-        return cron.repeats == repeats && cron.SkipsGap == SkipsGap && cron.expression.Equals(expression);
+        return cron.runsTwiceInRepeatedHour == runsTwiceInRepeatedHour
+            && cron.SkipsDaylightSavingGap == SkipsDaylightSavingGap
+            && cron.expression.Equals(expression);
     }
 
-    internal override int HashOfTimes() => IsHashed ? HashCode.Combine(Text, expression) : GetHashCode();
+    internal override int GetDueTimesHashCode() =>
+        DependsOnJobName ? HashCode.Combine(Text, expression) : GetHashCode();
 
     internal static Schedule? Parse(
         string text,
@@ -86,7 +89,7 @@ public sealed class CronSchedule : Schedule
         {
             problems.Add(
                 new Problem(
-                    ScheduleParser.Field,
+                    ScheduleParser.ScheduleFieldName,
                     $"'{text}' would never run: no date matches all of its fields",
                     Example
                 )
@@ -94,39 +97,39 @@ public sealed class CronSchedule : Schedule
             return null;
         }
 
-        var spreads = fields.HasHashedField || HashRanges.OccurIn(expression);
+        var spreads = fields.HasHashedField || HashRanges.ContainsHashRange(expression);
         return new CronSchedule(text, context.TimeZone, spelled, cron, fields.RepeatsWithinDay, context.Zone)
         {
-            IsHashed = spreads,
+            DependsOnJobName = spreads,
         };
     }
 
     // Walks from one change of the zone's offset to the next. Between changes, local time is UTC plus a constant.
-    private long? NextInZone(long after)
+    private long? GetNextUtcTicksInZone(long after)
     {
         var stretch = this.zone.GetPeriodAt(after);
         var from = after + stretch.Offset;
         var inclusive = false;
-        if (!this.repeats && from < stretch.RepeatsUntil)
+        if (!this.runsTwiceInRepeatedHour && from < stretch.RepeatedLocalTimeEnd)
         {
-            from = stretch.RepeatsUntil;
+            from = stretch.RepeatedLocalTimeEnd;
             inclusive = true;
         }
 
-        while (NextLocal(from, inclusive) is { } next)
+        while (GetNextLocalTicks(from, inclusive) is { } next)
         {
             if (next < stretch.End + stretch.Offset)
                 return next - stretch.Offset;
-            if (stretch.End >= ZoneClock.LastTick)
+            if (stretch.End >= ZoneClock.MaxSupportedTicks)
                 return null;
 
             var following = this.zone.GetPeriodAt(stretch.End);
-            if (next < stretch.End + following.Offset && !SkipsGap)
+            if (next < stretch.End + following.Offset && !SkipsDaylightSavingGap)
                 return stretch.End;
 
             from = stretch.End + following.Offset;
-            if (!this.repeats && from < following.RepeatsUntil)
-                from = following.RepeatsUntil;
+            if (!this.runsTwiceInRepeatedHour && from < following.RepeatedLocalTimeEnd)
+                from = following.RepeatedLocalTimeEnd;
             stretch = following;
             inclusive = true;
         }
@@ -135,8 +138,8 @@ public sealed class CronSchedule : Schedule
     }
 
     // Uses Cronos only as a calendar, by passing it local ticks as if they were UTC.
-    private long? NextLocal(long ticks, bool inclusive) =>
-        ticks > ZoneClock.LastTick
+    private long? GetNextLocalTicks(long ticks, bool inclusive) =>
+        ticks > ZoneClock.MaxSupportedTicks
             ? null
             : this.expression.GetNextOccurrence(new DateTime(Math.Max(ticks, 0), DateTimeKind.Utc), inclusive)?.Ticks;
 }

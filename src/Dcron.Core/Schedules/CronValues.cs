@@ -31,7 +31,7 @@ internal static class CronValues
     /// <param name="last">59, 23, 31, 12, or <see cref="SundayAsSeven"/> for the day of the week.</param>
     /// <param name="values">In ascending order. A star yields all values.</param>
     /// <returns>False if the field uses <c>L</c>, <c>W</c>, <c>#</c> or <c>H</c>.</returns>
-    public static bool TryRead(string field, int first, int last, [NotNullWhen(true)] out int[]? values)
+    public static bool TryExpandField(string field, int first, int last, [NotNullWhen(true)] out int[]? values)
     {
         var found = new SortedSet<int>();
         values = null;
@@ -43,7 +43,7 @@ internal static class CronValues
                 [var r, var s] when TryParseValue(s, last, out var n) => (r, n),
                 _ => ("", 0),
             };
-            if (step == 0 || !TryReadRange(range, item.Contains('/'), first, last, out var from, out var count))
+            if (step == 0 || !TryParseRange(range, item.Contains('/'), first, last, out var from, out var count))
                 return false;
             for (var i = 0; i < count; i += step)
                 found.Add(first + ((from - first + i) % CycleLength(first, last)));
@@ -53,7 +53,7 @@ internal static class CronValues
         return true;
     }
 
-    private static bool TryReadRange(string range, bool stepped, int first, int last, out int from, out int count)
+    private static bool TryParseRange(string range, bool stepped, int first, int last, out int from, out int count)
     {
         from = first;
         count = last - first + 1;

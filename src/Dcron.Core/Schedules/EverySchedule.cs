@@ -9,22 +9,22 @@ public sealed class EverySchedule : Schedule
     public const string Keyword = "@every";
     internal const string Example = "@every 1h30m";
 
-    private readonly long seconds;
+    private readonly long periodSeconds;
 
     private EverySchedule(string text, string? timeZone, TimeSpan period)
         : base(text, timeZone)
     {
         Period = period;
-        this.seconds = period.Ticks / TimeSpan.TicksPerSecond;
+        this.periodSeconds = period.Ticks / TimeSpan.TicksPerSecond;
     }
 
     /// <summary>Whole seconds, at least one.</summary>
     public TimeSpan Period { get; }
 
-    public override DateTimeOffset? Next(DateTimeOffset after)
+    public override DateTimeOffset? GetNextDueTime(DateTimeOffset after)
     {
         var now = after.ToUnixTimeSeconds();
-        var next = now - Remainder(now) + (Int128)this.seconds;
+        var next = now - GetSecondsIntoPeriod(now) + (Int128)this.periodSeconds;
         return next > DateTimeOffset.MaxValue.ToUnixTimeSeconds()
             ? null
             : DateTimeOffset.FromUnixTimeSeconds((long)next);
@@ -38,27 +38,29 @@ public sealed class EverySchedule : Schedule
         List<Problem> problems
     )
     {
-        var words = CronFields.Split(argument);
+        var words = CronFields.SplitOnWhitespace(argument);
         var from = Array.FindIndex(words, word => word.Equals("from", StringComparison.OrdinalIgnoreCase));
         if (from >= 0)
             argument = string.Join(' ', words[..from]);
 
         if (argument.Length == 0)
-            problems.Add(new Problem(ScheduleParser.Field, $"{Keyword} must be followed by an interval", Example));
+            problems.Add(
+                new Problem(ScheduleParser.ScheduleFieldName, $"{Keyword} must be followed by an interval", Example)
+            );
         else if (DurationText.GetMissingUnitHint(argument) is { } question)
-            problems.Add(new Problem(ScheduleParser.Field, $"{Keyword} {question}"));
+            problems.Add(new Problem(ScheduleParser.ScheduleFieldName, $"{Keyword} {question}"));
         else if (!DurationText.TryParse(argument, out var period))
             problems.Add(
                 new Problem(
-                    ScheduleParser.Field,
-                    $"'{argument}' after {Keyword} is not a valid duration: expected {DurationText.Rule}",
+                    ScheduleParser.ScheduleFieldName,
+                    $"'{argument}' after {Keyword} is not a valid duration: expected {DurationText.FormatDescription}",
                     Example
                 )
             );
         else if (period < TimeSpan.FromSeconds(1) || period.Ticks % TimeSpan.TicksPerSecond != 0)
             problems.Add(
                 new Problem(
-                    ScheduleParser.Field,
+                    ScheduleParser.ScheduleFieldName,
                     $"the interval {argument} must be a whole number of seconds, at least 1s",
                     Example
                 )
@@ -71,9 +73,9 @@ public sealed class EverySchedule : Schedule
     }
 
     // Never negative, even before 1970.
-    private long Remainder(long seconds)
+    private long GetSecondsIntoPeriod(long seconds)
     {
-        var remainder = seconds % this.seconds;
-        return remainder < 0 ? remainder + this.seconds : remainder;
+        var remainder = seconds % this.periodSeconds;
+        return remainder < 0 ? remainder + this.periodSeconds : remainder;
     }
 }

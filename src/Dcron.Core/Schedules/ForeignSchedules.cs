@@ -6,75 +6,79 @@ namespace Dcron.Core.Schedules;
 /// accepts.</summary>
 internal static partial class ForeignSchedules
 {
-    private const string AwsCron = "an AWS cron expression";
-    private const string Quartz = "a Quartz cron expression";
-    private const string Systemd = "a systemd OnCalendar expression";
-    private const string OnCalendar = "OnCalendar=";
+    private const string AwsCronDescription = "an AWS cron expression";
+    private const string QuartzDescription = "a Quartz cron expression";
+    private const string SystemdDescription = "a systemd OnCalendar expression";
+    private const string OnCalendarPrefix = "OnCalendar=";
 
     /// <summary>
     /// A message that names the dialect and gives the Dcron equivalent, or null if no dialect is recognized.
     /// </summary>
-    public static string? Explain(string text, ScheduleParser.Context context)
+    public static string? ExplainForeignSyntax(string text, ScheduleParser.Context context)
     {
-        if (Recognize(text, context.Zone) is not var (dialect, translation))
+        if (DetectDialectAndTranslate(text, context.Zone) is not var (dialect, translation))
             return null;
-        if (translation.TryAdvise(context.Zone.IsUtc ? null : context.TimeZone, context.Job, out var advice))
+        if (translation.TrySuggestEquivalent(context.Zone.IsUtc ? null : context.TimeZone, context.Job, out var advice))
             return $"'{text}' is {dialect}; in Dcron, {advice}";
 
         // Six fields with '?' are also Dcron syntax, so Dcron's per-field errors are more helpful.
-        return dialect == Quartz && CronFields.Split(text).Length == 6
+        return dialect == QuartzDescription && CronFields.SplitOnWhitespace(text).Length == 6
             ? null
             : $"'{text}' looks like {dialect}, but has no exact equivalent: {advice}";
     }
 
-    private static (string Dialect, Translation Translation)? Recognize(string text, ZoneClock zone)
+    private static (string Dialect, Translation Translation)? DetectDialectAndTranslate(string text, ZoneClock zone)
     {
-        if (AwsCall().Match(text) is { Success: true } call)
-            return FromAws(call.Groups["name"].Value.ToLowerInvariant(), call.Groups["body"].Value, zone);
-        if (ZonePrefix().Match(text) is { Success: true } prefix)
+        if (AwsExpressionRegex().Match(text) is { Success: true } call)
+            return TranslateAwsExpression(
+                call.Groups["name"].Value.ToLowerInvariant(),
+                call.Groups["body"].Value,
+                zone
+            );
+        if (ZonePrefixRegex().Match(text) is { Success: true } prefix)
             return (
                 "a cron expression with a CRON_TZ or TZ prefix",
-                FromPrefixed(prefix.Groups["zone"].Value, prefix.Groups["rest"].Value)
+                TranslateZonePrefixedCron(prefix.Groups["zone"].Value, prefix.Groups["rest"].Value)
             );
-        if (text.StartsWith(OnCalendar, StringComparison.OrdinalIgnoreCase))
+        if (text.StartsWith(OnCalendarPrefix, StringComparison.OrdinalIgnoreCase))
             return (
-                Systemd,
-                SystemdCalendar.Translate(text[OnCalendar.Length..].Trim())
+                SystemdDescription,
+                SystemdCalendar.Translate(text[OnCalendarPrefix.Length..].Trim())
                     ?? Translation.Unsupported("expected weekdays, a date or a time")
             );
 
-        var fields = CronFields.Split(text);
-        if (QuartzCron.FromAws(fields) is { } aws)
-            return (AwsCron, aws);
-        if (QuartzCron.FromQuartz(fields) is { } quartz)
-            return (Quartz, quartz);
+        var fields = CronFields.SplitOnWhitespace(text);
+        if (QuartzCron.TranslateAwsFields(fields) is { } aws)
+            return (AwsCronDescription, aws);
+        if (QuartzCron.TranslateQuartzFields(fields) is { } quartz)
+            return (QuartzDescription, quartz);
 
         // A word such as 'daily' is probably a macro without its '@'. Only 'weekly' means a different day in systemd.
         var word = text.ToLowerInvariant();
         if (word != "weekly" && CronMacros.Names.Contains("@" + word))
             return null;
-        return SystemdCalendar.Translate(text) is { } calendar ? (Systemd, calendar) : null;
+        return SystemdCalendar.Translate(text) is { } calendar ? (SystemdDescription, calendar) : null;
     }
 
-    private static (string, Translation) FromAws(string name, string body, ZoneClock zone)
+    private static (string, Translation) TranslateAwsExpression(string name, string body, ZoneClock zone)
     {
-        var fields = CronFields.Split(body);
+        var fields = CronFields.SplitOnWhitespace(body);
         return name switch
         {
-            "rate" => ("an AWS rate expression", FromRate(string.Join(' ', fields))),
+            "rate" => ("an AWS rate expression", TranslateAwsRate(string.Join(' ', fields))),
             "at" => (
                 "an AWS one-time expression",
                 Instants.TryParseInSafeRange(body.Trim() + "Z", out var local)
                     ? new Translation(
-                        $"{OnceSchedule.Keyword} {Instants.Text(new DateTimeOffset(zone.ToUtcTicks(local.UtcTicks), TimeSpan.Zero))}"
+                        $"{OnceSchedule.Keyword} {Instants.Format(new DateTimeOffset(zone.ToUtcTicks(local.UtcTicks), TimeSpan.Zero))}"
                     )
                     : Translation.Unsupported("expected a date and time, such as at(2027-01-08T06:00:00)")
             ),
 
             // AWS Systems Manager also accepts a leading seconds field.
             _ => (
-                AwsCron,
-                (fields.Length == 7 ? QuartzCron.FromQuartz(fields) : QuartzCron.FromAws(fields))
+                AwsCronDescription,
+                (fields.Length == 7 ? QuartzCron.TranslateQuartzFields(fields) : QuartzCron.TranslateAwsFields(fields))
                     ?? Translation.Unsupported(
                         "expected minute, hour, day of month, month, day of week and year, with '?' in one day field"
                     )
@@ -82,8 +86,8 @@ internal static partial class ForeignSchedules
         };
     }
 
-    private static Translation FromRate(string rate) =>
-        Rate().Match(rate.ToLowerInvariant()) is { Success: true } shape
+    private static Translation TranslateAwsRate(string rate) =>
+        AwsRateRegex().Match(rate.ToLowerInvariant()) is { Success: true } shape
             ? new Translation($"{EverySchedule.Keyword} {shape.Groups["count"].Value}{shape.Groups["unit"].Value[0]}")
             {
                 Remark =
@@ -93,29 +97,32 @@ internal static partial class ForeignSchedules
 
     // Translates robfig/cron syntax (Kubernetes, Dkron), in which either day field may match and the week ends on
     // Saturday.
-    private static Translation FromPrefixed(string zone, string rest)
+    private static Translation TranslateZonePrefixedCron(string zone, string rest)
     {
-        var fields = CronFields.Split(rest);
+        var fields = CronFields.SplitOnWhitespace(rest);
         if (fields.Length is not (5 or 6) || rest.StartsWith('@'))
             return new Translation(rest) { TimeZone = zone };
 
-        fields[^1] = OpenStep().Replace(fields[^1], "${from}-6/");
+        fields[^1] = OpenEndedStepRegex().Replace(fields[^1], "${from}-6/");
         var either = fields[^3] is not ("*" or "?" or "*/1") && fields[^1] is not ("*" or "?" or "*/1");
-        return new Translation(either ? CronFields.EitherDay(fields) : string.Join(' ', fields)) { TimeZone = zone };
+        return new Translation(either ? CronFields.BuildUnionOfDayFields(fields) : string.Join(' ', fields))
+        {
+            TimeZone = zone,
+        };
     }
 
-    private const RegexOptions Options =
+    private const RegexOptions CommonRegexOptions =
         RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant | RegexOptions.IgnoreCase;
 
-    [GeneratedRegex(@"^(?<name>cron|rate|at)\s*\((?<body>.*)\)$", Options, Timeout.Infinite)]
-    private static partial Regex AwsCall();
+    [GeneratedRegex(@"^(?<name>cron|rate|at)\s*\((?<body>.*)\)$", CommonRegexOptions, Timeout.Infinite)]
+    private static partial Regex AwsExpressionRegex();
 
-    [GeneratedRegex("^(?<count>[0-9]+) (?<unit>minute|hour|day)s?$", Options, Timeout.Infinite)]
-    private static partial Regex Rate();
+    [GeneratedRegex("^(?<count>[0-9]+) (?<unit>minute|hour|day)s?$", CommonRegexOptions, Timeout.Infinite)]
+    private static partial Regex AwsRateRegex();
 
-    [GeneratedRegex(@"^(CRON_)?TZ=(?<zone>\S+)\s+(?<rest>[^=]+)$", Options, Timeout.Infinite)]
-    private static partial Regex ZonePrefix();
+    [GeneratedRegex(@"^(CRON_)?TZ=(?<zone>\S+)\s+(?<rest>[^=]+)$", CommonRegexOptions, Timeout.Infinite)]
+    private static partial Regex ZonePrefixRegex();
 
-    [GeneratedRegex("(?<=^|,)(?<from>[0-9a-z]{3}|[0-9])/", Options, Timeout.Infinite)]
-    private static partial Regex OpenStep();
+    [GeneratedRegex("(?<=^|,)(?<from>[0-9a-z]{3}|[0-9])/", CommonRegexOptions, Timeout.Infinite)]
+    private static partial Regex OpenEndedStepRegex();
 }

@@ -8,22 +8,25 @@ namespace Dcron.Core.Schedules;
 /// </summary>
 internal static partial class HashRanges
 {
-    public static bool OccurIn(string field) => field.Contains("H(", StringComparison.OrdinalIgnoreCase);
+    public static bool ContainsHashRange(string field) => field.Contains("H(", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>
     /// Replaces each hash range in the field with the job's values. Returns null if a range is invalid.
     /// </summary>
     /// <param name="position">The field's index, from 0 (second) to 5 (day of week).</param>
-    public static string? Resolve(string field, int position, JobId job)
+    public static string? ReplaceWithJobValues(string field, int position, JobId job)
     {
         // Do not change the hashed string: that would move the due times of stored jobs.
         var hash = StableHash.Compute($"{job}/H{position}");
         var (_, first, last) = CronFields.FieldRanges[position];
-        var items = field.Split(',').Select(item => OccurIn(item) ? Resolve(item, first, last, hash) : item).ToList();
+        var items = field
+            .Split(',')
+            .Select(item => ContainsHashRange(item) ? ReplaceWithJobValues(item, first, last, hash) : item)
+            .ToList();
         return items.Contains(null) ? null : string.Join(',', items);
     }
 
-    private static string? Resolve(string item, int first, int last, ulong hash)
+    private static string? ReplaceWithJobValues(string item, int first, int last, ulong hash)
     {
         if (HashRangeRegex().Match(item) is not { Success: true } shape)
             return null;

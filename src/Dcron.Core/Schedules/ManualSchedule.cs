@@ -8,7 +8,7 @@ public sealed class ManualSchedule : Schedule
     internal ManualSchedule(string text, string? timeZone)
         : base(text, timeZone) { }
 
-    public override DateTimeOffset? Next(DateTimeOffset after) => null;
+    public override DateTimeOffset? GetNextDueTime(DateTimeOffset after) => null;
 }
 
 /// <summary><c>@reboot</c>: runs once when the cluster starts, not when one of its machines boots.</summary>
@@ -19,5 +19,5 @@ public sealed class ClusterStartSchedule : Schedule
     internal ClusterStartSchedule(string text, string? timeZone)
         : base(text, timeZone) { }
 
-    public override DateTimeOffset? Next(DateTimeOffset after) => null;
+    public override DateTimeOffset? GetNextDueTime(DateTimeOffset after) => null;
 }

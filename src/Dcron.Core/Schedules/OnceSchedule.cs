@@ -12,28 +12,34 @@ public sealed class OnceSchedule : Schedule
     /// <summary>UTC, whole seconds.</summary>
     public DateTimeOffset At { get; }
 
-    public override DateTimeOffset? Next(DateTimeOffset after) => At > after ? At : null;
+    public override DateTimeOffset? GetNextDueTime(DateTimeOffset after) => At > after ? At : null;
 
     internal static Schedule? Parse(string text, string? timeZone, string argument, List<Problem> problems)
     {
         if (argument.Length == 0)
-            problems.Add(new Problem(ScheduleParser.Field, $"{Keyword} must be followed by a timestamp", Example));
+            problems.Add(
+                new Problem(ScheduleParser.ScheduleFieldName, $"{Keyword} must be followed by a timestamp", Example)
+            );
         else if (!Instants.HasTimestampSyntax(argument))
             problems.Add(
                 new Problem(
-                    ScheduleParser.Field,
+                    ScheduleParser.ScheduleFieldName,
                     $"'{argument}' after {Keyword} is not an RFC 3339 timestamp with an offset or Z",
                     Example
                 )
             );
         else if (!Instants.TryParse(argument, out var at))
             problems.Add(
-                new Problem(ScheduleParser.Field, $"'{argument}' specifies a date or time that does not exist", Example)
+                new Problem(
+                    ScheduleParser.ScheduleFieldName,
+                    $"'{argument}' specifies a date or time that does not exist",
+                    Example
+                )
             );
         else if (at.Ticks % TimeSpan.TicksPerSecond != 0)
             problems.Add(
                 new Problem(
-                    ScheduleParser.Field,
+                    ScheduleParser.ScheduleFieldName,
                     $"'{argument}' has fractional seconds; due times must be whole seconds",
                     Example
                 )

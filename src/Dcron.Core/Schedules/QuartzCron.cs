@@ -9,15 +9,16 @@ namespace Dcron.Core.Schedules;
 /// </summary>
 internal static partial class QuartzCron
 {
-    private const int Saturday = 7;
+    private const int SaturdayNumber = 7;
 
-    private static readonly string[] Days = ["SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT"];
+    private static readonly string[] DayNames = ["SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT"];
 
     /// <summary>Returns null if the fields do not look like an AWS expression.</summary>
-    public static Translation? FromAws(string[] fields) => fields.Length == 6 ? FromQuartz(["0", .. fields]) : null;
+    public static Translation? TranslateAwsFields(string[] fields) =>
+        fields.Length == 6 ? TranslateQuartzFields(["0", .. fields]) : null;
 
     /// <summary>Returns null if the fields do not look like a Quartz expression.</summary>
-    public static Translation? FromQuartz(string[] fields)
+    public static Translation? TranslateQuartzFields(string[] fields)
     {
         if (fields.Length is not (6 or 7) || (fields[3] == "?") == (fields[5] == "?"))
             return null;
@@ -30,7 +31,7 @@ internal static partial class QuartzCron
             ? Translation.Unsupported($"'{fields[5]}' is not a day of week from 1 (Sunday) to 7 (Saturday)")
             : Translation.FromFields([.. fields[..5], string.Join(',', weekdays)]) with
             {
-                Years = years,
+                YearField = years,
             };
     }
 
@@ -40,7 +41,7 @@ internal static partial class QuartzCron
         if (item is "*" or "?")
             return item;
         if (item is "L" or "l")
-            return Days[^1];
+            return DayNames[^1];
         if (WeekdayItemRegex().Match(item) is not { Success: true } shape)
             return null;
 
@@ -48,18 +49,18 @@ internal static partial class QuartzCron
         var end = shape.Groups["to"].Value;
         if (
             (start is "*" or "" ? 1 : ParseDay(start)) is not { } from
-            || (end.Length == 0 ? Saturday : ParseDay(end)) is not { } to
+            || (end.Length == 0 ? SaturdayNumber : ParseDay(end)) is not { } to
         )
             return null;
         if (!shape.Groups["step"].Success)
-            return Days[from - 1]
-                + (end.Length > 0 ? $"-{Days[to - 1]}" : shape.Groups["suffix"].Value.ToUpperInvariant());
+            return DayNames[from - 1]
+                + (end.Length > 0 ? $"-{DayNames[to - 1]}" : shape.Groups["suffix"].Value.ToUpperInvariant());
 
         // List the days explicitly, because Dcron's steps would continue to Sunday as 7.
         var step = shape.Groups["step"].Value[0] - '0';
         return string.Join(
             ',',
-            Enumerable.Range(0, ((to - from + 7) % 7 / step) + 1).Select(i => Days[(from - 1 + (i * step)) % 7])
+            Enumerable.Range(0, ((to - from + 7) % 7 / step) + 1).Select(i => DayNames[(from - 1 + (i * step)) % 7])
         );
     }
 
@@ -67,19 +68,19 @@ internal static partial class QuartzCron
     {
         if (text is [>= '1' and <= '7' and var digit])
             return digit - '0';
-        var index = Array.IndexOf(Days, text.ToUpperInvariant());
+        var index = Array.IndexOf(DayNames, text.ToUpperInvariant());
         return index >= 0 ? index + 1 : null;
     }
 
-    private const RegexOptions Options =
+    private const RegexOptions CommonRegexOptions =
         RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant | RegexOptions.IgnoreCase;
 
-    [GeneratedRegex(@"^(\*|[0-9]{4})([-,/][0-9]+)*$", Options, Timeout.Infinite)]
+    [GeneratedRegex(@"^(\*|[0-9]{4})([-,/][0-9]+)*$", CommonRegexOptions, Timeout.Infinite)]
     private static partial Regex YearsRegex();
 
     [GeneratedRegex(
         @"^((?<from>\*?)/(?<step>[1-7])|(?<from>[0-9]|[a-z]{3})((?<suffix>L|#[1-5])|(-(?<to>[0-9]|[a-z]{3}))?(/(?<step>[1-7]))?))$",
-        Options,
+        CommonRegexOptions,
         Timeout.Infinite
     )]
     private static partial Regex WeekdayItemRegex();

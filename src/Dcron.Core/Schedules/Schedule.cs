@@ -22,7 +22,7 @@ public abstract class Schedule : IEquatable<Schedule>
     /// <summary>
     /// The first due time strictly after <paramref name="after"/>, in UTC and whole seconds. Null if there is none.
     /// </summary>
-    public abstract DateTimeOffset? Next(DateTimeOffset after);
+    public abstract DateTimeOffset? GetNextDueTime(DateTimeOffset after);
 
     /// <summary>The same schedule under cron's daylight-saving rules. If its minute or hour starts with a star, it
     /// omits the times that a clock change skips, and runs in both passes of a repeated hour. Otherwise it runs right
@@ -33,10 +33,10 @@ public abstract class Schedule : IEquatable<Schedule>
     /// Equal schedules can differ in their times: <c>H</c> depends on the job's name, and a crontab line has its own
     /// daylight-saving rules.
     /// </summary>
-    internal virtual bool HasSameTimesAs(Schedule other) => Equals(other);
+    internal virtual bool HasSameDueTimesAs(Schedule other) => Equals(other);
 
-    /// <summary>A hash code consistent with <see cref="HasSameTimesAs"/>.</summary>
-    internal virtual int HashOfTimes() => GetHashCode();
+    /// <summary>A hash code consistent with <see cref="HasSameDueTimesAs"/>.</summary>
+    internal virtual int GetDueTimesHashCode() => GetHashCode();
 
     public virtual bool Equals(Schedule? other) =>
         other is not null && other.GetType() == GetType() && other.Text == Text && other.TimeZone == TimeZone;

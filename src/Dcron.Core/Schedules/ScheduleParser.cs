@@ -10,11 +10,11 @@ namespace Dcron.Core.Schedules;
 /// </summary>
 public static class ScheduleParser
 {
-    internal const string Field = "schedule";
-    internal const string ZoneField = "timezone";
+    internal const string ScheduleFieldName = "schedule";
+    internal const string TimeZoneFieldName = "timezone";
 
     /// <summary>Bounds the cost of parsing. No reasonable schedule is longer.</summary>
-    internal const int MaxLength = 1000;
+    internal const int MaxTextLength = 1000;
 
     private static readonly string[] Keywords =
     [
@@ -37,7 +37,7 @@ public static class ScheduleParser
         out IReadOnlyList<Problem> problems
     )
     {
-        schedule = SharedSchedules.Find(text ?? "", timeZone);
+        schedule = CronScheduleCache.Find(text ?? "", timeZone);
         problems = [];
         if (schedule is not null)
             return true;
@@ -47,7 +47,7 @@ public static class ScheduleParser
         problems = found;
         if (found.Count > 0)
             schedule = null;
-        SharedSchedules.AddIfShareable(schedule);
+        CronScheduleCache.AddIfShareable(schedule);
         return schedule is not null;
     }
 
@@ -60,15 +60,19 @@ public static class ScheduleParser
     private static Schedule? ParseText(string text, Context context, List<Problem> problems)
     {
         if (text.Length == 0)
-            problems.Add(new Problem(Field, "is empty", CronSchedule.Example));
-        else if (text.Length > MaxLength)
-            problems.Add(new Problem(Field, $"is longer than {MaxLength} characters", CronSchedule.Example));
+            problems.Add(new Problem(ScheduleFieldName, "is empty", CronSchedule.Example));
+        else if (text.Length > MaxTextLength)
+            problems.Add(
+                new Problem(ScheduleFieldName, $"is longer than {MaxTextLength} characters", CronSchedule.Example)
+            );
         else if (text.Any(c => char.IsControl(c) && c != '\t'))
-            problems.Add(new Problem(Field, "contains a control character or a line break", CronSchedule.Example));
+            problems.Add(
+                new Problem(ScheduleFieldName, "contains a control character or a line break", CronSchedule.Example)
+            );
         else if (FindInvisibleCharacter(text) is { } at)
             problems.Add(
                 new Problem(
-                    Field,
+                    ScheduleFieldName,
                     $"contains an invisible or non-standard space character (U+{(int)text[at]:X4}) after '{text[..at]}'; retype it",
                     CronSchedule.Example
                 )
@@ -88,7 +92,7 @@ public static class ScheduleParser
             if (part.Length == 0)
                 problems.Add(
                     new Problem(
-                        Field,
+                        ScheduleFieldName,
                         $"is missing a schedule on one side of '{UnionSchedule.Separator}'",
                         "0 4 13 * * | 0 4 * * 5"
                     )
@@ -99,7 +103,11 @@ public static class ScheduleParser
 
         foreach (var part in parts.Where(part => part is ManualSchedule or ClusterStartSchedule))
             problems.Add(
-                new Problem(Field, $"{part.Text} cannot be combined with other schedules", "0 4 13 * * | 0 4 * * 5")
+                new Problem(
+                    ScheduleFieldName,
+                    $"{part.Text} cannot be combined with other schedules",
+                    "0 4 13 * * | 0 4 * * 5"
+                )
             );
         return new UnionSchedule(text, context.TimeZone, parts.ToImmutable());
     }
@@ -119,10 +127,16 @@ public static class ScheduleParser
 
         if (!Keywords.Contains(word))
             problems.Add(
-                new Problem(Field, $"{word} is not a known macro; {SuggestMacro(word)}", CronSchedule.Example)
+                new Problem(
+                    ScheduleFieldName,
+                    $"{word} is not a known macro; {SuggestMacro(word)}",
+                    CronSchedule.Example
+                )
             );
         else if (argument.Length > 0)
-            problems.Add(new Problem(Field, $"{word} takes no argument, but is followed by '{argument}'", word));
+            problems.Add(
+                new Problem(ScheduleFieldName, $"{word} takes no argument, but is followed by '{argument}'", word)
+            );
         else if (word is ManualSchedule.Keyword)
             return new ManualSchedule(text, context.TimeZone);
         else if (word is ClusterStartSchedule.Keyword)
@@ -137,10 +151,10 @@ public static class ScheduleParser
     {
         var before = problems.Count;
         var schedule = CronSchedule.Parse(text, text, context, problems);
-        if (schedule is not null || ForeignSchedules.Explain(text, context) is not { } explanation)
+        if (schedule is not null || ForeignSchedules.ExplainForeignSyntax(text, context) is not { } explanation)
             return schedule;
         problems.RemoveRange(before, problems.Count - before);
-        problems.Add(new Problem(Field, explanation));
+        problems.Add(new Problem(ScheduleFieldName, explanation));
         return null;
     }
 

@@ -6,7 +6,7 @@ namespace Dcron.Core.Schedules;
 /// </summary>
 public static class ScheduleWarnings
 {
-    private static readonly JobId AnyJob = JobId.Of("job");
+    private static readonly JobId PlaceholderJobId = JobId.Parse("job");
 
     /// <summary>
     /// At most one warning per part of the schedule, giving its meaning in Dcron and the syntax for the other meaning.
@@ -16,25 +16,26 @@ public static class ScheduleWarnings
         {
             UnionSchedule union => [.. union.Parts.SelectMany(part => Collect(part))],
             CronSchedule cron
-                when !cron.Text.StartsWith('@') && Find(cron, CronFields.Split(cron.Text)) is { } warning => [warning],
+                when !cron.Text.StartsWith('@')
+                    && FindWarning(cron, CronFields.SplitOnWhitespace(cron.Text)) is { } warning => [warning],
             _ => [],
         };
 
-    private static string? Find(CronSchedule cron, string[] fields) =>
+    private static string? FindWarning(CronSchedule cron, string[] fields) =>
         CheckAwsSyntax(cron, fields) ?? CheckQuartzWeekdays(cron, fields) ?? CheckBothDayFields(cron, fields);
 
     private static string? CheckAwsSyntax(CronSchedule cron, string[] fields) =>
-        QuartzCron.FromAws(fields) is { } aws
+        QuartzCron.TranslateAwsFields(fields) is { } aws
             ? $"'{cron.Text}' looks like an AWS cron expression, but Dcron reads the first of six fields as seconds, so it runs {Describe(cron)}. "
-                + $"{Advise("AWS", aws)}. To keep it as it is, replace '?' with '*'"
+                + $"{FormatDialectAdvice("AWS", aws)}. To keep it as it is, replace '?' with '*'"
             : null;
 
     // Weekday 0 gives no warning: it implies a dialect that numbers days as Dcron does, such as Spring.
     private static string? CheckQuartzWeekdays(CronSchedule cron, string[] fields) =>
-        QuartzCron.FromQuartz(fields) is { Text: { } text } quartz
-        && !AreSameWeekdays(CronFields.Split(cron.Expression)[^1], CronFields.Split(text)[^1])
+        QuartzCron.TranslateQuartzFields(fields) is { Text: { } text } quartz
+        && !AreSameWeekdays(CronFields.SplitOnWhitespace(cron.Expression)[^1], CronFields.SplitOnWhitespace(text)[^1])
             ? $"'{cron.Text}' looks like a Quartz cron expression, where weekday 1 is Sunday, but in Dcron 1 is Monday, so it runs {Describe(cron)}. "
-                + $"{Advise("Quartz", quartz)}. To keep it as it is, replace '?' with '*'"
+                + $"{FormatDialectAdvice("Quartz", quartz)}. To keep it as it is, replace '?' with '*'"
             : null;
 
     // As in cron, a field that starts with a star does not count as restricted, even with a step.
@@ -44,22 +45,22 @@ public static class ScheduleWarnings
         var weekday = fields[^1];
         if (day[0] is '*' or '?' || weekday[0] is '*' or '?')
             return null;
-        if (CronValues.TryRead(day, 1, 31, out var days) && days.Length == 31 && AreSameWeekdays(weekday, "*"))
+        if (CronValues.TryExpandField(day, 1, 31, out var days) && days.Length == 31 && AreSameWeekdays(weekday, "*"))
             return null;
         return $"'{cron.Text}' restricts both day fields, and in Dcron both must match, so it runs {Describe(cron)}. "
-            + $"To run when either matches, as classic cron does, write '{CronFields.EitherDay(fields)}'";
+            + $"To run when either matches, as classic cron does, write '{CronFields.BuildUnionOfDayFields(fields)}'";
     }
 
     private static bool AreSameWeekdays(string one, string other) =>
-        CronValues.TryRead(one, 0, CronValues.SundayAsSeven, out var these)
-        && CronValues.TryRead(other, 0, CronValues.SundayAsSeven, out var those)
+        CronValues.TryExpandField(one, 0, CronValues.SundayAsSeven, out var these)
+        && CronValues.TryExpandField(other, 0, CronValues.SundayAsSeven, out var those)
             ? these.SequenceEqual(those)
             : one.Equals(other, StringComparison.OrdinalIgnoreCase);
 
-    private static string Advise(string dialect, Translation translation) =>
-        translation.TryAdvise(null, AnyJob, out var advice)
+    private static string FormatDialectAdvice(string dialect, Translation translation) =>
+        translation.TrySuggestEquivalent(null, PlaceholderJobId, out var advice)
             ? $"For the {dialect} meaning, {advice}"
             : $"The {dialect} meaning has no exact equivalent: {advice}";
 
-    private static string Describe(CronSchedule cron) => ScheduleWords.Describe(cron).TrimEnd(',');
+    private static string Describe(CronSchedule cron) => ScheduleDescriber.Describe(cron).TrimEnd(',');
 }

@@ -26,7 +26,9 @@ internal static partial class SystemdCalendar
     public static Translation? Translate(string text)
     {
         var words = new Queue<string>(
-            CronFields.Split(text).Select((word, i) => i == 0 ? Shorthands.GetValueOrDefault(word, word) : word)
+            CronFields
+                .SplitOnWhitespace(text)
+                .Select((word, i) => i == 0 ? Shorthands.GetValueOrDefault(word, word) : word)
         );
         var weekdays = TakeIfMatches(WeekdaysRegex());
         var date = TakeIfMatches(DateRegex());
@@ -70,8 +72,11 @@ internal static partial class SystemdCalendar
         return Translation.FromFields(fields) with
         {
             TimeZone = zone,
-            Years = ShortYearRegex()
-                .Replace(TranslateRanges(date?.Groups["year"].Value is { Length: > 0 } year ? year : "*"), FullYear),
+            YearField = ShortYearRegex()
+                .Replace(
+                    TranslateRanges(date?.Groups["year"].Value is { Length: > 0 } year ? year : "*"),
+                    ExpandTwoDigitYear
+                ),
             Remark = text.StartsWith("weekly", StringComparison.OrdinalIgnoreCase)
                 ? "Dcron's @weekly runs on Sundays"
                 : null,
@@ -88,32 +93,37 @@ internal static partial class SystemdCalendar
 
     private static string TranslateRanges(string field) => field.Replace("..", "-", StringComparison.Ordinal);
 
-    private static string FullYear(Match year) => (year.Value[0] < '7' ? "20" : "19") + year.Value;
+    private static string ExpandTwoDigitYear(Match year) => (year.Value[0] < '7' ? "20" : "19") + year.Value;
 
-    private const RegexOptions Options =
+    private const RegexOptions CommonRegexOptions =
         RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant | RegexOptions.IgnoreCase;
-    private const string Day = "(mon(day)?|tue(sday)?|wed(nesday)?|thu(rsday)?|fri(day)?|sat(urday)?|sun(day)?)";
-    private const string Values = "[0-9*][0-9.,/]*";
+    private const string WeekdayPattern =
+        "(mon(day)?|tue(sday)?|wed(nesday)?|thu(rsday)?|fri(day)?|sat(urday)?|sun(day)?)";
+    private const string FieldValuesPattern = "[0-9*][0-9.,/]*";
 
-    [GeneratedRegex($@"^{Day}((,|-|\.\.){Day})*,?$", Options, Timeout.Infinite)]
+    [GeneratedRegex($@"^{WeekdayPattern}((,|-|\.\.){WeekdayPattern})*,?$", CommonRegexOptions, Timeout.Infinite)]
     private static partial Regex WeekdaysRegex();
 
     [GeneratedRegex(
-        $"^((?<year>{Values})-)?(?<month>{Values})(-|(?<fromEnd>~))(?<day>{Values})$",
-        Options,
+        $"^((?<year>{FieldValuesPattern})-)?(?<month>{FieldValuesPattern})(-|(?<fromEnd>~))(?<day>{FieldValuesPattern})$",
+        CommonRegexOptions,
         Timeout.Infinite
     )]
     private static partial Regex DateRegex();
 
-    [GeneratedRegex($"^(?<hour>{Values}):(?<minute>{Values})(:(?<second>{Values}))?$", Options, Timeout.Infinite)]
+    [GeneratedRegex(
+        $"^(?<hour>{FieldValuesPattern}):(?<minute>{FieldValuesPattern})(:(?<second>{FieldValuesPattern}))?$",
+        CommonRegexOptions,
+        Timeout.Infinite
+    )]
     private static partial Regex TimeRegex();
 
-    [GeneratedRegex("[a-z]{3,}", Options, Timeout.Infinite)]
+    [GeneratedRegex("[a-z]{3,}", CommonRegexOptions, Timeout.Infinite)]
     private static partial Regex DayNameRegex();
 
-    [GeneratedRegex("(?<![0-9.])0+(?=[0-9])", Options, Timeout.Infinite)]
+    [GeneratedRegex("(?<![0-9.])0+(?=[0-9])", CommonRegexOptions, Timeout.Infinite)]
     private static partial Regex LeadingZerosRegex();
 
-    [GeneratedRegex("(?<![0-9/])[0-9]{2}(?![0-9])", Options, Timeout.Infinite)]
+    [GeneratedRegex("(?<![0-9/])[0-9]{2}(?![0-9])", CommonRegexOptions, Timeout.Infinite)]
     private static partial Regex ShortYearRegex();
 }

@@ -23,7 +23,7 @@ public static class TimeZones
         ]
     );
 
-    private static readonly ConcurrentDictionary<string, TimeZoneInfo> RenamedWindowsZones = new();
+    private static readonly ConcurrentDictionary<string, TimeZoneInfo> WindowsZonesByIanaId = new();
 
     /// <summary>All available zone IDs, sorted.</summary>
     public static IReadOnlyList<string> Ids => AllIds.Value;
@@ -40,10 +40,10 @@ public static class TimeZones
     /// <summary>
     /// A function from an instant to the zone's UTC offset, both in ticks. Null if no zone has exactly that name.
     /// </summary>
-    internal static Func<long, long>? OffsetsOf(string id) =>
-        OperatingSystem.IsWindows() ? BundledOffsetsOf(id) : SystemOffsetsOf(id);
+    internal static Func<long, long>? GetOffsetLookup(string id) =>
+        OperatingSystem.IsWindows() ? GetBundledOffsetLookup(id) : GetSystemOffsetLookup(id);
 
-    internal static Func<long, long>? BundledOffsetsOf(string id)
+    internal static Func<long, long>? GetBundledOffsetLookup(string id)
     {
         if (!BundledZones.Ids.Contains(id))
             return null;
@@ -51,7 +51,7 @@ public static class TimeZones
         return utcTicks => zone.GetUtcOffset(Instant.FromUnixTimeTicks(utcTicks - DateTime.UnixEpoch.Ticks)).Ticks;
     }
 
-    internal static Func<long, long>? SystemOffsetsOf(string id)
+    internal static Func<long, long>? GetSystemOffsetLookup(string id)
     {
         // Require the exact ID: whether "europe/berlin" is found depends on the file system and on earlier lookups.
         if (!TimeZoneInfo.TryFindSystemTimeZoneById(id, out var zone) || zone.Id != id)
@@ -66,7 +66,7 @@ public static class TimeZones
     private static TimeZoneInfo? FindOnWindows(string id) =>
         TzdbDateTimeZoneSource.Default.TzdbToWindowsIds.TryGetValue(id, out var name)
         && FindSystemZone(name) is { } zone
-            ? RenamedWindowsZones.GetOrAdd(id, _ =>
+            ? WindowsZonesByIanaId.GetOrAdd(id, _ =>
                 TimeZoneInfo.CreateCustomTimeZone(id, zone.BaseUtcOffset, id, id, id, zone.GetAdjustmentRules())
             )
             : FindSystemZone(id);

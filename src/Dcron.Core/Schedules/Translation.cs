@@ -11,7 +11,7 @@ internal sealed record Translation(string? Text)
     public string? TimeZone { get; init; }
 
     /// <summary>In cron syntax.</summary>
-    public string Years { get; init; } = "*";
+    public string YearField { get; init; } = "*";
 
     public string? Remark { get; init; }
 
@@ -31,7 +31,7 @@ internal sealed record Translation(string? Text)
 
     /// <summary>What to write instead, as in <c>write '0 12 * * *' (every day at 12:00)</c>.</summary>
     /// <returns>False if there is no exact equivalent. The advice is then the reason.</returns>
-    public bool TryAdvise(string? jobZone, JobId job, out string advice)
+    public bool TrySuggestEquivalent(string? jobZone, JobId job, out string advice)
     {
         advice = Remark ?? "";
         if (Text is null)
@@ -43,11 +43,11 @@ internal sealed record Translation(string? Text)
         }
 
         List<string> fields = TimeZone is null ? [] : [$"timezone: {TimeZone}"];
-        if (Years != "*")
+        if (YearField != "*")
         {
-            if (YearRange() is not var (first, last))
+            if (ParseYearRange() is not var (first, last))
             {
-                advice = $"startsAt and expiresAt can limit a job to one range of years, but not to '{Years}'";
+                advice = $"startsAt and expiresAt can limit a job to one range of years, but not to '{YearField}'";
                 return false;
             }
 
@@ -59,9 +59,9 @@ internal sealed record Translation(string? Text)
         }
 
         // The description of a hash range depends on the job's name, which a warning does not know.
-        var words = HashRanges.OccurIn(Text) ? "" : $" ({ScheduleWords.Describe(schedule).TrimEnd(',')})";
+        var words = HashRanges.ContainsHashRange(Text) ? "" : $" ({ScheduleDescriber.Describe(schedule).TrimEnd(',')})";
         advice =
-            $"write '{Text}'{words}{(fields.Count > 0 ? $" with {ScheduleWords.JoinList(fields)}" : "")}{(Remark is null ? "" : $". {Remark}")}";
+            $"write '{Text}'{words}{(fields.Count > 0 ? $" with {ScheduleDescriber.JoinList(fields)}" : "")}{(Remark is null ? "" : $". {Remark}")}";
         return true;
     }
 
@@ -84,9 +84,9 @@ internal sealed record Translation(string? Text)
         return $"{range}/{by}";
     }
 
-    private (int First, int Last)? YearRange()
+    private (int First, int Last)? ParseYearRange()
     {
-        var ends = Years
+        var ends = YearField
             .Split('-')
             .Select(end => int.TryParse(end, NumberStyles.None, CultureInfo.InvariantCulture, out var year) ? year : 0)
             .ToList();
@@ -96,5 +96,5 @@ internal sealed record Translation(string? Text)
     }
 
     private static string FormatYearStart(int year, ZoneClock zone) =>
-        Instants.Text(new DateTimeOffset(zone.ToUtcTicks(new DateTime(year, 1, 1).Ticks), TimeSpan.Zero));
+        Instants.Format(new DateTimeOffset(zone.ToUtcTicks(new DateTime(year, 1, 1).Ticks), TimeSpan.Zero));
 }

@@ -17,20 +17,20 @@ public sealed class UnionSchedule : Schedule
     public override Schedule WithCronDaylightSaving() =>
         new UnionSchedule(Text, TimeZone, [.. Parts.Select(part => part.WithCronDaylightSaving())]);
 
-    internal override bool HasSameTimesAs(Schedule other) =>
+    internal override bool HasSameDueTimesAs(Schedule other) =>
         other is UnionSchedule union
         && Equals(other)
-        && Parts.Zip(union.Parts).All(pair => pair.First.HasSameTimesAs(pair.Second));
+        && Parts.Zip(union.Parts).All(pair => pair.First.HasSameDueTimesAs(pair.Second));
 
-    internal override int HashOfTimes() =>
-        Parts.Aggregate(0, (hash, part) => HashCode.Combine(hash, part.HashOfTimes()));
+    internal override int GetDueTimesHashCode() =>
+        Parts.Aggregate(0, (hash, part) => HashCode.Combine(hash, part.GetDueTimesHashCode()));
 
-    public override DateTimeOffset? Next(DateTimeOffset after)
+    public override DateTimeOffset? GetNextDueTime(DateTimeOffset after)
     {
         DateTimeOffset? first = null;
         foreach (var part in Parts)
         {
-            var next = part.Next(after);
+            var next = part.GetNextDueTime(after);
             if (next is not null && (first is null || next < first))
                 first = next;
         }

@@ -11,20 +11,20 @@ namespace Dcron.Core.Schedules;
 internal sealed class ZoneClock
 {
     /// <summary>Two days before the maximum date, so that adding an offset cannot overflow.</summary>
-    public static readonly long LastTick = DateTime.MaxValue.Ticks - (2 * TimeSpan.TicksPerDay);
+    public static readonly long MaxSupportedTicks = DateTime.MaxValue.Ticks - (2 * TimeSpan.TicksPerDay);
 
     public static readonly ZoneClock Utc = new(_ => 0);
 
     private static readonly ConcurrentDictionary<string, ZoneClock> Cache = new();
 
-    private readonly Func<long, long> offsetAt;
-    private readonly ConcurrentDictionary<int, OffsetPeriod[]> years = new();
-    private OffsetPeriod lastUsed;
+    private readonly Func<long, long> offsetLookup;
+    private readonly ConcurrentDictionary<int, OffsetPeriod[]> periodsByYear = new();
+    private OffsetPeriod lastUsedPeriod;
 
     private ZoneClock(Func<long, long> offsetAt)
     {
-        this.offsetAt = offsetAt;
-        this.lastUsed = new OffsetPeriod(0, 0, 0, 0);
+        this.offsetLookup = offsetAt;
+        this.lastUsedPeriod = new OffsetPeriod(0, 0, 0, 0);
     }
 
     public bool IsUtc => ReferenceEquals(this, Utc);
@@ -38,23 +38,23 @@ internal sealed class ZoneClock
         id = id.Trim();
         if (TryFind(id, out var zone))
             return zone;
-        problems.Add(ZoneNames.DescribeUnknown(id));
+        problems.Add(ZoneNames.CreateUnknownZoneProblem(id));
         return null;
     }
 
     public OffsetPeriod GetPeriodAt(long utcTicks)
     {
-        var asked = Volatile.Read(ref lastUsed);
+        var asked = Volatile.Read(ref lastUsedPeriod);
         return utcTicks >= asked.Start && utcTicks < asked.End ? asked : FindPeriod(utcTicks);
     }
 
     // A separate method, so that the caller does not allocate the closure on every call.
     private OffsetPeriod FindPeriod(long utcTicks)
     {
-        var year = new DateTime(Math.Clamp(utcTicks, 0, LastTick)).Year;
-        var stretches = years.GetOrAdd(year, ComputePeriods);
+        var year = new DateTime(Math.Clamp(utcTicks, 0, MaxSupportedTicks)).Year;
+        var stretches = periodsByYear.GetOrAdd(year, ComputePeriods);
         var found = Array.FindLast(stretches, stretch => stretch.Start <= utcTicks) ?? stretches[0];
-        Volatile.Write(ref lastUsed, found);
+        Volatile.Write(ref lastUsedPeriod, found);
         return found;
     }
 
@@ -65,7 +65,7 @@ internal sealed class ZoneClock
     {
         // Start two days earlier, which exceeds every zone's UTC offset.
         var stretch = GetPeriodAt(Math.Max(localTicks - (2 * TimeSpan.TicksPerDay), 0));
-        while (localTicks >= stretch.End + stretch.Offset && stretch.End < LastTick)
+        while (localTicks >= stretch.End + stretch.Offset && stretch.End < MaxSupportedTicks)
             stretch = GetPeriodAt(stretch.End);
         return Math.Max(localTicks - stretch.Offset, stretch.Start);
     }
@@ -78,7 +78,7 @@ internal sealed class ZoneClock
             return false;
         if (id is "UTC" or "Etc/UTC")
             zone = Utc;
-        else if (TimeZones.OffsetsOf(id) is { } offsets)
+        else if (TimeZones.GetOffsetLookup(id) is { } offsets)
             zone = new ZoneClock(offsets);
         else
             return false;
@@ -89,7 +89,7 @@ internal sealed class ZoneClock
     private OffsetPeriod[] ComputePeriods(int year)
     {
         var start = new DateTime(year, 1, 1).Ticks;
-        var end = year >= new DateTime(LastTick).Year ? LastTick : new DateTime(year + 1, 1, 1).Ticks;
+        var end = year >= new DateTime(MaxSupportedTicks).Year ? MaxSupportedTicks : new DateTime(year + 1, 1, 1).Ticks;
 
         // Start a day early to detect whether the year begins inside a repeated hour.
         var changes = new List<(long At, long Before, long After)>();
@@ -131,10 +131,10 @@ internal sealed class ZoneClock
         return high;
     }
 
-    private long OffsetAt(long utcTicks) => this.offsetAt(utcTicks);
+    private long OffsetAt(long utcTicks) => this.offsetLookup(utcTicks);
 
     /// <summary>A period with a constant offset, also split at each new year. All values are in ticks.</summary>
-    /// <param name="RepeatsUntil">The local time until which the clock repeats times from before this period, or 0 if
+    /// <param name="RepeatedLocalTimeEnd">The local time until which the clock repeats times from before this period, or 0 if
     /// it repeats none.</param>
-    public sealed record OffsetPeriod(long Start, long End, long Offset, long RepeatsUntil);
+    public sealed record OffsetPeriod(long Start, long End, long Offset, long RepeatedLocalTimeEnd);
 }

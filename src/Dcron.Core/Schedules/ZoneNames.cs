@@ -17,15 +17,15 @@ internal static partial class ZoneNames
         && !id.StartsWith("right/", StringComparison.OrdinalIgnoreCase)
         && id.ToLowerInvariant() is not ("local" or "localtime" or "posixrules" or "factory");
 
-    public static Problem DescribeUnknown(string id)
+    public static Problem CreateUnknownZoneProblem(string id)
     {
         if (id.Length == 0)
-            return new Problem(ScheduleParser.ZoneField, "is empty; omit it to use UTC", Example);
+            return new Problem(ScheduleParser.TimeZoneFieldName, "is empty; omit it to use UTC", Example);
         if (id.Length > 100)
-            return new Problem(ScheduleParser.ZoneField, "is too long for a time zone", Example);
+            return new Problem(ScheduleParser.TimeZoneFieldName, "is too long for a time zone", Example);
         if (TimeZones.WindowsToIana(id) is { } iana)
             return new Problem(
-                ScheduleParser.ZoneField,
+                ScheduleParser.TimeZoneFieldName,
                 $"'{id}' is a Windows time zone name; use the IANA name {iana}",
                 iana
             );
@@ -33,23 +33,25 @@ internal static partial class ZoneNames
         var known = TimeZones.Ids;
         if (known.Count <= 1)
             return new Problem(
-                ScheduleParser.ZoneField,
+                ScheduleParser.TimeZoneFieldName,
                 $"'{id}' cannot be looked up: this machine has no time zone database (install the tzdata package)",
                 "UTC"
             );
 
         var nearest = NearestWord.Find(id, known)
-            ?? known.FirstOrDefault(zone => City(zone).Equals(City(id), StringComparison.OrdinalIgnoreCase));
+            ?? known.FirstOrDefault(zone =>
+                GetCityName(zone).Equals(GetCityName(id), StringComparison.OrdinalIgnoreCase)
+            );
         return nearest is null
-            ? new Problem(ScheduleParser.ZoneField, $"'{id}' is not an IANA time zone", Example)
+            ? new Problem(ScheduleParser.TimeZoneFieldName, $"'{id}' is not an IANA time zone", Example)
             : new Problem(
-                ScheduleParser.ZoneField,
+                ScheduleParser.TimeZoneFieldName,
                 $"'{id}' is not an IANA time zone; did you mean {nearest}?",
                 nearest
             );
     }
 
-    private static string City(string id) => id[(id.LastIndexOf('/') + 1)..].Replace(' ', '_');
+    private static string GetCityName(string id) => id[(id.LastIndexOf('/') + 1)..].Replace(' ', '_');
 
     [GeneratedRegex(
         "^[A-Za-z][A-Za-z0-9_+-]*(/[A-Za-z0-9][A-Za-z0-9_+-]*)*$",

@@ -7,30 +7,30 @@ namespace Dcron.Core.Trust;
 /// <summary>A certificate authority with its key.</summary>
 public sealed class CertificateAuthority
 {
-    public static readonly TimeSpan Lifetime = TimeSpan.FromDays(90);
+    public static readonly TimeSpan DefaultNodeCertificateLifetime = TimeSpan.FromDays(90);
 
     private const int CaLifetimeYears = 30;
 
     // Each previous CA adds a kilobyte to every certificate.
-    private const int MaxPredecessors = 8;
+    private const int MaxPreviousAuthorities = 8;
 
     // Certificates are backdated by this much to tolerate clock skew.
     private static readonly TimeSpan BackdatePeriod = TimeSpan.FromDays(1);
 
-    private readonly string key;
+    private readonly string privateKeyPem;
 
     // This CA's certificate, then two per previous CA, newest first: the certificate with which it cross-signed its
     // successor, and its own.
-    private readonly ImmutableArray<X509Certificate2> lineage;
+    private readonly ImmutableArray<X509Certificate2> crossSignedChain;
 
     private CertificateAuthority(ImmutableArray<X509Certificate2> lineage, ECDsa key)
     {
-        this.lineage = lineage;
-        this.key = key.ExportPkcs8PrivateKeyPem();
+        this.crossSignedChain = lineage;
+        this.privateKeyPem = key.ExportPkcs8PrivateKeyPem();
     }
 
     /// <summary>The CA certificate, without the private key.</summary>
-    public X509Certificate2 Certificate => lineage[0];
+    public X509Certificate2 Certificate => crossSignedChain[0];
 
     public string Fingerprint => Fingerprints.Compute(Certificate);
 
@@ -41,9 +41,9 @@ public sealed class CertificateAuthority
     /// ahead.
     /// </summary>
     public static bool NeedsRenewal(X509Certificate2 issued, DateTimeOffset now) =>
-        now < Chains.ValidFrom(issued)
-        || Chains.ValidUntil(issued) - now
-            < (Chains.ValidUntil(issued) - Chains.ValidFrom(issued) - BackdatePeriod) / 3;
+        now < CertificateChains.ValidFrom(issued)
+        || CertificateChains.ValidUntil(issued) - now
+            < (CertificateChains.ValidUntil(issued) - CertificateChains.ValidFrom(issued) - BackdatePeriod) / 3;
 
     /// <param name="name">A display name for the certificate's subject.</param>
     public static CertificateAuthority Create(string name, DateTimeOffset now)
@@ -75,7 +75,7 @@ public sealed class CertificateAuthority
     }
 
     /// <summary>Exports the certificates and the private key.</summary>
-    public string ToPem() => $"{Pem.Export(lineage)}{key}\n";
+    public string ToPem() => $"{Pem.Export(crossSignedChain)}{privateKeyPem}\n";
 
     /// <summary>
     /// Creates a new CA cross-signed by this one, so that tokens with this CA's fingerprint keep working.
@@ -88,8 +88,11 @@ public sealed class CertificateAuthority
             now,
             now.AddYears(CaLifetimeYears)
         );
-        using var nextKey = Pem.ReadPrivateKey(next.key);
-        return new CertificateAuthority([next.Certificate, vouched, .. lineage.Take(2 * MaxPredecessors - 1)], nextKey);
+        using var nextKey = Pem.ReadPrivateKey(next.privateKeyPem);
+        return new CertificateAuthority(
+            [next.Certificate, vouched, .. crossSignedChain.Take(2 * MaxPreviousAuthorities - 1)],
+            nextKey
+        );
     }
 
     /// <summary>
@@ -107,7 +110,7 @@ public sealed class CertificateAuthority
         var names = new SubjectAlternativeNameBuilder();
         // Nodes with a shared certificate are only clients, so it must not be valid for any host.
         foreach (
-            var host in identity.SharedPrefix() is not null
+            var host in identity.GetSharedNamePrefix() is not null
                 ? []
                 : hosts.Union(["localhost", "127.0.0.1", "::1"], StringComparer.OrdinalIgnoreCase)
         )
@@ -126,9 +129,12 @@ public sealed class CertificateAuthority
             new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, critical: true)
         );
         request.CertificateExtensions.Add(
-            new X509EnhancedKeyUsageExtension([Chains.ServerAuthOid, Chains.ClientAuthOid], critical: false)
+            new X509EnhancedKeyUsageExtension(
+                [CertificateChains.ServerAuthOid, CertificateChains.ClientAuthOid],
+                critical: false
+            )
         );
-        request.CertificateExtensions.Add(Chains.EmbedIssuers(lineage));
+        request.CertificateExtensions.Add(CertificateChains.CreateEmbeddedIssuersExtension(crossSignedChain));
         return Sign(request, now, now + lifetime);
     }
 
@@ -144,7 +150,7 @@ public sealed class CertificateAuthority
 
     private X509Certificate2 Sign(CertificateRequest request, DateTimeOffset now, DateTimeOffset until)
     {
-        using var signing = Pem.ReadPrivateKey(key);
+        using var signing = Pem.ReadPrivateKey(privateKeyPem);
         request.CertificateExtensions.Add(
             X509AuthorityKeyIdentifierExtension.CreateFromCertificate(
                 Certificate,

@@ -18,24 +18,26 @@ public sealed record ClusterTrust(string Id, long Version, string Authority, Imm
     /// <summary>Whether a scheduler node should propose a new CA once no rotation is in progress.</summary>
     public bool WantsAuthority { get; init; }
 
-    public bool HasAuthority() => Authority.Length > 0;
+    public bool HasBuiltInAuthority() => Authority.Length > 0;
 
-    public bool IsRotating() => WantsAuthority || Next is not null;
+    public bool IsRotatingAuthority() => WantsAuthority || Next is not null;
 
     /// <summary>The PEM certificate of the CA that currently signs.</summary>
     public string GetSigningCertificate() => Next is { Signs: true } ? Next.Certificate : Authority;
 
-    public IEnumerable<TrustedNode> Admitted() => Nodes.Where(node => node.RevokedAt is null);
+    public IEnumerable<TrustedNode> GetUnrevokedNodes() => Nodes.Where(node => node.RevokedAt is null);
 
-    public TrustedNode? FindByName(string name) => Admitted().FirstOrDefault(node => node.Name == name);
+    public TrustedNode? FindByName(string name) => GetUnrevokedNodes().FirstOrDefault(node => node.Name == name);
 
     public TrustedNode? FindByKey(string key) => Nodes.FirstOrDefault(node => node.Key == key);
 
     /// <summary>The nodes that hold the CA's private key.</summary>
-    public IEnumerable<TrustedNode> Schedulers() => Admitted().Where(node => node.Roles.Contains(NodeRoles.Scheduler));
+    public IEnumerable<TrustedNode> GetSchedulerNodes() =>
+        GetUnrevokedNodes().Where(node => node.Roles.Contains(NodeRoles.Scheduler));
 
     /// <summary>The nodes that handle join and certificate renewal requests.</summary>
-    public IEnumerable<TrustedNode> Signers() => Schedulers().Where(node => node.Https.Length > 0);
+    public IEnumerable<TrustedNode> GetCertificateSigningNodes() =>
+        GetSchedulerNodes().Where(node => node.Https.Length > 0);
 }
 
 /// <param name="Key">The node's public key, in base64. A renewal keeps it, so that a revocation covers all certificates

@@ -12,7 +12,7 @@ public static class Envelope
     private const int TagSize = 16;
     private const int HeaderSize = NonceSize + TagSize;
 
-    public static byte[] Seal(ReadOnlySpan<byte> key, string purpose, ReadOnlySpan<byte> plaintext)
+    public static byte[] Encrypt(ReadOnlySpan<byte> key, string purpose, ReadOnlySpan<byte> plaintext)
     {
         var box = new byte[HeaderSize + plaintext.Length];
         RandomNumberGenerator.Fill(box.AsSpan(..NonceSize));
@@ -22,7 +22,7 @@ public static class Envelope
     }
 
     /// <exception cref="CryptographicException">The key or purpose is wrong, or the data was modified.</exception>
-    public static byte[] Open(ReadOnlySpan<byte> key, string purpose, ReadOnlySpan<byte> box)
+    public static byte[] Decrypt(ReadOnlySpan<byte> key, string purpose, ReadOnlySpan<byte> box)
     {
         if (box.Length < HeaderSize)
             throw new CryptographicException("The protected data is truncated.");

@@ -27,20 +27,20 @@ public sealed record NodeCredentials(
         new(certificate, Pem.ReadCertificates($"{cluster.Authority}\n{cluster.Next?.Certificate}"), cluster);
 
     /// <summary>The certificate is not validated. Null if it is not a node certificate.</summary>
-    public NodeIdentity? IdentityOf(X509Certificate2 certificate)
+    public NodeIdentity? GetClaimedIdentity(X509Certificate2 certificate)
     {
         if (RolesByName is null)
             return NodeIdentity.FromCertificate(certificate);
-        var name = Chains.NameOf(certificate);
-        return RolesOf(name) is { IsEmpty: false } roles
-            ? new NodeIdentity(Cluster.Id, name, roles) { RolesOfName = RolesOf }
+        var name = CertificateChains.GetSubjectName(certificate);
+        return GetRolesForName(name) is { IsEmpty: false } roles
+            ? new NodeIdentity(Cluster.Id, name, roles) { RoleLookup = GetRolesForName }
             : null;
     }
 
     /// <param name="sent">The other certificates that the peer sent.</param>
     /// <param name="host">The host name that this node connected to, or null for an inbound connection.</param>
     /// <param name="now">Null skips the validity period check.</param>
-    public PeerCheck Check(
+    public PeerCheck ValidatePeer(
         X509Certificate2? peer,
         IEnumerable<X509Certificate2> sent,
         string? host,
@@ -48,21 +48,23 @@ public sealed record NodeCredentials(
     )
     {
         if (peer is null)
-            return Refused("it presented no certificate");
-        if (Chains.Validate(peer, Roots, Intermediates.Concat(sent), now) is { } problem)
-            return Refused(problem);
-        if (IdentityOf(peer) is not { } identity)
-            return Refused(RolesByName is null ? "its certificate is not a node certificate" : WhyNoRole(peer));
+            return CreateRefusal("it presented no certificate");
+        if (CertificateChains.Validate(peer, Roots, Intermediates.Concat(sent), now) is { } problem)
+            return CreateRefusal(problem);
+        if (GetClaimedIdentity(peer) is not { } identity)
+            return CreateRefusal(RolesByName is null ? "its certificate is not a node certificate" : WhyNoRole(peer));
         if (identity.Cluster != Cluster.Id)
-            return Refused($"its certificate belongs to another cluster ({identity.Cluster})");
-        if (RevokedAt(peer) is { } at)
-            return Refused($"the certificate of {identity.Name} was revoked at {at:u}");
+            return CreateRefusal($"its certificate belongs to another cluster ({identity.Cluster})");
+        if (GetRevocationTime(peer) is { } at)
+            return CreateRefusal($"the certificate of {identity.Name} was revoked at {at:u}");
         // The CA's key may be compromised, so accept only known nodes during a rotation.
-        if (Cluster.IsRotating() && !IsListed(peer))
-            return Refused($"{identity.Name} is not a known node of the cluster, and a CA rotation is in progress");
+        if (Cluster.IsRotatingAuthority() && !IsKnownUnrevokedNode(peer))
+            return CreateRefusal(
+                $"{identity.Name} is not a known node of the cluster, and a CA rotation is in progress"
+            );
         return host is null || MatchesHost(peer, host)
             ? new PeerCheck(identity, null)
-            : Refused($"the certificate of {identity.Name} is not valid for {host}");
+            : CreateRefusal($"the certificate of {identity.Name} is not valid for {host}");
     }
 
     /// <summary>
@@ -71,18 +73,18 @@ public sealed record NodeCredentials(
     /// </summary>
     public bool MayKeepConnection(X509Certificate2 peer) =>
         RolesByName is not null
-            ? RevokedAt(peer) is null
-            : IsListed(peer) || Check(peer, [], null, null).Identity is not null;
+            ? GetRevocationTime(peer) is null
+            : IsKnownUnrevokedNode(peer) || ValidatePeer(peer, [], null, null).Identity is not null;
 
     /// <summary>Null if the certificate is not revoked.</summary>
     // An external CA may have issued earlier certificates for that name with other keys.
-    public DateTimeOffset? RevokedAt(X509Certificate2 certificate) =>
+    public DateTimeOffset? GetRevocationTime(X509Certificate2 certificate) =>
         Cluster.FindByKey(NodeKeys.ExportPublicKey(certificate))?.RevokedAt
         ?? Cluster
             .Nodes.FirstOrDefault(n =>
                 RolesByName is not null
-                && n.RevokedAt >= Chains.ValidFrom(certificate)
-                && n.Name == Chains.NameOf(certificate)
+                && n.RevokedAt >= CertificateChains.ValidFrom(certificate)
+                && n.Name == CertificateChains.GetSubjectName(certificate)
             )
             ?.RevokedAt;
 
@@ -95,11 +97,11 @@ public sealed record NodeCredentials(
         peer
             .SubjectName.EnumerateRelativeDistinguishedNames()
             .Any(part => part.HasMultipleElements || part.GetSingleElementType().Value == CommonNameOid)
-            ? $"dcron.trust.nodes assigns no role to {Chains.NameOf(peer)}"
+            ? $"dcron.trust.nodes assigns no role to {CertificateChains.GetSubjectName(peer)}"
             : "its certificate has no common name, which dcron.trust.nodes needs to assign roles; "
                 + "issue it with the node's name, such as CN=cron-1 (in cert-manager, commonName: cron-1)";
 
-    private ImmutableArray<string> RolesOf(string name) =>
+    private ImmutableArray<string> GetRolesForName(string name) =>
         [
             .. RolesByName!
                 .Where(rule => FileSystemName.MatchesSimpleExpression(rule.Key, name))
@@ -108,13 +110,13 @@ public sealed record NodeCredentials(
                 .Order(StringComparer.Ordinal),
         ];
 
-    private bool IsListed(X509Certificate2 peer) =>
+    private bool IsKnownUnrevokedNode(X509Certificate2 peer) =>
         Cluster.FindByKey(NodeKeys.ExportPublicKey(peer)) is { RevokedAt: null } node
-        && new NodeIdentity(Cluster.Id, node.Name, node.Roles) == IdentityOf(peer);
+        && new NodeIdentity(Cluster.Id, node.Name, node.Roles) == GetClaimedIdentity(peer);
 
-    private static PeerCheck Refused(string why) => new(null, why);
+    private static PeerCheck CreateRefusal(string why) => new(null, why);
 }
 
 /// <summary>The result of validating a peer: either its identity or a refusal.</summary>
-/// <param name="Refusal">A clause, such as "it presented no certificate".</param>
-public sealed record PeerCheck(NodeIdentity? Identity, string? Refusal);
+/// <param name="RefusalReason">A clause, such as "it presented no certificate".</param>
+public sealed record PeerCheck(NodeIdentity? Identity, string? RefusalReason);

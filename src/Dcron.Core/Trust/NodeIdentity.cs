@@ -21,7 +21,7 @@ public sealed record NodeIdentity(string Cluster, string Name, ImmutableArray<st
     /// <summary>
     /// Maps a node name to its roles. Null for certificates of the built-in CA, which are never shared.
     /// </summary>
-    internal Func<string, ImmutableArray<string>>? RolesOfName { get; init; }
+    internal Func<string, ImmutableArray<string>>? RoleLookup { get; init; }
 
     public bool HasRole(string role) => Roles.Contains(role);
 
@@ -29,7 +29,7 @@ public sealed record NodeIdentity(string Cluster, string Name, ImmutableArray<st
     /// The node name prefix of a shared certificate, such as one named <c>worker-*</c>. Null if it belongs to a single
     /// node.
     /// </summary>
-    public string? SharedPrefix() => Name.EndsWith("-*", StringComparison.Ordinal) ? Name[..^1] : null;
+    public string? GetSharedNamePrefix() => Name.EndsWith("-*", StringComparison.Ordinal) ? Name[..^1] : null;
 
     /// <summary>
     /// Whether a linked executor may use this name. A shared certificate allows only the executor role, and no name
@@ -39,9 +39,9 @@ public sealed record NodeIdentity(string Cluster, string Name, ImmutableArray<st
     {
         if (node == Name)
             return true;
-        if (Roles is not [NodeRoles.Executor] || SharedPrefix() is not { } prefix)
+        if (Roles is not [NodeRoles.Executor] || GetSharedNamePrefix() is not { } prefix)
             return false;
-        return node.StartsWith(prefix, StringComparison.Ordinal) && RolesOfName?.Invoke(node) is [NodeRoles.Executor];
+        return node.StartsWith(prefix, StringComparison.Ordinal) && RoleLookup?.Invoke(node) is [NodeRoles.Executor];
     }
 
     /// <summary>

@@ -51,7 +51,7 @@ public static class NodeKeys
         });
 
     /// <summary>Encrypts for the holder of the key: ECDH with an ephemeral key, then AES-GCM.</summary>
-    public static string Seal(string text, string key)
+    public static string Encrypt(string text, string key)
     {
         using var ephemeral = ECDiffieHellman.Create(ECCurve.NamedCurves.nistP256);
         using var cipher = CreateCipher(ephemeral, key);
@@ -62,7 +62,7 @@ public static class NodeKeys
     }
 
     /// <exception cref="CryptographicException">The text was encrypted for another key, or was modified.</exception>
-    public static string Open(string sealedText, ECDsa key)
+    public static string Decrypt(string sealedText, ECDsa key)
     {
         if (sealedText.Split('.') is not [var once, var text, var tag])
             throw new CryptographicException("The encrypted data is corrupt.");

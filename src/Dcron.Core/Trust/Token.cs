@@ -18,7 +18,7 @@ public sealed record Token(string Kind, string Id, string Secret, string? Finger
     public const string Prefix = "dcron_";
 
     /// <summary>The <see cref="Kind"/> of a node invitation token.</summary>
-    public const string Join = "join";
+    public const string JoinKind = "join";
 
     private const int IdLength = 12;
     private const int SecretLength = 32;
@@ -31,10 +31,10 @@ public sealed record Token(string Kind, string Id, string Secret, string? Finger
     public string Text => WithChecksum($"{Prefix}{Kind}_{Id}{Secret}{Fingerprint ?? NoFingerprint}");
 
     /// <summary>Stored instead of the secret. With 190 random bits, a slow hash is unnecessary.</summary>
-    public string Hash => Convert.ToHexStringLower(SHA256.HashData(Encoding.ASCII.GetBytes(Secret)));
+    public string SecretHash => Convert.ToHexStringLower(SHA256.HashData(Encoding.ASCII.GetBytes(Secret)));
 
     public static Token New(string kind, string? fingerprint) =>
-        new(kind, Random(IdLength), Random(SecretLength), fingerprint);
+        new(kind, GenerateRandomString(IdLength), GenerateRandomString(SecretLength), fingerprint);
 
     /// <param name="problem">An error message with a remedy. It never quotes the text.</param>
     public static bool TryParse(
@@ -71,13 +71,14 @@ public sealed record Token(string Kind, string Id, string Secret, string? Finger
     }
 
     /// <summary>Compares in constant time.</summary>
-    public bool Matches(string hash) =>
-        CryptographicOperations.FixedTimeEquals(Encoding.ASCII.GetBytes(Hash), Encoding.ASCII.GetBytes(hash));
+    public bool MatchesSecretHash(string hash) =>
+        CryptographicOperations.FixedTimeEquals(Encoding.ASCII.GetBytes(SecretHash), Encoding.ASCII.GetBytes(hash));
 
     /// <summary>Omits the secret, so that it is not logged by accident.</summary>
     public override string ToString() => $"{Prefix}{Kind}_{Id}...";
 
-    private static string Random(int length) => RandomNumberGenerator.GetString(Fingerprints.Alphabet, length);
+    private static string GenerateRandomString(int length) =>
+        RandomNumberGenerator.GetString(Fingerprints.Alphabet, length);
 
     private static string WithChecksum(string text) =>
         text + Fingerprints.Compute(Encoding.ASCII.GetBytes(text))[..ChecksumLength];

@@ -9,14 +9,14 @@ public static class TrustRules
 
     private const int MaxInvitations = 1000;
 
-    private const string NoAuthority =
+    private const string NoBuiltInAuthorityMessage =
         "This cluster has no built-in CA: its nodes use external certificates (dcron.trust.certificate). Request certificates from their issuer.";
 
     // For this long, an invitation is refused as expired rather than as unknown.
     private static readonly TimeSpan ExpiredInvitationRetention = TimeSpan.FromDays(7);
 
     /// <returns>The same state instance if nothing changes.</returns>
-    public static (TrustState Book, string? Refusal) Decide(
+    public static (TrustState Book, string? Refusal) ApplyCommand(
         TrustState state,
         TrustCommand command,
         TrustContext context
@@ -24,13 +24,13 @@ public static class TrustRules
         command switch
         {
             TrustCommand.Show => (state, null),
-            TrustCommand.Revoke revoke => Revoke(state, revoke.Name, context.Now),
-            _ when !state.Cluster.HasAuthority() => (state, NoAuthority),
-            TrustCommand.Invite invite => Invite(state, invite, context),
-            TrustCommand.Admit admit => Admit(state, admit, context),
-            TrustCommand.Rotate when !state.Cluster.IsRotating() => (
+            TrustCommand.Revoke revoke => RevokeNode(state, revoke.Name, context.Now),
+            _ when !state.Cluster.HasBuiltInAuthority() => (state, NoBuiltInAuthorityMessage),
+            TrustCommand.Invite invite => CreateInvitation(state, invite, context),
+            TrustCommand.Admit admit => AdmitNode(state, admit, context),
+            TrustCommand.Rotate when !state.Cluster.IsRotatingAuthority() => (
                 WithNewVersion(
-                    WithoutOpenInvitations(state),
+                    WithoutUnusedInvitations(state),
                     state.Cluster with
                     {
                         WantsAuthority = true,
@@ -69,12 +69,16 @@ public static class TrustRules
         var named = state.Cluster.FindByName(node.Name);
         // A known name can get a new key only from an external CA. An unknown node is accepted: its certificate is from
         // an external CA or predates a restore.
-        if (cluster.FindByKey(node.Key) is { } holder ? holder != named : named is not null && cluster.HasAuthority())
+        if (
+            cluster.FindByKey(node.Key) is { } holder
+                ? holder != named
+                : named is not null && cluster.HasBuiltInAuthority()
+        )
             return state;
         // Nodes that share a certificate would overwrite each other's reports forever, so the newest certificate wins.
         if (
-            named?.ToIdentity(cluster).SharedPrefix() is not null
-            && state.CertificateOf(named)?.ExpiresAt >= seen.ExpiresAt
+            named?.ToIdentity(cluster).GetSharedNamePrefix() is not null
+            && state.FindReportedCertificate(named)?.ExpiresAt >= seen.ExpiresAt
         )
             return state;
         if (named is null || (named.Key, named.Remoting, named.Https) != (node.Key, node.Remoting, node.Https))
@@ -86,20 +90,24 @@ public static class TrustRules
                 },
                 now
             );
-        if (state.CertificateOf(node) != seen)
+        if (state.FindReportedCertificate(node) != seen)
             state = state with { Certificates = [.. state.Certificates.Where(c => c.Key != named?.Key), seen] };
         return AdvanceRotation(state, now);
     }
 
-    private static (TrustState, string?) Invite(TrustState state, TrustCommand.Invite invite, TrustContext context)
+    private static (TrustState, string?) CreateInvitation(
+        TrustState state,
+        TrustCommand.Invite invite,
+        TrustContext context
+    )
     {
         if (invite.Lasts > MaxInvitationLifetime)
             return (state, $"An invitation can be valid for at most {MaxInvitationLifetime.Days} days.");
         var roles =
             !invite.Roles.IsEmpty ? invite.Roles
-            : context.SharesStore ? NodeRoles.All
+            : context.IsStoreShareable ? NodeRoles.All
             : NodeRoles.All.Remove(NodeRoles.Scheduler);
-        if (roles.Contains(NodeRoles.Scheduler) && !context.SharesStore)
+        if (roles.Contains(NodeRoles.Scheduler) && !context.IsStoreShareable)
         {
             return (
                 state,
@@ -125,10 +133,10 @@ public static class TrustRules
         );
     }
 
-    private static (TrustState, string?) Admit(TrustState state, TrustCommand.Admit admit, TrustContext context)
+    private static (TrustState, string?) AdmitNode(TrustState state, TrustCommand.Admit admit, TrustContext context)
     {
         var node = admit.Node;
-        if (state.WhyNotInvited(admit.Id, admit.Hash, node.Key, context.Now) is { } uninvited)
+        if (state.WhyInvitationIsInvalid(admit.Id, admit.Hash, node.Key, context.Now) is { } uninvited)
             return (state, uninvited);
         var invitation = state.Invitations.First(i => i.Id == admit.Id);
         if (node.Roles.Except(invitation.Roles).FirstOrDefault() is { } beyond)
@@ -155,7 +163,7 @@ public static class TrustRules
         }
         else if (state.Cluster.FindByName(node.Name) is { } old)
         {
-            if (WhyNotReplace(old, admit, invitation, context) is { } taken)
+            if (WhyNodeCannotBeReplaced(old, admit, invitation, context) is { } taken)
                 return (state, taken);
             spent = WithRevokedNode(spent, old, context.Now);
         }
@@ -173,7 +181,7 @@ public static class TrustRules
         );
     }
 
-    private static string? WhyNotReplace(
+    private static string? WhyNodeCannotBeReplaced(
         TrustedNode old,
         TrustCommand.Admit admit,
         Invitation invitation,
@@ -181,7 +189,7 @@ public static class TrustRules
     )
     {
         var taken = $"The name {old.Name} is already used by the node at {old.Remoting}";
-        if (context.Members.Contains(old.Name))
+        if (context.MemberNames.Contains(old.Name))
             return $"{taken}, which is a current member. Choose another with --name.";
         if (!admit.Replace)
             return $"{taken}. Choose another with --name. If that node is permanently gone, add --replace to revoke and replace it.";
@@ -190,14 +198,14 @@ public static class TrustRules
             : null;
     }
 
-    private static (TrustState, string?) Revoke(TrustState state, string name, DateTimeOffset now)
+    private static (TrustState, string?) RevokeNode(TrustState state, string name, DateTimeOffset now)
     {
         var cluster = state.Cluster;
         if (cluster.FindByName(name) is not { } node)
             return (state, null);
-        if (cluster.Schedulers().SequenceEqual([node]))
+        if (cluster.GetSchedulerNodes().SequenceEqual([node]))
             return (state, $"{name} is the only node with the scheduler role. Add another one first.");
-        if (cluster.HasAuthority() && cluster.Signers().SequenceEqual([node]))
+        if (cluster.HasBuiltInAuthority() && cluster.GetCertificateSigningNodes().SequenceEqual([node]))
             return (
                 state,
                 $"{name} is the only node with both the scheduler and api roles, so it renews the other nodes' certificates. Add another one first."
@@ -213,13 +221,13 @@ public static class TrustRules
             Nodes = cluster.Nodes.Replace(node, node with { RevokedAt = now }),
             // A scheduler node knows the private keys of the current and next CA, so rotate the CA.
             WantsAuthority =
-                cluster.WantsAuthority || (cluster.HasAuthority() && node.Roles.Contains(NodeRoles.Scheduler)),
+                cluster.WantsAuthority || (cluster.HasBuiltInAuthority() && node.Roles.Contains(NodeRoles.Scheduler)),
         };
         // Drop unused invitations unless the node is only an executor: it could have created one to rejoin.
-        return WithNewVersion(node.Roles is [NodeRoles.Executor] ? state : WithoutOpenInvitations(state), next, now);
+        return WithNewVersion(node.Roles is [NodeRoles.Executor] ? state : WithoutUnusedInvitations(state), next, now);
     }
 
-    private static TrustState WithoutOpenInvitations(TrustState state) =>
+    private static TrustState WithoutUnusedInvitations(TrustState state) =>
         state with
         {
             Invitations = state.Invitations.RemoveAll(open => open.SpentBy is null),
@@ -243,5 +251,5 @@ public static class TrustRules
         };
 }
 
-/// <param name="SharesStore">Whether more than one scheduler node can use the store.</param>
-public sealed record TrustContext(DateTimeOffset Now, ImmutableArray<string> Members, bool SharesStore);
+/// <param name="IsStoreShareable">Whether more than one scheduler node can use the store.</param>
+public sealed record TrustContext(DateTimeOffset Now, ImmutableArray<string> MemberNames, bool IsStoreShareable);

@@ -12,7 +12,7 @@ public sealed record TrustState(
 )
 {
     /// <summary>Null if the node has never started.</summary>
-    public SeenCertificate? CertificateOf(TrustedNode node) =>
+    public SeenCertificate? FindReportedCertificate(TrustedNode node) =>
         Certificates.FirstOrDefault(seen => seen.Key == node.Key);
 
     /// <summary>The nodes that the next step of the CA rotation is waiting for.</summary>
@@ -20,18 +20,20 @@ public sealed record TrustState(
     {
         if (Cluster.Next is not { } next)
             return [];
-        var name = Chains.NameOf(Pem.ReadCertificates(next.Certificate)[0]);
+        var name = CertificateChains.GetSubjectName(Pem.ReadCertificates(next.Certificate)[0]);
         return
         [
             .. Cluster
-                .Admitted()
-                .Where(node => (next.Signs ? CertificateOf(node)?.Issuer : CertificateOf(node)?.Trusts) != name)
+                .GetUnrevokedNodes()
+                .Where(node =>
+                    (next.Signs ? FindReportedCertificate(node)?.Issuer : FindReportedCertificate(node)?.Trusts) != name
+                )
                 .Select(n => n.Name),
         ];
     }
 
     /// <summary>An error message if the invitation does not admit this key, or else null.</summary>
-    public string? WhyNotInvited(string id, string hash, string key, DateTimeOffset now)
+    public string? WhyInvitationIsInvalid(string id, string hash, string key, DateTimeOffset now)
     {
         const string remedy = "Create a new one with 'dcron node invite'.";
         if (Invitations.FirstOrDefault(i => i.Id == id && i.Hash == hash) is not { } invitation)
@@ -61,8 +63,8 @@ public sealed record SeenCertificate(string Key, string Serial, string Issuer, D
         new(
             NodeKeys.ExportPublicKey(certificate),
             certificate.SerialNumber,
-            Chains.IssuerOf(certificate),
-            Chains.ValidUntil(certificate),
+            CertificateChains.GetIssuerName(certificate),
+            CertificateChains.ValidUntil(certificate),
             trusts
         );
 }

@@ -23,9 +23,14 @@ public abstract record Update(DateTimeOffset At)
     public sealed record TermBegan(DateTimeOffset At, long Term, string Node) : Update(At);
 
     /// <summary>A watchdog alarm: the scheduler, or some of its partitions, stopped responding.</summary>
-    /// <param name="DueMeanwhile">A lower bound.</param>
-    public sealed record SchedulerSilent(DateTimeOffset At, long Term, string Node, string What, int DueMeanwhile)
-        : Update(At);
+    /// <param name="DueTimesSinceLastResponse">A lower bound.</param>
+    public sealed record SchedulerSilent(
+        DateTimeOffset At,
+        long Term,
+        string Node,
+        string UnresponsiveComponent,
+        int DueTimesSinceLastResponse
+    ) : Update(At);
 }
 
 /// <summary>Simultaneous updates, published as one message.</summary>

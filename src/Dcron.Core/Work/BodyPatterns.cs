@@ -14,7 +14,7 @@ internal static partial class BodyPatterns
     /// <summary>
     /// The maximum total length of a pattern's distinct character sets for the non-backtracking engine.
     /// </summary>
-    private const int MaxSetsLength = 64;
+    private const int MaxCharacterSetsLength = 64;
 
     private const RegexOptions NonBacktrackingOptions = RegexOptions.NonBacktracking | RegexOptions.CultureInvariant;
 
@@ -24,16 +24,16 @@ internal static partial class BodyPatterns
             .Matches(pattern)
             .Select(token => token.Groups["set"].Value)
             .Distinct(StringComparer.Ordinal);
-        if (sets.Sum(set => set.Length) <= MaxSetsLength)
+        if (sets.Sum(set => set.Length) <= MaxCharacterSetsLength)
             return new Regex(pattern, NonBacktrackingOptions, MatchTimeout);
         var backtracking = new Regex(pattern, RegexOptions.CultureInvariant, MatchTimeout);
-        RefuseUnsupported(pattern);
+        ThrowIfBacktrackingRequired(pattern);
         return backtracking;
     }
 
     // Accept only constructs that the non-backtracking engine supports. Replacing every set with one letter makes that
     // check cheap.
-    private static void RefuseUnsupported(string pattern)
+    private static void ThrowIfBacktrackingRequired(string pattern)
     {
         try
         {

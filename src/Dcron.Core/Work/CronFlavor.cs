@@ -4,31 +4,31 @@ namespace Dcron.Core.Work;
 /// The differences between the cron daemons that a node can replace. They agree on daylight saving time.
 /// </summary>
 /// <param name="Name">As in <c>dcron.crontabs.flavor</c>.</param>
-/// <param name="Systems">The <c>os-release</c> IDs of the distributions that ship this cron.</param>
-public sealed record CronFlavor(string Name, string Title, ImmutableArray<string> Systems)
+/// <param name="DistributionIds">The <c>os-release</c> IDs of the distributions that ship this cron.</param>
+public sealed record CronFlavor(string Name, string Title, ImmutableArray<string> DistributionIds)
 {
     public static readonly CronFlavor Debian = new("debian", "Debian's cron", ["debian"]);
 
     // Ubuntu starts cron with -P, so without PAM, commands get the PATH of a systemd service.
     public static readonly CronFlavor Ubuntu = new("ubuntu", "Ubuntu's cron", ["ubuntu"])
     {
-        Path = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/snap/bin",
+        DefaultPathVariable = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/snap/bin",
         PrefersPamPath = true,
     };
 
     public static readonly CronFlavor Cronie = new("cronie", "cronie", ["fedora", "rhel", "centos", "amzn", "arch"])
     {
-        Path = "/usr/bin:/bin:/usr/sbin:/sbin",
-        SetsUser = true,
-        PassesLocale = true,
-        NeedsHome = true,
-        UsesPamForSystemRoot = false,
+        DefaultPathVariable = "/usr/bin:/bin:/usr/sbin:/sbin",
+        SetsUserVariable = true,
+        PassesLocaleVariables = true,
+        RequiresHomeDirectory = true,
+        UsesPamForRootInSystemCrontabs = false,
         PamServices = ["crond", "cronie"],
-        Spool = "/var/spool/cron",
-        BootMarker = "run/cron.reboot",
+        SpoolDirectory = "/var/spool/cron",
+        RebootMarkerFile = "run/cron.reboot",
         ReadsAnyFileName = true,
-        IgnoresBrokenFile = false,
-        AllowsAllByDefault = false,
+        IgnoresWholeFileOnSyntaxError = false,
+        AllowsAllUsersByDefault = false,
         HidesSpoolHeader = false,
     };
 
@@ -36,8 +36,8 @@ public sealed record CronFlavor(string Name, string Title, ImmutableArray<string
     {
         Name = "suse",
         Title = "SUSE's cronie",
-        Systems = ["suse"],
-        Spool = "/var/spool/cron/tabs",
+        DistributionIds = ["suse"],
+        SpoolDirectory = "/var/spool/cron/tabs",
         LockFile = "run/cron.pid",
         HidesSpoolHeader = true,
     };
@@ -45,41 +45,41 @@ public sealed record CronFlavor(string Name, string Title, ImmutableArray<string
     public static readonly ImmutableArray<CronFlavor> All = [Debian, Ubuntu, Cronie, Suse];
 
     /// <summary>The default for a crontab that sets no <c>PATH</c>.</summary>
-    public string Path { get; private init; } = "/usr/bin:/bin";
+    public string DefaultPathVariable { get; private init; } = "/usr/bin:/bin";
 
     public bool PrefersPamPath { get; private init; }
 
     /// <summary>Whether the daemon sets <c>USER</c> as well as <c>LOGNAME</c>.</summary>
-    public bool SetsUser { get; private init; }
+    public bool SetsUserVariable { get; private init; }
 
     /// <summary>Commands get the daemon's <c>LANG</c>, <c>LANGUAGE</c> and <c>LC_*</c>.</summary>
-    public bool PassesLocale { get; private init; }
+    public bool PassesLocaleVariables { get; private init; }
 
     /// <summary>A command that cannot enter its home directory does not start.</summary>
-    public bool NeedsHome { get; private init; }
+    public bool RequiresHomeDirectory { get; private init; }
 
-    public bool UsesPamForSystemRoot { get; private init; } = true;
+    public bool UsesPamForRootInSystemCrontabs { get; private init; } = true;
 
     public ImmutableArray<string> PamServices { get; private init; } = ["cron"];
 
     /// <summary>The directory of the users' crontabs.</summary>
-    public string Spool { get; private init; } = "/var/spool/cron/crontabs";
+    public string SpoolDirectory { get; private init; } = "/var/spool/cron/crontabs";
 
     /// <summary>Relative to the root directory.</summary>
     public string LockFile { get; private init; } = "run/crond.pid";
 
     /// <summary>Exists once the <c>@reboot</c> lines have run. Relative to the root directory.</summary>
-    public string BootMarker { get; private init; } = "run/crond.reboot";
+    public string RebootMarkerFile { get; private init; } = "run/crond.reboot";
 
     /// <summary>
     /// Whether the daemon reads all files in <c>/etc/cron.d</c> except hidden files and editor or RPM backups.
     /// </summary>
     public bool ReadsAnyFileName { get; private init; }
 
-    public bool IgnoresBrokenFile { get; private init; } = true;
+    public bool IgnoresWholeFileOnSyntaxError { get; private init; } = true;
 
     /// <summary>Without <c>cron.allow</c> and <c>cron.deny</c>, every user may have a crontab.</summary>
-    public bool AllowsAllByDefault { get; private init; } = true;
+    public bool AllowsAllUsersByDefault { get; private init; } = true;
 
     /// <summary>Whether the <c>crontab</c> command expects and hides three header lines in a user's file.</summary>
     public bool HidesSpoolHeader { get; private init; } = true;
@@ -93,6 +93,6 @@ public sealed record CronFlavor(string Name, string Title, ImmutableArray<string
             .Select(line => line.Split('=', 2))
             .ToLookup(pair => pair[0], pair => pair[^1]);
         var ids = fields["ID"].Concat(fields["ID_LIKE"]).SelectMany(value => value.Trim('"', '\'').Split(' '));
-        return ids.SelectMany(id => All.Where(flavor => flavor.Systems.Contains(id))).FirstOrDefault(Debian);
+        return ids.SelectMany(id => All.Where(flavor => flavor.DistributionIds.Contains(id))).FirstOrDefault(Debian);
     }
 }

@@ -9,10 +9,10 @@ public sealed record CronLaunch
     public CronFlavor Flavor { get; init; } = CronFlavor.Debian;
 
     /// <summary>The file and line that <c>dcrond --crontab</c> logs. Null if the run is not logged.</summary>
-    public (string File, int Line)? LogLocation { get; init; }
+    public (string File, int Line)? CrontabLocationForLog { get; init; }
 
     /// <summary>The program that mails the output, or null to send no mail.</summary>
-    public string? Sendmail { get; init; }
+    public string? SendmailProgram { get; init; }
 
     /// <summary>cronie's flag <c>-n</c>.</summary>
     public bool MailsOnlyFailures { get; init; }

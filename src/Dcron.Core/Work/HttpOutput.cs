@@ -12,11 +12,11 @@ public static class HttpOutput
     /// unchanged.
     /// </summary>
     /// <param name="status">The attempt's exit code, which is the HTTP status.</param>
-    public static string WithoutStatus(string output, int? status) =>
+    public static string WithoutStatusLine(string output, int? status) =>
         status is { } code ? RemoveStatusLine(code.ToString(CultureInfo.InvariantCulture), output) : output;
 
     /// <summary>Removes the status line of a running HTTP attempt, which has no exit code yet.</summary>
-    public static string WithoutStatus(string output) => RemoveStatusLine("", output);
+    public static string WithoutStatusLine(string output) => RemoveStatusLine("", output);
 
     private static string RemoveStatusLine(string status, string output)
     {

@@ -7,13 +7,13 @@ namespace Dcron.Core.Work;
 /// destination.</param>
 [JobPart]
 public sealed record OutputCopy(
-    [property: JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)] OutputPlace To,
-    [property: JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)] string? Folder = null,
-    [property: JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)] bool InHistory = true
+    [property: JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true)] OutputPlace To,
+    [property: JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true)] string? Folder = null,
+    [property: JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true)] bool InHistory = true
 )
 {
     /// <summary>Whether to copy only the body of an HTTP response.</summary>
-    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
+    [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true)]
     public bool BodyOnly { get; init; }
 
     /// <summary>Whether a path is absolute on Unix or on Windows, regardless of the current platform.</summary>

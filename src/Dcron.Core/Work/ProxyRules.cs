@@ -6,7 +6,7 @@ namespace Dcron.Core.Work;
 /// without a leading dot.</summary>
 public sealed class ProxyRules(IWebProxy inner, string noProxy) : IWebProxy
 {
-    private readonly string[] entries = noProxy.Split([',', ' ', '\t'], StringSplitOptions.RemoveEmptyEntries);
+    private readonly string[] noProxyEntries = noProxy.Split([',', ' ', '\t'], StringSplitOptions.RemoveEmptyEntries);
 
     public ICredentials? Credentials
     {
@@ -27,7 +27,7 @@ public sealed class ProxyRules(IWebProxy inner, string noProxy) : IWebProxy
     public Uri? GetProxy(Uri destination) => inner.GetProxy(destination);
 
     public bool IsBypassed(Uri host) =>
-        inner.IsBypassed(host) || entries.Any(entry => EntryMatches(entry, host.IdnHost.TrimEnd('.')));
+        inner.IsBypassed(host) || noProxyEntries.Any(entry => EntryMatches(entry, host.IdnHost.TrimEnd('.')));
 
     // As in curl, a name is never resolved to compare it with a network.
     private static bool EntryMatches(string entry, string host)

@@ -1,15 +1,18 @@
 namespace Dcron.Core.Work;
 
 /// <summary>The cron daemon installed on this machine, or else its distribution's default.</summary>
-/// <param name="Spool">The spool directory depends on the distribution: Debian's cronie package uses the spool of
+/// <param name="SpoolDirectory">The spool directory depends on the distribution: Debian's cronie package uses the spool of
 /// Debian's cron.</param>
-public sealed record SystemCron(CronFlavor Flavor, string Spool)
+public sealed record SystemCron(CronFlavor Flavor, string SpoolDirectory)
 {
     public static SystemCron Detect(string root = "/")
     {
         var shipped = CronFlavor.Detect(ReadOsRelease(root));
         var hasCronie = File.Exists(Path.Join(root, "usr/bin/cronnext"));
-        return new SystemCron(hasCronie && shipped != CronFlavor.Suse ? CronFlavor.Cronie : shipped, shipped.Spool);
+        return new SystemCron(
+            hasCronie && shipped != CronFlavor.Suse ? CronFlavor.Cronie : shipped,
+            shipped.SpoolDirectory
+        );
     }
 
     private static string ReadOsRelease(string root)

@@ -11,8 +11,8 @@ namespace Dcron.Core.Yaml;
 /// </summary>
 public sealed class FieldLines
 {
-    private readonly List<Dictionary<string, int>> documents = [];
-    private readonly Stack<Container> open = new();
+    private readonly List<Dictionary<string, int>> fieldLinesByDocument = [];
+    private readonly Stack<Container> openContainers = new();
 
     private FieldLines() { }
 
@@ -27,15 +27,15 @@ public sealed class FieldLines
             switch (reader.TokenType)
             {
                 case JsonTokenType.StartObject or JsonTokenType.StartArray:
-                    lines.Open(line, isList: reader.TokenType == JsonTokenType.StartArray);
+                    lines.BeginContainer(line, isList: reader.TokenType == JsonTokenType.StartArray);
                     break;
                 case JsonTokenType.EndObject or JsonTokenType.EndArray:
-                    lines.open.Pop();
+                    lines.openContainers.Pop();
                     break;
-                case JsonTokenType.Null when lines.open.Count == 0:
+                case JsonTokenType.Null when lines.openContainers.Count == 0:
                     break;
                 default:
-                    lines.Add(line, Encoding.UTF8.GetString(reader.ValueSpan));
+                    lines.RecordKeyOrValue(line, Encoding.UTF8.GetString(reader.ValueSpan));
                     break;
             }
         }
@@ -53,15 +53,15 @@ public sealed class FieldLines
             switch (parser.Current)
             {
                 case MappingStart or SequenceStart:
-                    lines.Open(line, isList: parser.Current is SequenceStart);
+                    lines.BeginContainer(line, isList: parser.Current is SequenceStart);
                     break;
                 case MappingEnd or SequenceEnd:
-                    lines.open.Pop();
+                    lines.openContainers.Pop();
                     break;
-                case Scalar { Value: "" or "~" or "null" } when lines.open.Count == 0:
+                case Scalar { Value: "" or "~" or "null" } when lines.openContainers.Count == 0:
                     break;
                 case Scalar or AnchorAlias:
-                    lines.Add(line, (parser.Current as Scalar)?.Value ?? "");
+                    lines.RecordKeyOrValue(line, (parser.Current as Scalar)?.Value ?? "");
                     break;
             }
         }
@@ -72,42 +72,44 @@ public sealed class FieldLines
     /// <summary>The field's line. For a missing field, the line of its nearest existing parent.</summary>
     /// <param name="document">The zero-based index of the document.</param>
     /// <param name="field">As in <see cref="Problem.Field"/>.</param>
-    public int LineOf(int document, string field)
+    public int GetLineNumber(int document, string field)
     {
-        if (document >= documents.Count)
+        if (document >= fieldLinesByDocument.Count)
             return 1;
-        while (!documents[document].ContainsKey(field))
+        while (!fieldLinesByDocument[document].ContainsKey(field))
             field = field[..Math.Max(0, field.LastIndexOfAny(['.', '[']))];
-        return documents[document][field];
+        return fieldLinesByDocument[document][field];
     }
 
-    private void Open(int line, bool isList) =>
-        open.Push(new Container(isList && open.Count == 0 ? null : Add(line, ""), isList));
+    private void BeginContainer(int line, bool isList) =>
+        openContainers.Push(
+            new Container(isList && openContainers.Count == 0 ? null : RecordKeyOrValue(line, ""), isList)
+        );
 
     /// <summary>Records a key or a value, and returns its path.</summary>
-    private string Add(int line, string text)
+    private string RecordKeyOrValue(int line, string text)
     {
-        if (!open.TryPeek(out var parent) || parent.Path is null)
+        if (!openContainers.TryPeek(out var parent) || parent.Path is null)
         {
-            documents.Add(new() { [""] = line });
+            fieldLinesByDocument.Add(new() { [""] = line });
             return "";
         }
 
-        var isKey = !parent.IsList && parent.Count % 2 == 0;
+        var isKey = !parent.IsList && parent.TokenCount % 2 == 0;
         if (parent.IsList)
-            parent.Current = $"{parent.Path}[{parent.Count}]";
+            parent.CurrentChildPath = $"{parent.Path}[{parent.TokenCount}]";
         else if (isKey)
-            parent.Current = parent.Path.Length == 0 ? text : $"{parent.Path}.{text}";
-        parent.Count++;
-        documents[^1].TryAdd(parent.Current, line);
-        return parent.Current;
+            parent.CurrentChildPath = parent.Path.Length == 0 ? text : $"{parent.Path}.{text}";
+        parent.TokenCount++;
+        fieldLinesByDocument[^1].TryAdd(parent.CurrentChildPath, line);
+        return parent.CurrentChildPath;
     }
 
     /// <param name="Path">Null for a top-level list of documents.</param>
     private sealed record Container(string? Path, bool IsList)
     {
-        public int Count { get; set; }
+        public int TokenCount { get; set; }
 
-        public string Current { get; set; } = "";
+        public string CurrentChildPath { get; set; } = "";
     }
 }

@@ -10,12 +10,12 @@ namespace Dcron.Core.Yaml;
 public static class YamlDocuments
 {
     /// <summary>The default limit on bytes added by alias expansion, for a file with many documents.</summary>
-    private const int DefaultMaxCopiedBytes = 64 << 20;
+    private const int DefaultMaxAliasBytes = 64 << 20;
 
     /// <param name="maxCopiedBytes">The maximum number of bytes that alias expansion may add.</param>
     /// <exception cref="UnreadableYamlException">The text is not valid YAML, or cannot be represented as
     /// JSON.</exception>
-    public static List<JsonElement> Parse(string text, int maxCopiedBytes = DefaultMaxCopiedBytes)
+    public static List<JsonElement> Parse(string text, int maxCopiedBytes = DefaultMaxAliasBytes)
     {
         // YAML forbids NUL, and the library may treat it as the end of the text.
         if (text.IndexOf('\0', StringComparison.Ordinal) is >= 0 and var at)
@@ -26,7 +26,7 @@ public static class YamlDocuments
             );
         try
         {
-            return new YamlToJson(new Parser(new StringReader(text)), maxCopiedBytes).ReadAll();
+            return new YamlToJson(new Parser(new StringReader(text)), maxCopiedBytes).ReadDocuments();
         }
         catch (YamlException e)
         {
@@ -48,9 +48,9 @@ public static class YamlDocuments
     }
 }
 
-/// <param name="why">The error, without a trailing period.</param>
-public sealed class UnreadableYamlException(int line, int column, string why)
-    : Exception($"line {line}, column {column}: {why}")
+/// <param name="reason">The error, without a trailing period.</param>
+public sealed class UnreadableYamlException(int line, int column, string reason)
+    : Exception($"line {line}, column {column}: {reason}")
 {
     public int Line => line;
 }

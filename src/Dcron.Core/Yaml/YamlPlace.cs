@@ -5,13 +5,13 @@ internal enum YamlPlace
 {
     Other,
 
-    Inputs,
+    InputList,
 
-    Input,
+    InputItem,
 
     /// <summary>The default of a text, date or choice input: it stays as written.</summary>
-    TextDefault,
+    TextInputDefault,
 
     /// <summary>A number input's default: kept as written if decimal, otherwise converted to decimal.</summary>
-    NumberDefault,
+    NumberInputDefault,
 }

@@ -12,28 +12,28 @@ namespace Dcron.Core.Yaml;
 /// </summary>
 internal static partial class YamlScalar
 {
-    private const string TextTag = "tag:yaml.org,2002:str";
+    private const string StringTag = "tag:yaml.org,2002:str";
 
     /// <exception cref="YamlException">The scalar cannot be represented in JSON.</exception>
     public static void Write(Utf8JsonWriter json, ScalarEvent scalar, YamlPlace place)
     {
         var text = scalar.Value;
         var tag = scalar.Tag.IsEmpty ? "" : scalar.Tag.Value;
-        if (tag is TextTag or "!" || (tag.Length == 0 && scalar.Style is not (ScalarStyle.Plain or ScalarStyle.Any)))
+        if (tag is StringTag or "!" || (tag.Length == 0 && scalar.Style is not (ScalarStyle.Plain or ScalarStyle.Any)))
             json.WriteStringValue(text);
         else if (tag.Length > 0)
             throw CreateError(scalar, "this tag is not supported; quote a value that starts with !");
-        else if (StaysAsWritten(text, place))
+        else if (ShouldKeepAsString(text, place))
             json.WriteStringValue(text);
         else
-            WritePlain(json, scalar, text);
+            WritePlainScalar(json, scalar, text);
     }
 
     // A command receives an input's default as text, so a version such as 1.10 must not become 1.1.
-    private static bool StaysAsWritten(string text, YamlPlace place) =>
-        place == YamlPlace.TextDefault
+    private static bool ShouldKeepAsString(string text, YamlPlace place) =>
+        place == YamlPlace.TextInputDefault
             ? !IsNull(text)
-            : place == YamlPlace.NumberDefault && DecimalRegex().IsMatch(text);
+            : place == YamlPlace.NumberInputDefault && DecimalRegex().IsMatch(text);
 
     private static bool IsNull(string text) => text is "" or "~" or "null" or "Null" or "NULL";
 
@@ -54,7 +54,7 @@ internal static partial class YamlScalar
         return isNumber || Yaml11LiteralRegex().IsMatch(text);
     }
 
-    private static void WritePlain(Utf8JsonWriter json, ScalarEvent scalar, string text)
+    private static void WritePlainScalar(Utf8JsonWriter json, ScalarEvent scalar, string text)
     {
         switch (text)
         {

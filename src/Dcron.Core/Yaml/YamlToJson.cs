@@ -11,23 +11,23 @@ namespace Dcron.Core.Yaml;
 /// <summary>
 /// Streams parser events to JSON, so that a long file needs little memory. Only anchored nodes are retained.
 /// </summary>
-/// <param name="maxCopiedBytes">Limits alias expansion, because nested aliases can make a short file huge. The file's
+/// <param name="maxAliasBytes">Limits alias expansion, because nested aliases can make a short file huge. The file's
 /// own content is not counted.</param>
-internal sealed class YamlToJson(IParser parser, int maxCopiedBytes)
+internal sealed class YamlToJson(IParser parser, int maxAliasBytes)
 {
     private const int MaxDepth = 32;
 
     // The memory overhead of a parsed JSON token.
-    private const int TokenBytes = 32;
+    private const int MinBytesPerToken = 32;
 
     private readonly Dictionary<AnchorName, List<ParsingEvent>> anchors = [];
-    private long copied;
+    private long expandedAliasBytes;
 
     /// <exception cref="YamlException"/>
-    public List<JsonElement> ReadAll()
+    public List<JsonElement> ReadDocuments()
     {
         var documents = new List<JsonElement>();
-        var source = new Source(Read, IsCopy: false);
+        var source = new Source(ReadNextEvent, IsAliasExpansion: false);
         while (source.Next() is not StreamEnd)
         {
             if (parser.Current is not DocumentStart)
@@ -35,14 +35,14 @@ internal sealed class YamlToJson(IParser parser, int maxCopiedBytes)
             anchors.Clear();
             var buffer = new ArrayBufferWriter<byte>(4096);
             using (var json = new Utf8JsonWriter(buffer, JobDocument.WriterOptions))
-                Write(json, source.Next(), source, 0, YamlPlace.Other);
+                WriteNodeOrAlias(json, source.Next(), source, 0, YamlPlace.Other);
             documents.Add(JsonElement.Parse(buffer.WrittenSpan));
         }
 
         return documents;
     }
 
-    private ParsingEvent Read()
+    private ParsingEvent ReadNextEvent()
     {
         var after = parser.Current?.End ?? Mark.Empty;
         try
@@ -62,7 +62,7 @@ internal sealed class YamlToJson(IParser parser, int maxCopiedBytes)
         }
     }
 
-    private void Write(Utf8JsonWriter json, ParsingEvent begin, Source source, int depth, YamlPlace place)
+    private void WriteNodeOrAlias(Utf8JsonWriter json, ParsingEvent begin, Source source, int depth, YamlPlace place)
     {
         if (begin is AnchorAlias alias)
         {
@@ -71,13 +71,19 @@ internal sealed class YamlToJson(IParser parser, int maxCopiedBytes)
                     alias,
                     "the alias does not refer to a complete, previously defined anchor; quote a value that starts with *"
                 );
-            var copy = new Source(Replay(events), IsCopy: true);
-            Write(json, copy.Next(), copy, depth, place);
+            var copy = new Source(CreateEventReader(events), IsAliasExpansion: true);
+            WriteNodeOrAlias(json, copy.Next(), copy, depth, place);
         }
-        else if (begin is NodeEvent { Anchor.IsEmpty: false } node && !source.IsCopy)
+        else if (begin is NodeEvent { Anchor.IsEmpty: false } node && !source.IsAliasExpansion)
         {
             var events = ReadNodeEvents(node, source);
-            WriteNode(json, node, new Source(Replay(events, from: 1), IsCopy: false), depth, place);
+            WriteNode(
+                json,
+                node,
+                new Source(CreateEventReader(events, from: 1), IsAliasExpansion: false),
+                depth,
+                place
+            );
             anchors[node.Anchor] = events;
         }
         else
@@ -90,7 +96,7 @@ internal sealed class YamlToJson(IParser parser, int maxCopiedBytes)
     {
         if (depth > MaxDepth)
             throw CreateError(begin, "the nesting is too deep");
-        CountCopy(begin, source);
+        CountAliasBytes(begin, source);
         if (begin is NodeEvent { Tag.IsEmpty: false } and not ScalarEvent)
             throw CreateError(begin, "this tag is not supported; remove it");
         switch (begin)
@@ -100,24 +106,32 @@ internal sealed class YamlToJson(IParser parser, int maxCopiedBytes)
                 break;
             case SequenceStart:
                 json.WriteStartArray();
-                var ofItems = place == YamlPlace.Inputs ? YamlPlace.Input : YamlPlace.Other;
+                var ofItems = place == YamlPlace.InputList ? YamlPlace.InputItem : YamlPlace.Other;
                 for (var next = source.Next(); next is not SequenceEnd; next = source.Next())
-                    Write(json, next, source, depth + 1, ofItems);
+                    WriteNodeOrAlias(json, next, source, depth + 1, ofItems);
                 json.WriteEndArray();
                 break;
-            case MappingStart when place == YamlPlace.Input:
+            case MappingStart when place == YamlPlace.InputItem:
                 var events = ReadNodeEvents(begin, source);
-                WriteMembers(json, source with { Next = Replay(events, from: 1) }, depth, ClassifyInputDefault(events));
+                WriteMapping(
+                    json,
+                    source with
+                    {
+                        Next = CreateEventReader(events, from: 1),
+                    },
+                    depth,
+                    ClassifyInputDefault(events)
+                );
                 break;
             case MappingStart:
-                WriteMembers(json, source, depth, YamlPlace.Other);
+                WriteMapping(json, source, depth, YamlPlace.Other);
                 break;
             default:
                 throw CreateError(begin, "this value cannot be represented in JSON");
         }
     }
 
-    private void WriteMembers(Utf8JsonWriter json, Source source, int depth, YamlPlace ofDefault)
+    private void WriteMapping(Utf8JsonWriter json, Source source, int depth, YamlPlace ofDefault)
     {
         var names = new HashSet<string>();
         json.WriteStartObject();
@@ -127,16 +141,16 @@ internal sealed class YamlToJson(IParser parser, int maxCopiedBytes)
                 throw CreateError(key, "a key must be a string");
             if (!names.Add(name.Value))
                 throw CreateError(key, $"duplicate key {name.Value}");
-            CountCopy(name, source);
+            CountAliasBytes(name, source);
             json.WritePropertyName(name.Value);
-            Write(
+            WriteNodeOrAlias(
                 json,
                 source.Next(),
                 source,
                 depth + 1,
                 name.Value switch
                 {
-                    "inputs" => YamlPlace.Inputs,
+                    "inputs" => YamlPlace.InputList,
                     "default" => ofDefault,
                     _ => YamlPlace.Other,
                 }
@@ -149,7 +163,7 @@ internal sealed class YamlToJson(IParser parser, int maxCopiedBytes)
     // An input's kind may follow its default, so look ahead.
     private YamlPlace ClassifyInputDefault(List<ParsingEvent> input)
     {
-        var members = new Source(Replay(input, from: 1), IsCopy: false);
+        var members = new Source(CreateEventReader(input, from: 1), IsAliasExpansion: false);
         for (var key = members.Next(); key is ScalarEvent name; key = members.Next())
         {
             var value = ReadNodeEvents(members.Next(), members)[0];
@@ -158,21 +172,24 @@ internal sealed class YamlToJson(IParser parser, int maxCopiedBytes)
             var kind = (value is AnchorAlias alias ? anchors.GetValueOrDefault(alias.Value)?[0] : value) as ScalarEvent;
             return kind?.Value switch
             {
-                "number" => YamlPlace.NumberDefault,
+                "number" => YamlPlace.NumberInputDefault,
                 "boolean" => YamlPlace.Other,
-                _ => YamlPlace.TextDefault,
+                _ => YamlPlace.TextInputDefault,
             };
         }
 
-        return YamlPlace.TextDefault;
+        return YamlPlace.TextInputDefault;
     }
 
-    private void CountCopy(ParsingEvent token, Source source)
+    private void CountAliasBytes(ParsingEvent token, Source source)
     {
-        if (!source.IsCopy)
+        if (!source.IsAliasExpansion)
             return;
-        copied += Math.Max(TokenBytes, token is ScalarEvent scalar ? Encoding.UTF8.GetByteCount(scalar.Value) : 0);
-        if (copied > maxCopiedBytes)
+        expandedAliasBytes += Math.Max(
+            MinBytesPerToken,
+            token is ScalarEvent scalar ? Encoding.UTF8.GetByteCount(scalar.Value) : 0
+        );
+        if (expandedAliasBytes > maxAliasBytes)
             throw CreateError(token, "alias expansion exceeds the size limit");
     }
 
@@ -189,7 +206,7 @@ internal sealed class YamlToJson(IParser parser, int maxCopiedBytes)
         return events;
     }
 
-    private static Func<ParsingEvent> Replay(List<ParsingEvent> events, int from = 0)
+    private static Func<ParsingEvent> CreateEventReader(List<ParsingEvent> events, int from = 0)
     {
         var at = from;
         return () => at < events.Count ? events[at++] : throw CreateError(events[^1], "unexpected end of input");
@@ -197,5 +214,5 @@ internal sealed class YamlToJson(IParser parser, int maxCopiedBytes)
 
     private static YamlException CreateError(ParsingEvent at, string message) => new(at.Start, at.End, message);
 
-    private sealed record Source(Func<ParsingEvent> Next, bool IsCopy);
+    private sealed record Source(Func<ParsingEvent> Next, bool IsAliasExpansion);
 }

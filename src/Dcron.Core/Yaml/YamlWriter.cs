@@ -28,23 +28,23 @@ public static class YamlWriter
 
     public static void Write(TextWriter output, JsonElement root)
     {
-        var yaml = Begin(output);
+        var yaml = BeginDocument(output);
         Write(yaml, root);
-        End(yaml);
+        EndDocument(yaml);
     }
 
     /// <summary>Writes the items as they arrive, so that a long list is not buffered.</summary>
     public static async Task WriteListAsync(TextWriter output, IAsyncEnumerable<JsonElement> items)
     {
-        var yaml = Begin(output);
+        var yaml = BeginDocument(output);
         yaml.Emit(new SequenceStart(AnchorName.Empty, TagName.Empty, isImplicit: true, SequenceStyle.Block));
         await foreach (var item in items)
             Write(yaml, item);
         yaml.Emit(new SequenceEnd());
-        End(yaml);
+        EndDocument(yaml);
     }
 
-    private static Emitter Begin(TextWriter output)
+    private static Emitter BeginDocument(TextWriter output)
     {
         // By default, the emitter replaces the writer's line ending with the platform's.
         var yaml = new Emitter(output, Settings.WithNewLine(output.NewLine));
@@ -53,7 +53,7 @@ public static class YamlWriter
         return yaml;
     }
 
-    private static void End(Emitter yaml)
+    private static void EndDocument(Emitter yaml)
     {
         yaml.Emit(new DocumentEnd(isImplicit: true));
         yaml.Emit(new StreamEnd());

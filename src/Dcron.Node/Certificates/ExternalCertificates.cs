@@ -9,23 +9,23 @@ internal sealed class ExternalCertificates(string folder, ExternalCertificates.S
 {
     public const string ClusterId = "own";
 
-    private string? stamp;
+    private string? lastChangeStamp;
 
     public override Task<bool> RefreshAsync(CancellationToken cancel)
     {
-        lock (Gate)
+        lock (UpdateLock)
         {
-            var found = source.Files.ReadChangeStamp() + TrustException.ReadFile(source.Authorities, text => text);
-            if (found == stamp)
+            var found = source.Files.ReadChangeStamp() + TrustException.ReadFile(source.AuthoritiesPath, text => text);
+            if (found == lastChangeStamp)
                 return Task.FromResult(false);
             var before = Trust.Certificate;
             var next = source.Read(Trust.Current.Cluster, Clock.GetUtcNow());
-            if (next.IdentityOf(next.Certificate) != Trust.Identity)
+            if (next.GetClaimedIdentity(next.Certificate) != Trust.Identity)
                 throw new TrustException(
-                    $"{source.Files.Certificate} is now issued to {Chains.NameOf(next.Certificate)}, but this node is {Trust.Identity.Name}"
+                    $"{source.Files.CertificatePath} is now issued to {CertificateChains.GetSubjectName(next.Certificate)}, but this node is {Trust.Identity.Name}"
                 );
-            stamp = found;
-            Trust.Replace(next);
+            lastChangeStamp = found;
+            Trust.ReplaceCredentials(next);
             return Task.FromResult(before.Thumbprint != next.Certificate.Thumbprint);
         }
     }
@@ -34,9 +34,9 @@ internal sealed class ExternalCertificates(string folder, ExternalCertificates.S
 
     private static ClusterTrust LoadClusterTrust(string folder)
     {
-        if (!File.Exists(Path.Combine(folder, ClusterFile)))
+        if (!File.Exists(Path.Combine(folder, ClusterFileName)))
             return new ClusterTrust(ClusterId, 0, "", []);
-        if (ReadCluster(folder) is { Id: ClusterId } known)
+        if (ReadClusterTrust(folder) is { Id: ClusterId } known)
             return known;
         throw new TrustException(
             $"{folder} belongs to a cluster with its own certificate authority (CA): move it elsewhere"
@@ -46,31 +46,43 @@ internal sealed class ExternalCertificates(string folder, ExternalCertificates.S
     /// <param name="Host">The host name by which other nodes reach this one.</param>
     internal sealed record Source(
         CertificateFiles Files,
-        string Authorities,
-        ImmutableSortedDictionary<string, ImmutableArray<string>> Roles,
+        string AuthoritiesPath,
+        ImmutableSortedDictionary<string, ImmutableArray<string>> RolesByCertificateName,
         string Host
     )
     {
         public NodeCredentials Read(ClusterTrust cluster, DateTimeOffset? now)
         {
             var (own, intermediates) = Files.Read();
-            var authorities = CertificateFiles.ReadAll(Authorities).ToLookup(Chains.IsRoot);
+            var authorities = CertificateFiles.ReadCertificates(AuthoritiesPath).ToLookup(CertificateChains.IsRoot);
             if (!authorities[true].Any())
-                throw new TrustException($"{Authorities} contains only intermediate CAs: add their root certificate");
+                throw new TrustException(
+                    $"{AuthoritiesPath} contains only intermediate CAs: add their root certificate"
+                );
             var read = new NodeCredentials(own, [.. authorities[true]], cluster)
             {
                 Intermediates = [.. intermediates.Union(authorities[false])],
-                RolesByName = Roles,
+                RolesByName = RolesByCertificateName,
             };
             var uses = own.Extensions.OfType<X509EnhancedKeyUsageExtension>().FirstOrDefault()?.EnhancedKeyUsages;
             var wrong =
                 uses is not null
-                && (uses[Chains.ServerAuthOid.Value!] is null || uses[Chains.ClientAuthOid.Value!] is null)
+                && (
+                    uses[CertificateChains.ServerAuthOid.Value!] is null
+                    || uses[CertificateChains.ClientAuthOid.Value!] is null
+                )
                     ? "it is not valid for both server and client authentication"
-                    : read.Check(own, [], read.IdentityOf(own)?.SharedPrefix() is null ? Host : null, now).Refusal;
+                    : read.ValidatePeer(
+                        own,
+                        [],
+                        read.GetClaimedIdentity(own)?.GetSharedNamePrefix() is null ? Host : null,
+                        now
+                    ).RefusalReason;
             return wrong is null
                 ? read
-                : throw new TrustException($"other nodes would reject the certificate {Files.Certificate}: {wrong}");
+                : throw new TrustException(
+                    $"other nodes would reject the certificate {Files.CertificatePath}: {wrong}"
+                );
         }
     }
 }

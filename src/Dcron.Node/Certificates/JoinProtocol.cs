@@ -10,13 +10,13 @@ internal static class JoinProtocol
     /// <summary>
     /// A client that requests this TLS server name gets the node's cluster certificate, even if browsers get another.
     /// </summary>
-    public const string ServerName = "join.dcron";
+    public const string TlsServerName = "join.dcron";
 
     public const string OfferPath = "/trust/offer";
     public const string JoinPath = "/trust/join";
     public const string RenewPath = "/trust/renew";
 
-    public static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
+    public static readonly JsonSerializerOptions JsonOptions = new(JsonSerializerDefaults.Web)
     {
         RespectNullableAnnotations = true,
         RespectRequiredConstructorParameters = true,

@@ -41,7 +41,7 @@ internal sealed class SignerClient : IDisposable
                 is null;
         http = new HttpClient(new ConnectionResetHandler(handler))
         {
-            BaseAddress = new Uri($"https://{JoinProtocol.ServerName}"),
+            BaseAddress = new Uri($"https://{JoinProtocol.TlsServerName}"),
             Timeout = timeout,
         };
     }
@@ -55,11 +55,11 @@ internal sealed class SignerClient : IDisposable
     {
         try
         {
-            using var response = await http.PostAsJsonAsync(path, request, JoinProtocol.Json, cancel);
+            using var response = await http.PostAsJsonAsync(path, request, JoinProtocol.JsonOptions, cancel);
             if (response.IsSuccessStatusCode)
-                return await response.Content.ReadFromJsonAsync<T>(JoinProtocol.Json, cancel)
+                return await response.Content.ReadFromJsonAsync<T>(JoinProtocol.JsonOptions, cancel)
                     ?? throw new JsonException();
-            var detail = (await response.Content.ReadFromJsonAsync<Refusal>(JoinProtocol.Json, cancel))?.Detail;
+            var detail = (await response.Content.ReadFromJsonAsync<Refusal>(JoinProtocol.JsonOptions, cancel))?.Detail;
             throw new StartException(
                 (int)response.StatusCode < 500 ? NodeExitCode.Refused : NodeExitCode.Unreachable,
                 $"{address} responded: {detail}"
@@ -75,34 +75,37 @@ internal sealed class SignerClient : IDisposable
         }
         catch (HttpRequestException e) when (e.HttpRequestError == HttpRequestError.SecureConnectionError)
         {
-            throw Unreachable(
+            throw CreateUnreachableException(
                 "does not respond over HTTPS. Check that this is the dcron.http.port of a node that was started with its node.conf.",
                 e
             );
         }
         catch (HttpRequestException e)
         {
-            throw Unreachable(
+            throw CreateUnreachableException(
                 $"is unreachable: {e.GetBaseException().Message.TrimEnd('.')}. Check that dcrond is running there and that this is its dcron.http.port.",
                 e
             );
         }
         catch (OperationCanceledException e) when (!cancel.IsCancellationRequested)
         {
-            throw Unreachable(
+            throw CreateUnreachableException(
                 $"did not respond within {http.Timeout.TotalSeconds:0} s. Check whether a firewall blocks that port.",
                 e
             );
         }
         catch (JsonException e)
         {
-            throw Unreachable("sent a response that this release of dcrond cannot read. Check that node's log.", e);
+            throw CreateUnreachableException(
+                "sent a response that this release of dcrond cannot read. Check that node's log.",
+                e
+            );
         }
     }
 
     public void Dispose() => http.Dispose();
 
-    private StartException Unreachable(string why, Exception cause) =>
+    private StartException CreateUnreachableException(string why, Exception cause) =>
         new(NodeExitCode.Unreachable, $"{address} {why}", cause);
 
     private async ValueTask<Stream> ConnectAsync(CancellationToken cancel)

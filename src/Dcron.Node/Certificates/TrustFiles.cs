@@ -8,32 +8,32 @@ namespace Dcron.Node.Certificates;
 /// The source of a node's credentials, and their only writer. It changes the files first, then <see cref="Trust"/>.
 /// </summary>
 /// <param name="folder">The <c>trust</c> subdirectory of the data directory.</param>
-internal abstract class TrustFiles(string folder, NodeCredentials first, TimeProvider clock)
+internal abstract class TrustFiles(string folder, NodeCredentials initialCredentials, TimeProvider clock)
 {
-    protected const string ClusterFile = "cluster.json";
+    protected const string ClusterFileName = "cluster.json";
 
-    public NodeTrust Trust { get; } = new(first, clock);
+    public NodeTrust Trust { get; } = new(initialCredentials, clock);
 
     protected string Folder { get; } = folder;
 
     protected TimeProvider Clock { get; } = clock;
 
-    protected Lock Gate { get; } = new();
+    protected Lock UpdateLock { get; } = new();
 
-    public static string FolderIn(string dataDir) => Path.Combine(dataDir, "trust");
+    public static string GetTrustDirectory(string dataDir) => Path.Combine(dataDir, "trust");
 
     /// <summary>Applies an update from the trust keeper, unless the local version is at least as new.</summary>
     public void ApplyUpdate(ClusterTrust cluster)
     {
-        lock (Gate)
+        lock (UpdateLock)
         {
             if (cluster.Id != Trust.Current.Cluster.Id || cluster.Version <= Trust.Current.Cluster.Version)
                 return;
             // A revoked node never gets the new CA's key, which PrepareCredentials needs.
             var updated = Trust.Current with { Cluster = cluster };
-            var next = updated.RevokedAt(updated.Certificate) is null ? PrepareCredentials(cluster) : updated;
-            WriteCluster(Folder, cluster);
-            Trust.Replace(next);
+            var next = updated.GetRevocationTime(updated.Certificate) is null ? PrepareCredentials(cluster) : updated;
+            WriteClusterTrust(Folder, cluster);
+            Trust.ReplaceCredentials(next);
         }
     }
 
@@ -44,8 +44,8 @@ internal abstract class TrustFiles(string folder, NodeCredentials first, TimePro
     {
         try
         {
-            lock (Gate)
-                WriteCluster(Folder, Trust.Current.Cluster);
+            lock (UpdateLock)
+                WriteClusterTrust(Folder, Trust.Current.Cluster);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -61,15 +61,18 @@ internal abstract class TrustFiles(string folder, NodeCredentials first, TimePro
     /// <summary>Writes any other files that the update requires, and returns the updated credentials.</summary>
     protected abstract NodeCredentials PrepareCredentials(ClusterTrust told);
 
-    protected static ClusterTrust ReadCluster(string folder) =>
-        TrustException.ReadFile(Path.Combine(folder, ClusterFile), text =>
-            JsonSerializer.Deserialize<ClusterTrust>(text, JoinProtocol.Json)
+    protected static ClusterTrust ReadClusterTrust(string folder) =>
+        TrustException.ReadFile(Path.Combine(folder, ClusterFileName), text =>
+            JsonSerializer.Deserialize<ClusterTrust>(text, JoinProtocol.JsonOptions)
             ?? throw new JsonException("The file is empty.")
         );
 
-    protected static void WriteCluster(string folder, ClusterTrust cluster)
+    protected static void WriteClusterTrust(string folder, ClusterTrust cluster)
     {
         PrivateFile.CreateFolder(folder);
-        PrivateFile.Write(Path.Combine(folder, ClusterFile), JsonSerializer.Serialize(cluster, JoinProtocol.Json));
+        PrivateFile.Write(
+            Path.Combine(folder, ClusterFileName),
+            JsonSerializer.Serialize(cluster, JoinProtocol.JsonOptions)
+        );
     }
 }

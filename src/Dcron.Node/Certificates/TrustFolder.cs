@@ -8,61 +8,65 @@ namespace Dcron.Node.Certificates;
 /// stores the CA's key here, and signs certificates.</summary>
 /// <param name="hosts">The host names that this node's certificate must cover.</param>
 /// <exception cref="TrustException">The files cannot be used.</exception>
-internal sealed class TrustFolder(string folder, ImmutableArray<string> hosts, TimeSpan lifetime, TimeProvider clock)
-    : TrustFiles(folder, Read(folder), clock)
+internal sealed class TrustFolder(
+    string folder,
+    ImmutableArray<string> hosts,
+    TimeSpan certificateLifetime,
+    TimeProvider clock
+) : TrustFiles(folder, Read(folder), clock)
 {
     public const string AuthorityName = "Dcron authority";
 
     /// <summary>For browsers and curl. The node itself uses cluster.json.</summary>
     public const string AuthoritiesFile = "authorities.pem";
 
-    public const string NodeFile = "node.pem";
+    public const string NodeCertificateFile = "node.pem";
 
-    private const string KeyFile = "authority.pem";
-    private const string NextKeyFile = "authority-next.pem";
-    private const string RevokedPhrase = "was revoked at";
+    private const string AuthorityKeyFile = "authority.pem";
+    private const string NextAuthorityKeyFile = "authority-next.pem";
+    private const string RevokedMessageMarker = "was revoked at";
 
     private static readonly TimeSpan RenewTimeout = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan CatchUpAfter = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan RotationPollInterval = TimeSpan.FromMinutes(1);
 
-    private (long Version, long Since) unchanged;
+    private (long Version, long Since) lastSeenTrustVersion;
 
     public bool CanSign => Trust.Identity.HasRole(NodeRoles.Scheduler);
 
     /// <exception cref="TrustException">The files cannot be used.</exception>
     public static NodeCredentials Read(string folder)
     {
-        var certificate = TrustException.ReadFile(Path.Combine(folder, NodeFile), text =>
+        var certificate = TrustException.ReadFile(Path.Combine(folder, NodeCertificateFile), text =>
             Pem.ReadCertificateWithKey(text)
         );
-        var read = NodeCredentials.ForBuiltInAuthority(certificate, ReadCluster(folder));
+        var read = NodeCredentials.ForBuiltInAuthority(certificate, ReadClusterTrust(folder));
         return
-            read.RevokedAt(certificate) is null
-            && read.Check(certificate, [], host: null, now: null).Refusal is { } wrong
+            read.GetRevocationTime(certificate) is null
+            && read.ValidatePeer(certificate, [], host: null, now: null).RefusalReason is { } wrong
             ? throw new TrustException(
-                $"{Path.Combine(folder, NodeFile)} does not match the other files in its directory: {wrong}"
+                $"{Path.Combine(folder, NodeCertificateFile)} does not match the other files in its directory: {wrong}"
             )
             : read;
     }
 
     public static void Write(string folder, IssuedCertificate issued, ECDsa key)
     {
-        WriteCluster(folder, issued.Cluster);
+        WriteClusterTrust(folder, issued.Cluster);
         WriteAuthorities(folder, issued.Cluster);
         PrivateFile.Write(
-            Path.Combine(folder, NodeFile),
+            Path.Combine(folder, NodeCertificateFile),
             Pem.ExportWithKey(Pem.ReadCertificates(issued.Certificate)[0], key)
         );
-        foreach (var (text, name) in issued.Authorities.Zip([KeyFile, NextKeyFile]))
+        foreach (var (text, name) in issued.Authorities.Zip([AuthorityKeyFile, NextAuthorityKeyFile]))
             PrivateFile.Write(Path.Combine(folder, name), text);
     }
 
     /// <summary>Issues a certificate for a cluster node, with the name and roles registered for its key.</summary>
     /// <param name="withKeys">Whether a scheduler node also gets the CAs' private keys.</param>
     /// <exception cref="TrustException">The node is unknown or revoked, or this node cannot sign.</exception>
-    public IssuedCertificate Issue(string key, IEnumerable<string> names, bool withKeys = false)
+    public IssuedCertificate IssueCertificate(string key, IEnumerable<string> names, bool withKeys = false)
     {
-        lock (Gate)
+        lock (UpdateLock)
         {
             var cluster = Trust.Current.Cluster;
             var node = cluster.FindByKey(key) ?? throw new TrustException("No node in the cluster has this key");
@@ -70,7 +74,7 @@ internal sealed class TrustFolder(string folder, ImmutableArray<string> hosts, T
                 throw new TrustException(FormatRevokedMessage(node.Name, at));
             var identity = new NodeIdentity(cluster.Id, node.Name, node.Roles);
             using var certificate = LoadAuthority(cluster.GetSigningCertificate())
-                .Issue(NodeKeys.ImportPublicKey(key), identity, names, Clock.GetUtcNow(), lifetime);
+                .Issue(NodeKeys.ImportPublicKey(key), identity, names, Clock.GetUtcNow(), certificateLifetime);
             string?[] given =
                 withKeys && identity.HasRole(NodeRoles.Scheduler) ? [cluster.Authority, cluster.Next?.Certificate] : [];
             return new IssuedCertificate(
@@ -82,16 +86,19 @@ internal sealed class TrustFolder(string folder, ImmutableArray<string> hosts, T
     }
 
     public static string FormatRevokedMessage(string node, DateTimeOffset at) =>
-        $"The node {node} {RevokedPhrase} {at:u}. To rejoin, move its data directory elsewhere and join with a new invitation";
+        $"The node {node} {RevokedMessageMarker} {at:u}. To rejoin, move its data directory elsewhere and join with a new invitation";
 
     /// <summary>Requests a renewal only to learn whether this node is revoked. Null if no signer says so.</summary>
-    public async Task<string?> AskIfRevokedAsync(CancellationToken cancel)
+    public async Task<string?> FetchRevocationMessageAsync(CancellationToken cancel)
     {
         var answers = await Task.WhenAll(
-            Trust.Current.Cluster.Signers().Where(node => node.Name != Trust.Identity.Name).Select(GetRefusalAsync)
+            Trust
+                .Current.Cluster.GetCertificateSigningNodes()
+                .Where(node => node.Name != Trust.Identity.Name)
+                .Select(GetRefusalAsync)
         );
         return Array.Find(answers, said =>
-            said.Contains($"The node {Trust.Identity.Name} {RevokedPhrase}", StringComparison.Ordinal)
+            said.Contains($"The node {Trust.Identity.Name} {RevokedMessageMarker}", StringComparison.Ordinal)
         );
 
         async Task<string> GetRefusalAsync(TrustedNode signer)
@@ -117,16 +124,16 @@ internal sealed class TrustFolder(string folder, ImmutableArray<string> hosts, T
     /// <summary>
     /// Creates the new CA that the cluster has requested. Null if none is requested or this node cannot sign.
     /// </summary>
-    public TrustCommand.Propose? CreateProposal()
+    public TrustCommand.Propose? CreateNextAuthorityProposal()
     {
-        lock (Gate)
+        lock (UpdateLock)
         {
             if (!CanSign || Trust.Current.Cluster is not { WantsAuthority: true, Next: null } cluster)
                 return null;
             var next = LoadAuthority(cluster.Authority).CreateSuccessor(AuthorityName, Clock.GetUtcNow());
             var keys = cluster
-                .Schedulers()
-                .ToImmutableSortedDictionary(node => node.Key, node => NodeKeys.Seal(next.ToPem(), node.Key));
+                .GetSchedulerNodes()
+                .ToImmutableSortedDictionary(node => node.Key, node => NodeKeys.Encrypt(next.ToPem(), node.Key));
             return new TrustCommand.Propose(
                 new NextAuthority(Pem.Export([next.Certificate]), keys, Signs: false),
                 cluster.Version
@@ -136,22 +143,22 @@ internal sealed class TrustFolder(string folder, ImmutableArray<string> hosts, T
 
     public override async Task<bool> RefreshAsync(CancellationToken cancel)
     {
-        await CatchUpAsync(cancel);
+        await PollTrustDuringRotationAsync(cancel);
         if (!NeedsRenewal(Trust.Certificate))
             return false;
         using var key = LoadNodeKey();
         var issued = CanSign
-            ? Issue(NodeKeys.ExportPublicKey(key), hosts)
+            ? IssueCertificate(NodeKeys.ExportPublicKey(key), hosts)
             : await RequestRenewalAsync(RenewRequest.Create(key, hosts), cancel);
         ApplyUpdate(issued.Cluster);
         var text = Pem.ExportWithKey(Pem.ReadCertificates(issued.Certificate)[0], key);
         var renewed = Pem.ReadCertificateWithKey(text);
-        lock (Gate)
+        lock (UpdateLock)
         {
-            if (Trust.Check(renewed).Refusal is { } wrong)
+            if (Trust.VerifyPeerCertificate(renewed).RefusalReason is { } wrong)
                 throw new TrustException($"The renewed certificate is invalid: {wrong}");
-            PrivateFile.Write(Path.Combine(Folder, NodeFile), text);
-            Trust.Replace(Trust.Current with { Certificate = renewed });
+            PrivateFile.Write(Path.Combine(Folder, NodeCertificateFile), text);
+            Trust.ReplaceCredentials(Trust.Current with { Certificate = renewed });
         }
 
         return true;
@@ -159,17 +166,17 @@ internal sealed class TrustFolder(string folder, ImmutableArray<string> hosts, T
 
     protected override NodeCredentials PrepareCredentials(ClusterTrust told)
     {
-        var nextKey = Path.Combine(Folder, NextKeyFile);
+        var nextKey = Path.Combine(Folder, NextAuthorityKeyFile);
         if (CanSign && told.Authority != Trust.Current.Cluster.Authority)
         {
-            PrivateFile.Write(Path.Combine(Folder, KeyFile), LoadAuthority(told.Authority).ToPem());
+            PrivateFile.Write(Path.Combine(Folder, AuthorityKeyFile), LoadAuthority(told.Authority).ToPem());
             File.Delete(nextKey);
         }
 
         if (told.Next?.Sealed.GetValueOrDefault(NodeKeys.ExportPublicKey(Trust.Certificate)) is { } sealedKey)
         {
             using var key = LoadNodeKey();
-            PrivateFile.Write(nextKey, NodeKeys.Open(sealedKey, key));
+            PrivateFile.Write(nextKey, NodeKeys.Decrypt(sealedKey, key));
         }
 
         WriteAuthorities(Folder, told);
@@ -186,16 +193,16 @@ internal sealed class TrustFolder(string folder, ImmutableArray<string> hosts, T
 
     // During a CA rotation only known nodes are trusted, and the trust keeper may run on a node that joined while this
     // one was offline.
-    private async Task CatchUpAsync(CancellationToken cancel)
+    private async Task PollTrustDuringRotationAsync(CancellationToken cancel)
     {
         var cluster = Trust.Current.Cluster;
-        if (cluster.Version != unchanged.Version)
-            unchanged = (cluster.Version, Clock.GetTimestamp());
-        if (!cluster.IsRotating() || Clock.GetElapsedTime(unchanged.Since) < CatchUpAfter)
+        if (cluster.Version != lastSeenTrustVersion.Version)
+            lastSeenTrustVersion = (cluster.Version, Clock.GetTimestamp());
+        if (!cluster.IsRotatingAuthority() || Clock.GetElapsedTime(lastSeenTrustVersion.Since) < RotationPollInterval)
             return;
-        unchanged.Since = Clock.GetTimestamp();
+        lastSeenTrustVersion.Since = Clock.GetTimestamp();
         using var key = LoadNodeKey();
-        if (cluster.Signers().Any(node => node.Name != Trust.Identity.Name))
+        if (cluster.GetCertificateSigningNodes().Any(node => node.Name != Trust.Identity.Name))
             ApplyUpdate((await RequestRenewalAsync(RenewRequest.Create(key, hosts), cancel)).Cluster);
     }
 
@@ -203,7 +210,11 @@ internal sealed class TrustFolder(string folder, ImmutableArray<string> hosts, T
     private async Task<IssuedCertificate> RequestRenewalAsync(RenewRequest request, CancellationToken cancel)
     {
         var failures = new List<string>();
-        foreach (var signer in Trust.Current.Cluster.Signers().Where(node => node.Name != Trust.Identity.Name))
+        foreach (
+            var signer in Trust
+                .Current.Cluster.GetCertificateSigningNodes()
+                .Where(node => node.Name != Trust.Identity.Name)
+        )
         {
             using var client = new SignerClient(signer.Https, ValidateSigner, RenewTimeout);
             try
@@ -222,23 +233,24 @@ internal sealed class TrustFolder(string folder, ImmutableArray<string> hosts, T
     }
 
     private string? ValidateSigner(X509Certificate2 shown) =>
-        Trust.Check(shown) switch
+        Trust.VerifyPeerCertificate(shown) switch
         {
             { Identity: { } identity } => identity.HasRole(NodeRoles.Scheduler)
                 ? null
                 : "the node does not have the scheduler role",
-            var check => check.Refusal,
+            var check => check.RefusalReason,
         };
 
-    private ECDsa LoadNodeKey() => TrustException.ReadFile(Path.Combine(Folder, NodeFile), Pem.ReadPrivateKey);
+    private ECDsa LoadNodeKey() =>
+        TrustException.ReadFile(Path.Combine(Folder, NodeCertificateFile), Pem.ReadPrivateKey);
 
     private CertificateAuthority LoadAuthority(string certificate) =>
-        new[] { KeyFile, NextKeyFile }
+        new[] { AuthorityKeyFile, NextAuthorityKeyFile }
             .Select(name => Path.Combine(Folder, name))
             .Where(File.Exists)
             .Select(path => TrustException.ReadFile(path, CertificateAuthority.FromPem))
             .FirstOrDefault(authority => Pem.Export([authority.Certificate]) == certificate)
         ?? throw new TrustException(
-            $"{Path.Combine(Folder, KeyFile)} is missing or does not belong to the cluster's CA. Copy it from another scheduler node"
+            $"{Path.Combine(Folder, AuthorityKeyFile)} is missing or does not belong to the cluster's CA. Copy it from another scheduler node"
         );
 }

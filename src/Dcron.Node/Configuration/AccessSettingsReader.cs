@@ -6,10 +6,10 @@ namespace Dcron.Node.Configuration;
 
 internal static class AccessSettingsReader
 {
-    private static readonly Expected Domains = new("domain names", "[\"example.org\"]", text =>
+    private static readonly Expected ExpectedDomains = new("domain names", "[\"example.org\"]", text =>
         Uri.CheckHostName(text) == UriHostNameType.Dns
     );
-    private static readonly Expected Networks = new(
+    private static readonly Expected ExpectedNetworks = new(
         "IP addresses or networks",
         "[\"10.0.0.5\", \"10.1.0.0/16\"]",
         text => NetworkText.Parse(text) is not null
@@ -18,13 +18,13 @@ internal static class AccessSettingsReader
     /// <param name="secured">Whether the node has a cluster certificate.</param>
     public static AccessSettings Read(SettingsReader root, bool secured, List<string> warnings)
     {
-        var keys = root.Under("dcron.auth");
-        if (keys.Text("mode") == "anonymous")
+        var keys = root.ForSection("dcron.auth");
+        if (keys.ReadString("mode") == "anonymous")
             warnings.Add(
                 "dcron.auth.mode = anonymous: authentication is disabled, so anyone who can reach this node over HTTP can run commands on every executor"
             );
         return new AccessSettings(
-            keys.Text("mode") switch
+            keys.ReadString("mode") switch
             {
                 "anonymous" => false,
                 "auto" => secured,
@@ -32,19 +32,19 @@ internal static class AccessSettingsReader
             }
         )
         {
-            OpenMetrics = keys.IsOn("open-metrics"),
-            Proxies =
+            AllowsAnonymousMetrics = keys.IsOn("open-metrics"),
+            TrustedProxies =
             [
-                .. root.ReadValidatedList("dcron.http.proxies", Networks)
+                .. root.ReadValidatedList("dcron.http.proxies", ExpectedNetworks)
                     .Select(text => NetworkText.Parse(text)!.Value),
             ],
             Restrictions = new Restrictions
             {
                 ProtectAdminPauses = keys.IsOn("protect-admin-pauses"),
-                RunDuringPause = keys.IsOn("limited.run-during-pause"),
-                IgnoreBlackouts = keys.IsOn("limited.ignore-blackouts"),
-                MaxPriority = keys.Number("limited.max-priority"),
-                OwnerEmailDomains = keys.ReadValidatedList("limited.owner-email-domains", Domains),
+                AllowRunDuringPause = keys.IsOn("limited.run-during-pause"),
+                AllowIgnoreBlackouts = keys.IsOn("limited.ignore-blackouts"),
+                MaxPriority = keys.ReadInt("limited.max-priority"),
+                AllowedOwnerEmailDomains = keys.ReadValidatedList("limited.owner-email-domains", ExpectedDomains),
             },
         };
     }

@@ -5,7 +5,7 @@ namespace Dcron.Node.Configuration;
 /// <summary>The settings that must be equal on all nodes of a role, which each node advertises to the others.</summary>
 internal static class AgreedKeys
 {
-    private const string Labels = "dcron.limits.labels";
+    private const string LabelLimitsKey = "dcron.limits.labels";
 
     // The active scheduler uses these, and any scheduler node may become active.
     private static readonly string[] SchedulerNumberKeys =
@@ -27,7 +27,7 @@ internal static class AgreedKeys
     private static readonly string[] SharedDurationKeys = ["dcron.executor.warrant"];
 
     /// <summary>Values are normalized, so that equal values have equal text.</summary>
-    public static ImmutableSortedDictionary<string, string> Collect(
+    public static ImmutableSortedDictionary<string, string> CollectAdvertisedSettings(
         SettingsReader keys,
         IReadOnlyCollection<string> roles
     )
@@ -37,34 +37,34 @@ internal static class AgreedKeys
         if (schedules)
         {
             foreach (var key in SchedulerNumberKeys)
-                advertised[key] = $"{keys.Number(key)}";
+                advertised[key] = $"{keys.ReadInt(key)}";
             foreach (var key in SchedulerDurationKeys)
-                advertised[key] = DurationText.Format(keys.Duration(key));
-            advertised[Labels] = DescribeLabelLimits(keys);
-            advertised[AlertSettings.Section] = DescribeChannels(keys);
+                advertised[key] = DurationText.Format(keys.ReadDuration(key));
+            advertised[LabelLimitsKey] = DescribeLabelLimits(keys);
+            advertised[AlertSettings.ConfigSection] = DescribeChannels(keys);
             advertised["store"] = DescribeStore(keys);
         }
 
         if (schedules || roles.Contains(NodeRoles.Executor))
             foreach (var key in SharedDurationKeys)
-                advertised[key] = DurationText.Format(keys.Duration(key));
+                advertised[key] = DurationText.Format(keys.ReadDuration(key));
         return advertised.ToImmutable();
     }
 
     // A SQLite file is local to its node, so another scheduler node would take over without the jobs.
     private static string DescribeStore(SettingsReader keys)
     {
-        if (keys.Text("akka.persistence.journal.plugin").EndsWith(".etcd", StringComparison.Ordinal))
+        if (keys.ReadString("akka.persistence.journal.plugin").EndsWith(".etcd", StringComparison.Ordinal))
             return "etcd";
-        var isSqlite = keys.Text("akka.persistence.journal.sql.provider-name")
+        var isSqlite = keys.ReadString("akka.persistence.journal.sql.provider-name")
             .StartsWith("SQLite", StringComparison.Ordinal);
-        return isSqlite ? $"SQLite of {keys.Text("dcron.node.name")}" : "PostgreSQL";
+        return isSqlite ? $"SQLite of {keys.ReadString("dcron.node.name")}" : "PostgreSQL";
     }
 
     private static string DescribeLabelLimits(SettingsReader keys) =>
         JoinOrNone(
-            keys.Entries(Labels)
-                .Select(limit => $"{limit.Name}:{keys.Number(limit.Value.Path)}")
+            keys.ReadEntries(LabelLimitsKey)
+                .Select(limit => $"{limit.Name}:{keys.ReadInt(limit.Value.Path)}")
                 .Order(StringComparer.Ordinal)
         );
 

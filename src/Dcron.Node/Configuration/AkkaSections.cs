@@ -5,7 +5,7 @@ namespace Dcron.Node.Configuration;
 internal static class AkkaSections
 {
     // Sections in which Akka accepts user-defined keys.
-    private static readonly string[] OpenSections =
+    private static readonly string[] FreeFormSections =
     [
         "akka.actor.deployment",
         "akka.actor.serializers",
@@ -21,9 +21,9 @@ internal static class AkkaSections
     ];
 
     // A journal or snapshot plugin may also set any key of the plugins' shared fallback section.
-    private static readonly string[] Plugins = ["akka.persistence.journal.", "akka.persistence.snapshot-store."];
+    private static readonly string[] PluginPrefixes = ["akka.persistence.journal.", "akka.persistence.snapshot-store."];
 
     public static bool AcceptsAnyKey(string path) =>
-        OpenSections.Any(section => HoconPath.IsUnder(path, section))
-        || Plugins.Any(p => path.StartsWith(p, StringComparison.Ordinal) && path.LastIndexOf('.') > p.Length);
+        FreeFormSections.Any(section => HoconPath.IsUnder(path, section))
+        || PluginPrefixes.Any(p => path.StartsWith(p, StringComparison.Ordinal) && path.LastIndexOf('.') > p.Length);
 }

@@ -9,10 +9,10 @@ internal static class ConfigLayers
     public const string DataDirKey = "dcron.data-dir";
 
     private static readonly Lazy<Settings> DefaultSettings = new(() =>
-        new Settings(LoadReferences().Concat(LoadAkkaBase()))
+        new Settings(LoadReferenceDefaults().Concat(LoadAkkaDefaults()))
     );
 
-    /// <summary><see cref="LoadReferences"/> and <see cref="LoadAkkaBase"/>, merged.</summary>
+    /// <summary><see cref="LoadReferenceDefaults"/> and <see cref="LoadAkkaDefaults"/>, merged.</summary>
     public static IEnumerable<Setting> Defaults => DefaultSettings.Value.All;
 
     /// <summary>
@@ -33,7 +33,7 @@ internal static class ConfigLayers
         return read;
     }
 
-    public static IEnumerable<Setting> GetNonDefault(Settings settings) =>
+    public static IEnumerable<Setting> GetNonDefaultSettings(Settings settings) =>
         settings.All.Where(setting =>
             !setting.IsEmptySection && DefaultSettings.Value.Find(setting.Path)?.ToHocon() != setting.ToHocon()
         );
@@ -42,17 +42,17 @@ internal static class ConfigLayers
     /// The absolute path of the data directory, from the last setting that names it or else the default.
     /// </summary>
     /// <exception cref="ConfigException">The value is not a valid path.</exception>
-    public static string DataDirOf(IEnumerable<Setting> given) =>
+    public static string ResolveDataDir(IEnumerable<Setting> given) =>
         Defaults.Concat(given).Last(setting => setting.Path == DataDirKey) switch
         {
             { Text: { Length: > 0 } path } when Expected.FilePath.Accepts(path) => Path.TrimEndingDirectorySeparator(
-                HoconFile.FullPath(path)
+                HoconFile.ExpandToAbsolutePath(path)
             ),
-            var wrong => throw new ConfigException([wrong.Invalid("a directory")]),
+            var wrong => throw new ConfigException([wrong.CreateInvalidValueProblem("a directory")]),
         };
 
     /// <summary>Every dcron.* key with its default.</summary>
-    public static List<Setting> LoadReferences() =>
+    public static List<Setting> LoadReferenceDefaults() =>
         [
             .. HoconFile.ReadResource(typeof(IDcronClient).Assembly, "Dcron.Actors.reference.conf"),
             .. HoconFile.ReadResource(typeof(ConfigLayers).Assembly, "Dcron.Node.reference.conf"),
@@ -62,6 +62,6 @@ internal static class ConfigLayers
     /// Dcron's Akka settings: an embedded copy of hocon/dcron.conf, so that a configuration that does not include it is
     /// still safe.
     /// </summary>
-    public static IReadOnlyList<Setting> LoadAkkaBase() =>
+    public static IReadOnlyList<Setting> LoadAkkaDefaults() =>
         HoconFile.ReadResource(typeof(ConfigLayers).Assembly, "Dcron.Node.dcron.conf");
 }

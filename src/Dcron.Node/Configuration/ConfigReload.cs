@@ -11,16 +11,16 @@ namespace Dcron.Node.Configuration;
 /// <summary>Decides which settings a running node can apply from a reloaded configuration.</summary>
 internal static class ConfigReload
 {
-    public const string Limits = "dcron.limits";
+    public const string LimitsSection = "dcron.limits";
 
-    private const string Tags = "dcron.node.tags";
+    private const string TagsKey = "dcron.node.tags";
 
-    public static readonly ImmutableArray<string> RunnerSections =
+    public static readonly ImmutableArray<string> ReloadableExecutorSections =
     [
         "dcron.executor.allow",
         "dcron.executor.allow-by-label",
-        AttemptLimits.Section,
-        InheritedVariables.Key,
+        AttemptLimits.ConfigSection,
+        InheritedVariables.SettingKey,
         "dcron.executor.private-output-files",
         ExecutorKeys.SecretsSection,
         "dcron.executor.secrets-require-rule",
@@ -28,59 +28,64 @@ internal static class ConfigReload
         "dcron.executor.complete-output-files",
     ];
 
-    private static readonly ImmutableArray<string> Sections =
+    private static readonly ImmutableArray<string> ReloadableSections =
     [
-        Tags,
-        Limits,
-        AlertSettings.Section,
+        TagsKey,
+        LimitsSection,
+        AlertSettings.ConfigSection,
         "dcron.log.level",
-        .. RunnerSections,
+        .. ReloadableExecutorSections,
     ];
 
-    public static bool IsReloadable(string path) => Sections.Any(section => IsInSection(path, section));
+    public static bool IsReloadable(string path) => ReloadableSections.Any(section => IsInSection(path, section));
 
     public static bool IsInSection(string path, string section) => path == section || HoconPath.IsUnder(path, section);
 
     /// <summary>The keys that were added, removed or changed, in order.</summary>
-    public static List<string> ChangedKeys(NodeConfig before, NodeConfig after) =>
+    public static List<string> GetChangedKeys(NodeConfig before, NodeConfig after) =>
         [
             .. before
-                .Given.All.Concat(after.Given.All)
+                .RawSettings.All.Concat(after.RawSettings.All)
                 .Where(setting => !setting.IsEmptySection)
                 .Select(setting => setting.Path)
                 .Distinct()
-                .Where(path => before.Given.Find(path)?.ToHocon() != after.Given.Find(path)?.ToHocon())
+                .Where(path => before.RawSettings.Find(path)?.ToHocon() != after.RawSettings.Find(path)?.ToHocon())
                 .Order(StringComparer.Ordinal),
         ];
 
     /// <summary>Refuses a configuration that is valid by itself, but not for this running node.</summary>
     /// <exception cref="ConfigException"/>
-    public static void Check(NodeConfig running, NodeConfig read)
+    public static void ValidateForRunningNode(NodeConfig running, NodeConfig read)
     {
         // Without its node.conf, a node would fall back to the default allow-lists, which allow everything.
-        if (running.Given.Find(TrustSettings.ClusterKey)?.Text != read.Given.Find(TrustSettings.ClusterKey)?.Text)
+        if (
+            running.RawSettings.Find(TrustSettings.ClusterIdKey)?.Text
+            != read.RawSettings.Find(TrustSettings.ClusterIdKey)?.Text
+        )
         {
             throw new ConfigException(
-                TrustSettings.ClusterKey,
+                TrustSettings.ClusterIdKey,
                 $"has changed, so these settings belong to another cluster. Check that {NodeFile.GetPath(running.DataDir)} is intact, or restart the node"
             );
         }
 
         if (!read.Tags.SequenceEqual(running.Tags) && LinkAdmissionRules.WhyInvalidTags(read.Tags) is { } why)
-            throw new ConfigException(Tags, why);
+            throw new ConfigException(TagsKey, why);
     }
 
-    public static NodeConfig Merge(NodeConfig running, NodeConfig read)
+    public static NodeConfig MergeReloadableSettings(NodeConfig running, NodeConfig read)
     {
         var given = new Settings(
             running
-                .Given.All.Where(setting => !IsReloadable(setting.Path))
-                .Concat(read.Given.All.Where(setting => IsReloadable(setting.Path)))
+                .RawSettings.All.Where(setting => !IsReloadable(setting.Path))
+                .Concat(read.RawSettings.All.Where(setting => IsReloadable(setting.Path)))
         );
         var tags = MergeTags(running, read);
         var agreed = GetAgreedSettings(running)
             .SetItems(
-                AgreedKeys.Collect(new SettingsReader(given), running.Roles).Where(setting => IsReloadable(setting.Key))
+                AgreedKeys
+                    .CollectAdvertisedSettings(new SettingsReader(given), running.Roles)
+                    .Where(setting => IsReloadable(setting.Key))
             );
         var roles = new Setting(
             TrustSettings.RolesKey,
@@ -88,12 +93,14 @@ internal static class ConfigReload
             [.. NodeRoles.Encode(running.Roles, running.Name, tags, agreed)],
             "derived"
         );
-        var hocon = Sections
+        var hocon = ReloadableSections
             .Add("akka.loglevel")
-            .Aggregate(running.Hocon.Root, (root, path) => Replace(root, path.Split('.'), read.Hocon.GetValue(path)));
+            .Aggregate(running.Hocon.Root, (root, path) =>
+                ReplaceAtPath(root, path.Split('.'), read.Hocon.GetValue(path))
+            );
         return running with
         {
-            Given = given,
+            RawSettings = given,
             Tags = tags,
             Alerts = read.Alerts,
             LogLevel = read.LogLevel,
@@ -112,14 +119,14 @@ internal static class ConfigReload
     {
         if ((fallback.Name, fallback.DataDir) != (read.Name, read.DataDir))
             throw new ConfigException(
-                fallback.Name != read.Name ? TrustSettings.NameKey : ConfigLayers.DataDirKey,
+                fallback.Name != read.Name ? TrustSettings.NodeNameKey : ConfigLayers.DataDirKey,
                 "has changed. Restart the node"
             );
         var given = new Settings(
-            read.Given.All.Where(setting => !IsInUse(setting.Path))
-                .Concat(fallback.Given.All.Where(setting => IsInUse(setting.Path)))
+            read.RawSettings.All.Where(setting => !IsInUse(setting.Path))
+                .Concat(fallback.RawSettings.All.Where(setting => IsInUse(setting.Path)))
         );
-        return read with { Given = given, Crontabs = fallback.Crontabs, Telemetry = null };
+        return read with { RawSettings = given, Crontabs = fallback.Crontabs, Telemetry = null };
 
         static bool IsInUse(string path) =>
             !IsReloadable(path)
@@ -133,7 +140,7 @@ internal static class ConfigReload
     }
 
     public static ImmutableSortedDictionary<string, string> GetAgreedSettings(NodeConfig config) =>
-        NodeRoles.SettingsOf(config.Hocon.GetStringList(TrustSettings.RolesKey));
+        NodeRoles.DecodeSettings(config.Hocon.GetStringList(TrustSettings.RolesKey));
 
     // Connectors are loaded only at startup, so their tag must not change on a reload.
     private static ImmutableSortedDictionary<string, string> MergeTags(NodeConfig running, NodeConfig read)
@@ -145,13 +152,13 @@ internal static class ConfigReload
     }
 
     // A HOCON fallback would merge sections, and so keep the keys that were removed.
-    private static HoconValue Replace(HoconValue section, ReadOnlySpan<string> path, HoconValue value)
+    private static HoconValue ReplaceAtPath(HoconValue section, ReadOnlySpan<string> path, HoconValue value)
     {
         if (path.IsEmpty)
             return value;
         var copy = new HoconObject();
         foreach (var (key, child) in section.GetObject().Items)
-            copy.Items[key] = key == path[0] ? Replace(child, path[1..], value) : child;
+            copy.Items[key] = key == path[0] ? ReplaceAtPath(child, path[1..], value) : child;
         var replaced = new HoconValue();
         replaced.AppendValue(copy);
         return replaced;

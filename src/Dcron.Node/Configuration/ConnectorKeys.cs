@@ -14,13 +14,13 @@ internal static class ConnectorKeys
     {
         try
         {
-            return ConnectorFolder.Open(keys.Text(ConnectorFolder.Key)).Count > 0
+            return ConnectorFolder.GetOrLoadConnectors(keys.ReadString(ConnectorFolder.SettingKey)).Count > 0
                 ? tags.SetItem(ConnectorTag.Name, ConnectorTag.Value)
                 : tags;
         }
         catch (ConnectorException fault)
         {
-            keys.ReportProblem(ConnectorFolder.Key, fault.Message);
+            keys.ReportProblem(ConnectorFolder.SettingKey, fault.Message);
             return tags;
         }
     }

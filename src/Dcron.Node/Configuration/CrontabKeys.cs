@@ -11,28 +11,31 @@ internal static class CrontabKeys
     public const string FlavorKey = Section + ".flavor";
 
     private const string Section = "dcron.crontabs";
-    private const string SystemKey = Section + ".system";
-    private const string SpoolKey = Section + ".spool";
+    private const string SystemCrontabsKey = Section + ".system";
+    private const string SpoolDirectoryKey = Section + ".spool";
 
     public static CrontabSettings Read(SettingsReader keys, ImmutableArray<string> roles, List<string> warnings)
     {
-        var flavor = keys.Text(FlavorKey).Length == 0 ? null : ReadFlavor(keys);
+        var flavor = keys.ReadString(FlavorKey).Length == 0 ? null : ReadFlavor(keys);
         var read = new CrontabSettings
         {
             SystemPaths =
             [
-                .. keys.ReadValidatedList(SystemKey, Expected.FilePath).Select(FullPath).OfType<string>().Distinct(),
+                .. keys.ReadValidatedList(SystemCrontabsKey, Expected.FilePath)
+                    .Select(FullPath)
+                    .OfType<string>()
+                    .Distinct(),
             ],
-            SpoolDirectory = PathAt(SpoolKey),
-            File = PathAt(FileKey),
+            SpoolDirectory = PathAt(SpoolDirectoryKey),
+            StandaloneCrontabPath = PathAt(FileKey),
             // Defaulting to auto-detection would run files that an existing node has always ignored.
             Flavor = flavor ?? CronFlavor.Debian,
             SuggestedFlavor =
                 flavor is null && SystemCron.Detect().Flavor is var own && own != CronFlavor.Debian ? own : null,
-            Group = keys.Text(Section + ".group"),
-            Sendmail = PathAt(Section + ".sendmail"),
+            OnceGroupName = keys.ReadString(Section + ".group"),
+            SendmailPath = PathAt(Section + ".sendmail"),
         };
-        if (!read.WatchesAny)
+        if (!read.WatchesAnyCrontab)
             return read;
 
         if (OperatingSystem.IsWindows())
@@ -45,14 +48,14 @@ internal static class CrontabKeys
                 Section,
                 "a node needs the executor role to watch crontabs; add it to akka.cluster.roles, or remove these settings"
             );
-        if (read.File is { } file && !File.Exists(file))
+        if (read.StandaloneCrontabPath is { } file && !File.Exists(file))
             keys.ReportProblem(
                 FileKey,
                 $"{file} {(Directory.Exists(file) ? "is a directory" : "does not exist")}: expected a crontab file"
             );
         if (read.SpoolDirectory is { } spool && (File.Exists(spool) || read.SystemPaths.Contains(spool)))
             keys.ReportProblem(
-                SpoolKey,
+                SpoolDirectoryKey,
                 $"{spool} is invalid: expected a directory that holds only users' crontabs",
                 "/var/spool/cron/crontabs"
             );
@@ -67,7 +70,7 @@ internal static class CrontabKeys
         string? PathAt(string key) => FullPath(keys.ReadValidated(key, Expected.FilePath, ""));
 
         static string? FullPath(string path) =>
-            path.Length == 0 ? null : Path.TrimEndingDirectorySeparator(HoconFile.FullPath(path));
+            path.Length == 0 ? null : Path.TrimEndingDirectorySeparator(HoconFile.ExpandToAbsolutePath(path));
     }
 
     /// <summary>
@@ -81,7 +84,7 @@ internal static class CrontabKeys
             return given;
 
         const int writeAndSearch = 2 | 1; // W_OK | X_OK
-        var usual = ConfigLayers.DataDirOf(given);
+        var usual = ConfigLayers.ResolveDataDir(given);
         if (
             LibC.access(Path.Exists(usual) ? usual : Path.GetDirectoryName(usual)!, writeAndSearch) == 0
             || File.Exists(NodeFile.GetPath(usual))
@@ -90,9 +93,9 @@ internal static class CrontabKeys
 
         // The name is fixed, so that a restarted node finds its state. A container with a read-only root still has
         // /dev/shm.
-        var name = $"dcron-{LibC.geteuid()}-{StableHash.Compute(HoconFile.FullPath(file)) >> 32:x8}";
+        var name = $"dcron-{LibC.geteuid()}-{StableHash.Compute(HoconFile.ExpandToAbsolutePath(file)) >> 32:x8}";
         string[] candidates = [Path.Join(Path.GetTempPath(), name), Path.Join("/dev/shm", name)];
-        if (Array.Find(candidates, TryCreatePrivate) is not { } folder)
+        if (Array.Find(candidates, TryCreatePrivateDirectory) is not { } folder)
             return given;
         warnings.Add($"{usual} is not writable, so the history is stored in {folder}. To keep it, pass --data-dir");
         return [.. given, new Setting(ConfigLayers.DataDirKey, folder, null, "derived")];
@@ -109,7 +112,7 @@ internal static class CrontabKeys
     }
 
     // Checks owner and permissions, because another user may have created the directory first.
-    private static bool TryCreatePrivate(string folder)
+    private static bool TryCreatePrivateDirectory(string folder)
     {
         try
         {

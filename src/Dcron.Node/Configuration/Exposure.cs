@@ -3,11 +3,11 @@ namespace Dcron.Node.Configuration;
 /// <summary>Finds configurations that let other users of the machine read or run more than they should.</summary>
 internal static class Exposure
 {
-    private const UnixFileMode OtherPermissions =
+    private const UnixFileMode OtherUsersPermissions =
         UnixFileMode.OtherRead | UnixFileMode.OtherWrite | UnixFileMode.OtherExecute;
 
     /// <summary>Describes each problem with its remedy.</summary>
-    public static IEnumerable<string> FindProblems(NodeConfig config, bool isRoot)
+    public static IEnumerable<string> FindSecurityProblems(NodeConfig config, bool isRoot)
     {
         if (OperatingSystem.IsWindows())
             yield break;
@@ -16,7 +16,12 @@ internal static class Exposure
 
         // Without a certificate, the cluster port accepts every local user too.
         var runsOthersLines = config.Crontabs is { SpoolDirectory: not null } or { SystemPaths.IsEmpty: false };
-        if (isRoot && runsOthersLines && !config.IsFallback && (config.Trust is null || !config.Access.Required))
+        if (
+            isRoot
+            && runsOthersLines
+            && !config.IsFallback
+            && (config.Trust is null || !config.Access.IsAuthenticationRequired)
+        )
         {
             var remedy = config.Trust is null
                 ? "Stop the node and run 'dcrond init'"
@@ -30,7 +35,7 @@ internal static class Exposure
     {
         try
         {
-            return (File.GetUnixFileMode(directory) & OtherPermissions) != UnixFileMode.None;
+            return (File.GetUnixFileMode(directory) & OtherUsersPermissions) != UnixFileMode.None;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -17,13 +17,13 @@ internal sealed class FallbackConfig
 {
     public const string ConnectorsKey = "dcron.executor.connectors";
 
-    private const string Origin = "fallback",
-        Tls = "dcron.http.tls",
-        Trust = "dcron.trust";
+    private const string FallbackOrigin = "fallback",
+        TlsSection = "dcron.http.tls",
+        TrustSection = "dcron.trust";
 
     // These decide what runs and with which restrictions, so they never fall back. Older values could run what the
     // operator has just removed or forbidden.
-    private static readonly string[] CurrentOnlySections =
+    private static readonly string[] SectionsWithoutFallback =
     [
         "dcron.crontabs",
         "dcron.executor",
@@ -31,13 +31,13 @@ internal sealed class FallbackConfig
         TrustSettings.RolesKey,
     ];
 
-    private static readonly string[] ReplaceableSections =
+    private static readonly string[] SectionsWithFallback =
     [
-        AlertSettings.Section,
+        AlertSettings.ConfigSection,
         "dcron.log",
         "dcron.scheduler",
         "dcron.cluster.name",
-        TrustSettings.NameKey,
+        TrustSettings.NodeNameKey,
         "dcron.node.drain-timeout",
         "dcron.http.host",
         "dcron.http.port",
@@ -45,63 +45,67 @@ internal sealed class FallbackConfig
         "dcron.auth.mode",
         NodePorts.ProbeHostKey,
         NodePorts.ProbePortKey,
-        $"{NodeAddress.Remoting}.port",
+        $"{NodeAddress.RemotingSection}.port",
     ];
 
     // The executor derives from these sections which key files and credential variables it hides from jobs.
     private static readonly string[] CredentialSections =
     [
-        Trust,
-        Tls,
+        TrustSection,
+        TlsSection,
         "dcron.postgresql",
         "dcron.history",
         "akka.persistence",
     ];
 
     // A problem with one of these keys concerns the files that it names, not its value.
-    private static readonly string[] FileKeys =
+    private static readonly string[] KeysReferencingFiles =
     [
-        $"{Tls}.certificate",
-        TrustSettings.ClusterKey,
+        $"{TlsSection}.certificate",
+        TrustSettings.ClusterIdKey,
         TrustSettings.CertificateKey,
         ConnectorsKey,
     ];
 
     private readonly List<string> invalidKeys;
-    private readonly List<Setting> given;
-    private readonly List<Setting> lastValid;
-    private readonly LastValidSettings? saved;
-    private readonly bool isParsed;
+    private readonly List<Setting> currentSettings;
+    private readonly List<Setting> lastValidSettings;
+    private readonly LastValidSettings? savedSettingsFile;
+    private readonly bool isSyntaxValid;
 
     private FallbackConfig(ConfigException error, IReadOnlyCollection<string> files, List<Setting> overlays)
     {
-        var current = NullIfInvalid(() => GivenSettings.Load(files, overlays, []));
+        var current = NullIfInvalid(() => UserSettings.Load(files, overlays, []));
         List<Setting> readable = current
             ?? [.. files.SelectMany(file => NullIfInvalid(() => ConfigLayers.Load([file])) ?? []), .. overlays];
-        var dataDir = ConfigLayers.DataDirOf(CrontabKeys.WithWritableDataDir(readable, []));
-        isParsed = current is not null;
+        var dataDir = ConfigLayers.ResolveDataDir(CrontabKeys.WithWritableDataDir(readable, []));
+        isSyntaxValid = current is not null;
         // A file that cannot be parsed may be the node.conf of the data directory.
-        if (!isParsed)
+        if (!isSyntaxValid)
             dataDir = files
                 .Select(file => Path.GetDirectoryName(Path.GetFullPath(file))!)
                 .Prepend(dataDir)
                 .FirstOrDefault(MatchesFingerprint)
                 ?? "";
-        saved = dataDir.Length > 0 ? LastValidSettings.Read(dataDir) : null;
-        invalidKeys = isParsed ? [.. error.Problems.Select(problem => problem.Field).Except(FileKeys)] : [];
-        given =
+        savedSettingsFile = dataDir.Length > 0 ? LastValidSettings.Read(dataDir) : null;
+        invalidKeys = isSyntaxValid
+            ? [.. error.Problems.Select(problem => problem.Field).Except(KeysReferencingFiles)]
+            : [];
+        currentSettings =
         [
-            .. current ?? [.. saved?.Settings ?? [], .. overlays],
+            .. current ?? [.. savedSettingsFile?.Settings ?? [], .. overlays],
             CreateSetting(ConfigLayers.DataDirKey, dataDir),
         ];
-        lastValid =
+        lastValidSettings =
         [
-            .. saved?.Settings ?? [],
-            .. (saved is null ? given : overlays).Where(setting => !invalidKeys.Contains(setting.Path)),
+            .. savedSettingsFile?.Settings ?? [],
+            .. (savedSettingsFile is null ? currentSettings : overlays).Where(setting =>
+                !invalidKeys.Contains(setting.Path)
+            ),
         ];
 
         bool MatchesFingerprint(string folder) =>
-            LastValidSettings.Read(folder)?.Fingerprint == LastValidSettings.FingerprintOf(files, folder);
+            LastValidSettings.Read(folder)?.Fingerprint == LastValidSettings.ComputeFingerprint(files, folder);
     }
 
     /// <summary>
@@ -121,45 +125,52 @@ internal sealed class FallbackConfig
 
     private NodeConfig? Build(HostIdentity? host)
     {
-        if ((!isParsed && saved is null) || HasErrorIn("crontabs", "executor", "allow"))
+        if ((!isSyntaxValid && savedSettingsFile is null) || HasErrorIn("crontabs", "executor", "allow"))
             return null;
-        var all = new Settings(ConfigLayers.Defaults.Concat(given));
+        var all = new Settings(ConfigLayers.Defaults.Concat(currentSettings));
         var (trust, https) = LoadCertificates(all);
         var name =
-            all.Find(TrustSettings.NameKey)?.Text is { Length: > 0 } known && !HasErrorIn("node") ? known : saved?.Name;
-        if (Read(name, host) is not { Crontabs.WatchesAny: true } config || !Directory.Exists(config.CrontabFolder))
+            all.Find(TrustSettings.NodeNameKey)?.Text is { Length: > 0 } known && !HasErrorIn("node")
+                ? known
+                : savedSettingsFile?.NodeName;
+        if (
+            ReadWithSectionFallback(name, host) is not { Crontabs.WatchesAnyCrontab: true } config
+            || !Directory.Exists(config.CrontabFolder)
+        )
             return null;
 
         // The operator may have intended more protection than the last valid settings have, so the port then stays on
         // loopback and reveals no details.
-        var isInDoubt = !isParsed || HasErrorIn("http", "auth", "trust", "security");
-        var needsTls = AsksForTls(given) || (isInDoubt && AsksForTls(lastValid));
+        var isInDoubt = !isSyntaxValid || HasErrorIn("http", "auth", "trust", "security");
+        var needsTls = ConfiguresTls(currentSettings) || (isInDoubt && ConfiguresTls(lastValidSettings));
         var credentials = new Settings(
-            lastValid
-                .Concat(given)
+            lastValidSettings
+                .Concat(currentSettings)
                 .Where(setting => CredentialSections.Any(section => HoconPath.IsUnder(setting.Path, section)))
         );
         return config with
         {
             IsFallback = true,
             Hocon = ConfigurationFactory.ParseString(credentials.ToHocon()).WithFallback(config.Hocon),
-            Http =
-                isInDoubt && !IPAddress.IsLoopback(config.Http.Address)
-                    ? new IPEndPoint(IPAddress.Loopback, config.Http.Port)
-                    : config.Http,
-            Access = new AccessSettings(config.Access.Required || TrustSettings.IsOn(all) || isInDoubt),
+            HttpEndpoint =
+                isInDoubt && !IPAddress.IsLoopback(config.HttpEndpoint.Address)
+                    ? new IPEndPoint(IPAddress.Loopback, config.HttpEndpoint.Port)
+                    : config.HttpEndpoint,
+            Access = new AccessSettings(
+                config.Access.IsAuthenticationRequired || TrustSettings.IsCertificateConfigured(all) || isInDoubt
+            ),
             AllowInsecure = false,
             TrustFiles = trust,
-            HttpsFiles = https,
+            HttpsCertificateFiles = https,
             LacksCertificate = needsTls && trust is null && https is null,
         };
     }
 
     // An invalid section falls back to its last valid settings, and then to the defaults.
-    private NodeConfig? Read(string? name, HostIdentity? host)
+    private NodeConfig? ReadWithSectionFallback(string? name, HostIdentity? host)
     {
-        List<Setting>[] sources = [given, lastValid, []];
-        var steps = ReplaceableSections.ToDictionary(
+        List<Setting>[] sources = [currentSettings, lastValidSettings, []];
+        var steps = SectionsWithFallback.ToDictionary(
             section => section,
             section => HasErrorIn(HoconPath.Split(section)[1]) ? 1 : 0
         );
@@ -170,7 +181,7 @@ internal sealed class FallbackConfig
             CreateSetting(ConnectorsKey, "off"),
         ];
         if (name is not null)
-            unused.Add(CreateSetting(TrustSettings.NameKey, name));
+            unused.Add(CreateSetting(TrustSettings.NodeNameKey, name));
         while (true)
         {
             try
@@ -178,7 +189,7 @@ internal sealed class FallbackConfig
                 var chosen = steps.SelectMany(step => FilterBySection(sources[step.Value], step.Key));
                 return NodeConfig.FromSettings(
                     [
-                        .. CurrentOnlySections.SelectMany(section => FilterBySection(given, section)),
+                        .. SectionsWithoutFallback.SelectMany(section => FilterBySection(currentSettings, section)),
                         .. chosen,
                         .. unused,
                     ],
@@ -188,7 +199,7 @@ internal sealed class FallbackConfig
             }
             catch (ConfigException e)
             {
-                var section = Array.Find(ReplaceableSections, one =>
+                var section = Array.Find(SectionsWithFallback, one =>
                     ConfigReload.IsInSection(e.Problems[0].Field, one)
                 );
                 if (section is null || ++steps[section] == sources.Length)
@@ -203,15 +214,18 @@ internal sealed class FallbackConfig
 
     private static (TrustFiles? Trust, CertificateFiles? Https) LoadCertificates(Settings all)
     {
-        var trust = new TrustSettings(new SettingsReader(all)).Open();
+        var trust = new TrustSettings(new SettingsReader(all)).OpenTrustFiles();
         var keys = new SettingsReader(all);
         if (new TrustSettings(keys).ReadHttpsFiles() is { } https && keys.ProblemCount == 0)
             return (trust, https);
-        if (trust is not null || !keys.IsSet(TrustSettings.ClusterKey))
+        if (trust is not null || !keys.IsSet(TrustSettings.ClusterIdKey))
             return (trust, null);
 
         // If another trust file is damaged, the node's certificate is still enough for HTTPS.
-        var own = Path.Combine(TrustFiles.FolderIn(ConfigLayers.DataDirOf(all.All)), TrustFolder.NodeFile);
+        var own = Path.Combine(
+            TrustFiles.GetTrustDirectory(ConfigLayers.ResolveDataDir(all.All)),
+            TrustFolder.NodeCertificateFile
+        );
         try
         {
             var files = new CertificateFiles(own, own);
@@ -224,15 +238,15 @@ internal sealed class FallbackConfig
         }
     }
 
-    private static bool AsksForTls(List<Setting> settings) =>
-        FilterBySection(settings, Tls)
-            .Concat(FilterBySection(settings, Trust))
-            .Any(setting => setting.Text?.Length > 0 && setting.Path != TrustSettings.LifetimeKey);
+    private static bool ConfiguresTls(List<Setting> settings) =>
+        FilterBySection(settings, TlsSection)
+            .Concat(FilterBySection(settings, TrustSection))
+            .Any(setting => setting.Text?.Length > 0 && setting.Path != TrustSettings.CertificateLifetimeKey);
 
     private static IEnumerable<Setting> FilterBySection(List<Setting> settings, string section) =>
         settings.Where(setting => ConfigReload.IsInSection(setting.Path, section));
 
-    private static Setting CreateSetting(string path, string text) => new(path, text, null, Origin);
+    private static Setting CreateSetting(string path, string text) => new(path, text, null, FallbackOrigin);
 
     private static T? NullIfInvalid<T>(Func<T?> read)
         where T : class

@@ -14,24 +14,29 @@ namespace Dcron.Node.Configuration;
 internal sealed record HostIdentity(string HostName, string? MachineId)
 {
     public static HostIdentity Current =>
-        field ??= new(Environment.MachineName, IsContainer() ? null : Hash(ReadLinesOrEmpty("/etc/machine-id")));
+        field ??= new(
+            Environment.MachineName,
+            IsContainer() ? null : HashMachineId(ReadLinesOrEmpty("/etc/machine-id"))
+        );
 
-    public static string FileIn(string dataDir) => Path.Combine(dataDir, "host-name");
+    public static string GetHostNameFilePath(string dataDir) => Path.Combine(dataDir, "host-name");
 
-    public string ResolveName(string dataDir) => ReadSavedName(dataDir) ?? HostName;
+    public string ResolveHostName(string dataDir) => ReadSavedName(dataDir) ?? HostName;
 
     /// <exception cref="IOException"/>
     /// <exception cref="UnauthorizedAccessException"/>
-    public void SaveName(string dataDir)
+    public void SaveHostName(string dataDir)
     {
         if (MachineId is null || ReadSavedName(dataDir) is not null)
             return;
         PrivateFile.CreateFolder(dataDir);
-        PrivateFile.Write(FileIn(dataDir), $"{HostName}\n{MachineId}\n");
+        PrivateFile.Write(GetHostNameFilePath(dataDir), $"{HostName}\n{MachineId}\n");
     }
 
     private string? ReadSavedName(string dataDir) =>
-        ReadLinesOrEmpty(FileIn(dataDir)) is [{ Length: > 0 } name, var machine] && machine == MachineId ? name : null;
+        ReadLinesOrEmpty(GetHostNameFilePath(dataDir)) is [{ Length: > 0 } name, var machine] && machine == MachineId
+            ? name
+            : null;
 
     // Check the parent PID too: a container that is used like a virtual machine does not start the node as, or directly
     // under, PID 1.
@@ -43,7 +48,7 @@ internal sealed record HostIdentity(string HostName, string? MachineId)
         );
 
     // machine-id(5) asks applications not to store the ID itself.
-    private static string Hash(string[] id) =>
+    private static string HashMachineId(string[] id) =>
         id is [var first, ..]
             ? Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"dcron {first}")))
             : "";

@@ -16,7 +16,7 @@ internal sealed class KnownKeys
     {
         ["dcron.http.port"] = Expected.Port,
         ["dcron.http.requests-per-client"] = Expected.Between(1, 1_000_000),
-        ["dcron.auth.limited.max-priority"] = Expected.Between(0, Restrictions.HighestPriority),
+        ["dcron.auth.limited.max-priority"] = Expected.Between(0, Restrictions.HighestPossiblePriority),
         ["dcron.data-dir"] = Expected.FilePath with { Example = "/var/lib/dcron" },
         ["dcron.auth.mode"] = Expected.OneOf("auto", "required", "anonymous"),
         ["dcron.log.level"] = Expected.OneOf("debug", "info", "warning", "error"),
@@ -24,7 +24,7 @@ internal sealed class KnownKeys
         ["dcron.log.format"] = Expected.OneOf("auto", "text", "json"),
         ["dcron.executor.orphans"] = Expected.OneOf("kill", "wait", "adopt"),
         ["dcron.audit.mode"] = Expected.OneOf("auto", "on", "off"),
-        ["dcron.alerts.repeat"] = Expected.Text, // A duration or off; AlertSettingsReader checks it.
+        ["dcron.alerts.repeat"] = Expected.AnyString, // A duration or off; AlertSettingsReader checks it.
         ["dcron.history.store"] = Expected.OneOf("auto", "sql", "etcd"),
         ["dcron.history.etcd.max-size"] = Expected.ByteSize with { Example = "256MiB" },
         ["dcron.history.sql.max-size"] = Expected.ByteSize with { Example = "10GiB" },
@@ -34,14 +34,14 @@ internal sealed class KnownKeys
         ["dcron.scheduler.partitions"] = Expected.Between(1, 1024),
         ["dcron.limits.cluster"] = Expected.Between(0, 1_000_000),
         ["dcron.history.pack-above"] = Expected.Between(0, 1_000_000),
-        ["dcron.executor.max-running"] = OrAuto(Expected.Between(1, 1_000_000)),
-        ["dcron.executor.reserved-slots"] = OrAuto(Expected.Between(0, 1_000_000)),
+        ["dcron.executor.max-running"] = AlsoAcceptAuto(Expected.Between(1, 1_000_000)),
+        ["dcron.executor.reserved-slots"] = AlsoAcceptAuto(Expected.Between(0, 1_000_000)),
         ["dcron.scheduler.runaway.factor"] = Expected.Between(1, 1000),
         ["dcron.scheduler.runaway.floor"] = Expected.Between(0, 1_000_000),
-        ["dcron.telemetry.endpoint"] = TelemetrySettings.Endpoint,
-        ["dcron.telemetry.protocol"] = TelemetrySettings.Protocol,
-        ["dcron.telemetry.sample-ratio"] = TelemetrySettings.Ratio,
-        [TelemetrySettings.HeadersKey] = TelemetrySettings.Headers,
+        ["dcron.telemetry.endpoint"] = TelemetrySettings.ExpectedEndpoint,
+        ["dcron.telemetry.protocol"] = TelemetrySettings.ExpectedProtocol,
+        ["dcron.telemetry.sample-ratio"] = TelemetrySettings.ExpectedSampleRatio,
+        [TelemetrySettings.HeadersKey] = TelemetrySettings.ExpectedHeaders,
         [NodePorts.ProbePortKey] = Expected.Between(0, 65535),
         [NodePorts.ProbeHostKey] = new("an IP address", "0.0.0.0", text => IPAddress.TryParse(text, out _)),
         ["akka.remote.dot-netty.tcp.port"] = Expected.Port,
@@ -49,44 +49,52 @@ internal sealed class KnownKeys
         ["akka.cluster.seed-nodes"] = Expected.List,
     };
 
-    private readonly Settings reference;
-    private readonly List<string> openSections;
+    private readonly Settings referenceSettings;
+    private readonly List<string> freeFormSections;
 
     private KnownKeys(IEnumerable<Setting> reference)
     {
-        this.reference = new Settings(reference);
-        openSections = [.. this.reference.All.Where(setting => setting.IsEmptySection).Select(setting => setting.Path)];
+        this.referenceSettings = new Settings(reference);
+        freeFormSections =
+        [
+            .. this.referenceSettings.All.Where(setting => setting.IsEmptySection).Select(setting => setting.Path),
+        ];
     }
 
     public static KnownKeys ForDcron(IEnumerable<Setting> references) => new(references);
 
     /// <summary>The keys under akka, from the resources embedded in the Akka assemblies.</summary>
-    public static KnownKeys ForAkka() => new(AkkaReferences());
+    public static KnownKeys ForAkka() => new(LoadAkkaReferenceSettings());
 
-    public bool IsKnown(string path) => this.reference.Find(path) is { IsEmptySection: false } || IsInOpenSection(path);
+    public bool IsKnown(string path) =>
+        this.referenceSettings.Find(path) is { IsEmptySection: false } || IsInFreeFormSection(path);
 
-    public Expected? FindExpected(string path) =>
+    public Expected? FindConstraint(string path) =>
         Constraints.GetValueOrDefault(path)
-        ?? (this.reference.Find(path) is { IsEmptySection: false } setting ? Expected.From(setting) : null);
+        ?? (
+            this.referenceSettings.Find(path) is { IsEmptySection: false } setting
+                ? Expected.InferFromDefault(setting)
+                : null
+        );
 
-    public Problem? Check(Setting setting)
+    public Problem? FindProblem(Setting setting)
     {
         if (!IsKnown(setting.Path))
-            return DescribeUnknown(setting);
-        if (setting.IsEmptySection || FindExpected(setting.Path) is not { } expected)
+            return CreateUnknownKeyProblem(setting);
+        if (setting.IsEmptySection || FindConstraint(setting.Path) is not { } expected)
             return null;
         var wantsList = expected == Expected.List;
         if (wantsList == setting.List is not null && (setting.List is not null || expected.Accepts(setting.Text ?? "")))
             return null;
-        return setting.Invalid(expected.What, expected.Example);
+        return setting.CreateInvalidValueProblem(expected.Description, expected.Example);
     }
 
     /// <summary>The most similar known key, or several joined by "or". Null if none is similar.</summary>
-    public string? Suggest(string path)
+    public string? SuggestSimilarKey(string path)
     {
         // Try an omitted section first: by edit distance, an unrelated sibling key would win.
         var typed = HoconPath.Split(path);
-        var paths = this.reference.All.Select(s => s.Path);
+        var paths = this.referenceSettings.All.Select(s => s.Path);
         var longer = paths
             .Where(known => HasOneMoreSection(HoconPath.Split(known)))
             .Order(StringComparer.Ordinal)
@@ -99,25 +107,25 @@ internal sealed class KnownKeys
                 .Any(omitted => known.Where((_, i) => i != omitted).SequenceEqual(typed));
     }
 
-    private static Expected OrAuto(Expected value) =>
+    private static Expected AlsoAcceptAuto(Expected value) =>
         value with
         {
-            What = $"{value.What}, or auto",
+            Description = $"{value.Description}, or auto",
             Accepts = text => text == "auto" || value.Accepts(text),
         };
 
-    private Problem DescribeUnknown(Setting setting)
+    private Problem CreateUnknownKeyProblem(Setting setting)
     {
-        if (reference.At(setting.Path).Any())
+        if (referenceSettings.GetSelfOrDescendants(setting.Path).Any())
             return new Problem(setting.Path, $"is a section, not a value ({setting.Origin})");
-        var hint = Suggest(setting.Path) is { } suggestion ? $"; did you mean {suggestion}?" : "";
-        return setting.Unknown(hint);
+        var hint = SuggestSimilarKey(setting.Path) is { } suggestion ? $"; did you mean {suggestion}?" : "";
+        return setting.CreateUnknownKeyProblem(hint);
     }
 
-    private bool IsInOpenSection(string path) =>
-        openSections.Exists(section => section == path || HoconPath.IsUnder(path, section));
+    private bool IsInFreeFormSection(string path) =>
+        freeFormSections.Exists(section => section == path || HoconPath.IsUnder(path, section));
 
-    private static IEnumerable<Setting> AkkaReferences()
+    private static IEnumerable<Setting> LoadAkkaReferenceSettings()
     {
         // Refer to types, so that the assemblies are loaded even if nothing has used them yet.
         Assembly[] assemblies =

@@ -7,11 +7,11 @@ using Dcron.Runners.Platform;
 namespace Dcron.Node.Configuration;
 
 /// <summary>A node's configuration files, as named by <c>--config</c>, and their settings.</summary>
-internal sealed record ConfigFiles(IReadOnlyCollection<string> Names, ImmutableArray<Setting> Settings);
+internal sealed record ConfigFiles(IReadOnlyCollection<string> FileNames, ImmutableArray<Setting> Settings);
 
 /// <summary>The last valid file settings of a node with crontabs. The environment and <c>--set</c> are not stored. The
 /// only secrets stored are those of the notification channels, which must report the invalid configuration.</summary>
-internal sealed record LastValidSettings(string Name, string Fingerprint, ImmutableArray<Setting> Settings)
+internal sealed record LastValidSettings(string NodeName, string Fingerprint, ImmutableArray<Setting> Settings)
 {
     private const string NameKey = "last-valid.name",
         FingerprintKey = "last-valid.fingerprint";
@@ -19,17 +19,17 @@ internal sealed record LastValidSettings(string Name, string Fingerprint, Immuta
     private static readonly string[] FingerprintedKeywords = ["crontabs", "executor", "include"];
 
     // Stored under keys/, where executors do not let jobs write output files.
-    public static string FileIn(string dataDir) => Path.Combine(dataDir, "keys", "last-valid.conf");
+    public static string GetFilePath(string dataDir) => Path.Combine(dataDir, "keys", "last-valid.conf");
 
     /// <summary>Returns null if the file is missing or damaged.</summary>
     public static LastValidSettings? Read(string dataDir)
     {
-        if (!File.Exists(FileIn(dataDir)))
+        if (!File.Exists(GetFilePath(dataDir)))
             return null;
         try
         {
             var all = HoconFile
-                .Load(FileIn(dataDir))
+                .Load(GetFilePath(dataDir))
                 .ToLookup(setting => setting.Path is NameKey or FingerprintKey ? setting.Path : "");
             return
                 all[NameKey].FirstOrDefault()?.Text is { } name
@@ -46,23 +46,23 @@ internal sealed record LastValidSettings(string Name, string Fingerprint, Immuta
     /// <summary>Saves the settings, or deletes the file if the node no longer watches crontabs.</summary>
     /// <exception cref="IOException"/>
     /// <exception cref="UnauthorizedAccessException"/>
-    public static void Update(NodeConfig config)
+    public static void SaveOrDelete(NodeConfig config)
     {
-        if (config.Files is not { } files)
+        if (config.SourceFiles is not { } files)
             return;
-        var path = FileIn(config.DataDir);
-        if (!config.Crontabs.WatchesAny)
+        var path = GetFilePath(config.DataDir);
+        if (!config.Crontabs.WatchesAnyCrontab)
         {
-            if (Read(config.DataDir)?.Name == config.Name)
+            if (Read(config.DataDir)?.NodeName == config.Name)
                 File.Delete(path);
             return;
         }
 
         var settings = new Settings(
-            files.Settings.Select(setting => IsStoredUnmasked(setting.Path) ? setting : Secrets.Hide(setting))
+            files.Settings.Select(setting => IsStoredUnmasked(setting.Path) ? setting : Secrets.MaskSecrets(setting))
         );
         settings.Set(NameKey, config.Name, path);
-        settings.Set(FingerprintKey, FingerprintOf(files.Names, config.DataDir), path);
+        settings.Set(FingerprintKey, ComputeFingerprint(files.FileNames, config.DataDir), path);
         var text =
             $"# Written by dcrond, to run its crontabs while its configuration is invalid. Do not edit.\n{settings.ToHocon()}";
         if (File.Exists(path) && File.ReadAllText(path) == text)
@@ -75,7 +75,7 @@ internal sealed record LastValidSettings(string Name, string Fingerprint, Immuta
     /// A hash of the file names and of the lines that decide what runs and with which restrictions. It needs no parser,
     /// so it shows whether an edit that broke the syntax also changed those lines.
     /// </summary>
-    public static string FingerprintOf(IEnumerable<string> files, string dataDir)
+    public static string ComputeFingerprint(IEnumerable<string> files, string dataDir)
     {
         var text = files
             .Select(Path.GetFullPath)
@@ -85,7 +85,7 @@ internal sealed record LastValidSettings(string Name, string Fingerprint, Immuta
     }
 
     private static bool IsStoredUnmasked(string path) =>
-        HoconPath.IsUnder(path, AlertSettings.Section) || HoconPath.IsUnder(path, "dcron.executor");
+        HoconPath.IsUnder(path, AlertSettings.ConfigSection) || HoconPath.IsUnder(path, "dcron.executor");
 
     private static List<string> ReadFingerprintedLines(string path)
     {

@@ -11,28 +11,35 @@ namespace Dcron.Node.Configuration;
 /// Reads a managed channel as if it were the only channel in the node's files, so that both kinds have the same rules
 /// and defaults.
 /// </summary>
-internal sealed class ManagedChannelReader(Settings node, SmtpSettings? defaultSmtp)
+internal sealed class ManagedChannelReader(Settings nodeSettings, SmtpSettings? defaultSmtp)
 {
-    private const string Origin = "managed channel",
-        AllowedUrls = "dcron.executor.allow.urls";
+    private const string ManagedChannelOrigin = "managed channel",
+        AllowedUrlsKey = "dcron.executor.allow.urls";
 
-    private static readonly string[] OtherChannels = ["channels", "letters", .. AlertSettingsReader.ShorthandTypes];
-
-    private readonly List<Setting> defaults =
+    private static readonly string[] ChannelSectionNames =
     [
-        .. node.Under(AlertSettings.Section).Where(one => !OtherChannels.Contains(HoconPath.Split(one.Path)[2])),
+        "channels",
+        "letters",
+        .. AlertSettingsReader.ShorthandChannelTypes,
     ];
-    private readonly ImmutableArray<string> allowed = node.Find(AllowedUrls)?.List ?? ["*"];
+
+    private readonly List<Setting> alertDefaults =
+    [
+        .. nodeSettings
+            .GetDescendants(AlertSettings.ConfigSection)
+            .Where(one => !ChannelSectionNames.Contains(HoconPath.Split(one.Path)[2])),
+    ];
+    private readonly ImmutableArray<string> allowedUrlPatterns = nodeSettings.Find(AllowedUrlsKey)?.List ?? ["*"];
 
     /// <inheritdoc cref="ChannelReader"/>
     public AlertSettings Read(string name, ImmutableSortedDictionary<string, string> values, List<Problem> problems)
     {
-        var section = HoconPath.Append($"{AlertSettings.Section}.channels", name);
+        var section = HoconPath.Append($"{AlertSettings.ConfigSection}.channels", name);
         var settings = new Settings();
         var found = new List<Problem>();
         var type = values.GetValueOrDefault("type", "");
-        settings.Set(defaults);
-        settings.Set($"{section}.type", type, Origin);
+        settings.Set(alertDefaults);
+        settings.Set($"{section}.type", type, ManagedChannelOrigin);
         foreach (var (member, value) in values)
         {
             // A later release may have stored a field that this one does not know.
@@ -41,14 +48,21 @@ internal sealed class ManagedChannelReader(Settings node, SmtpSettings? defaultS
             else if (!field.AppliesTo(type))
                 found.Add(
                     new Problem(
-                        $"{section}.{field.Key}",
-                        $"applies only to the types {string.Join(", ", field.Types!)}"
+                        $"{section}.{field.ConfigurationKey}",
+                        $"applies only to the types {string.Join(", ", field.ChannelTypes!)}"
                     )
                 );
             else if (field.Kind == ChannelFieldKind.List)
-                settings.Set(new Setting($"{section}.{field.Key}", null, ChannelField.SplitItems(value), Origin));
+                settings.Set(
+                    new Setting(
+                        $"{section}.{field.ConfigurationKey}",
+                        null,
+                        ChannelField.SplitItems(value),
+                        ManagedChannelOrigin
+                    )
+                );
             else
-                settings.Set($"{section}.{field.Key}", value, Origin);
+                settings.Set($"{section}.{field.ConfigurationKey}", value, ManagedChannelOrigin);
         }
 
         var read = new AlertSettingsReader(new SettingsReader(settings, found)) { DefaultSmtp = defaultSmtp }.Read();
@@ -60,26 +74,28 @@ internal sealed class ManagedChannelReader(Settings node, SmtpSettings? defaultS
                 problem with
                 {
                     Field = ToFieldName(problem.Field, section),
-                    Message = problem.Message.Replace($" ({Origin})", ""),
+                    Message = problem.Message.Replace($" ({ManagedChannelOrigin})", ""),
                 }
             )
         );
         if (found.Count > 0)
             return read;
 
-        problems.AddRange(FindMistakes(read.Policy.Channels[0], read.Targets.GetValueOrDefault(name)));
-        if (read.Targets.GetValueOrDefault(name) is { } target)
-            CheckAllowed("url", target.Url, problems);
+        problems.AddRange(
+            FindStrictValidationProblems(read.Policy.Channels[0], read.HttpTargetsByChannel.GetValueOrDefault(name))
+        );
+        if (read.HttpTargetsByChannel.GetValueOrDefault(name) is { } target)
+            CheckUrlAllowed("url", target.Url, problems);
         if (values.ContainsKey("smtp.host") && read.MailServers[name] is var smtp)
-            CheckAllowed("smtp.host", new UriBuilder("smtp", smtp.Host, smtp.Port).Uri, problems);
+            CheckUrlAllowed("smtp.host", new UriBuilder("smtp", smtp.Host, smtp.Port).Uri, problems);
         return read;
     }
 
     // Checked only for managed channels. Configuration files may contain these mistakes, because earlier releases
     // accept them.
-    private static IEnumerable<Problem> FindMistakes(AlertChannel channel, HttpTarget? target)
+    private static IEnumerable<Problem> FindStrictValidationProblems(AlertChannel channel, HttpTarget? target)
     {
-        foreach (var (field, labels) in new[] { ("labels", channel.Labels), ("exceptLabels", channel.ExceptLabels) })
+        foreach (var (field, labels) in new[] { ("labels", channel.Labels), ("exceptLabels", channel.ExcludedLabels) })
         {
             if (labels.Any(label => label.Value.Split(',').Skip(1).Any(rest => rest.Contains('='))))
                 yield return new Problem(
@@ -103,20 +119,23 @@ internal sealed class ManagedChannelReader(Settings node, SmtpSettings? defaultS
     // A problem of the default mail server is shown at the field that would replace it.
     private static string ToFieldName(string path, string section)
     {
-        var key = path[((HoconPath.IsUnder(path, section) ? section : AlertSettings.Section).Length + 1)..];
+        var key = path[((HoconPath.IsUnder(path, section) ? section : AlertSettings.ConfigSection).Length + 1)..];
         return ChannelField.Find(key)?.Name ?? path;
     }
 
     // An API user must not reach more hosts through a channel than through an HTTP job.
-    private void CheckAllowed(string field, Uri url, List<Problem> problems)
+    private void CheckUrlAllowed(string field, Uri url, List<Problem> problems)
     {
         var policy = new ExecutionPolicy(
-            new RunnerOptions { Allow = new Dictionary<string, string[]> { ["urls"] = [.. allowed] } },
+            new RunnerOptions
+            {
+                AllowListsByName = new Dictionary<string, string[]> { ["urls"] = [.. allowedUrlPatterns] },
+            },
             []
         );
         if (!policy.AllowsUrl(url))
             problems.Add(
-                new Problem(field, $"is not allowed by {AllowedUrls}; add it there on all scheduler and API nodes")
+                new Problem(field, $"is not allowed by {AllowedUrlsKey}; add it there on all scheduler and API nodes")
             );
     }
 }

@@ -27,11 +27,11 @@ internal static class ManagedEtcdReader
         }
 
         if (
-            keys.Text("akka.persistence.journal.sql.provider-name")
-                .StartsWith(SqlStore.PostgreSql, StringComparison.Ordinal)
+            keys.ReadString("akka.persistence.journal.sql.provider-name")
+                .StartsWith(SqlStore.PostgreSqlProviderPrefix, StringComparison.Ordinal)
         )
             keys.ReportProblem(RunKey, "is on, but the journal is in PostgreSQL: remove one of the two");
-        if (keys.Text(ClientPortKey) == keys.Text(PeerPortKey))
+        if (keys.ReadString(ClientPortKey) == keys.ReadString(PeerPortKey))
             keys.ReportProblem(PeerPortKey, $"is the same as {ClientPortKey}: etcd needs two ports", "2380");
 
         settings.Set("akka.persistence.journal.plugin", "akka.persistence.journal.etcd", DerivedOrigin);
@@ -42,11 +42,11 @@ internal static class ManagedEtcdReader
 
         return new ManagedEtcdSettings(
             new StoreFolder(dataDir),
-            keys.Text(ProgramKey),
+            keys.ReadString(ProgramKey),
             NodeAddress.GetAdvertisedHost(settings),
-            keys.Number(ClientPortKey),
-            keys.Number(PeerPortKey),
-            keys.Number($"{Section}.snapshots")
+            keys.ReadInt(ClientPortKey),
+            keys.ReadInt(PeerPortKey),
+            keys.ReadInt($"{Section}.snapshots")
         );
 
         void SetDefault(string key, string value)

@@ -23,7 +23,9 @@ namespace Dcron.Node.Configuration;
 /// </summary>
 internal sealed record NodeConfig
 {
-    private static readonly Lazy<KnownKeys> DcronKeys = new(() => KnownKeys.ForDcron(ConfigLayers.LoadReferences()));
+    private static readonly Lazy<KnownKeys> DcronKeys = new(() =>
+        KnownKeys.ForDcron(ConfigLayers.LoadReferenceDefaults())
+    );
     private static readonly Lazy<KnownKeys> AkkaKeys = new(KnownKeys.ForAkka);
 
     /// <summary>Unique in the cluster. Advertised as the cluster role <c>name:NAME</c>.</summary>
@@ -50,7 +52,7 @@ internal sealed record NodeConfig
     /// <summary>The Kubernetes discovery. Null until the process has started it.</summary>
     public SeedFinder? SeedFinder { get; init; }
 
-    /// <inheritdoc cref="DcronSettings.ShimProgram"/>
+    /// <inheritdoc cref="DcronSettings.ShimCommandLine"/>
     public ImmutableArray<string> ShimProgram { get; init; } = [];
 
     /// <inheritdoc cref="Dcron.Core.Nodes.NodeProfile.ReloadProblem"/>
@@ -65,21 +67,21 @@ internal sealed record NodeConfig
     public bool LacksCertificate { get; init; }
 
     /// <summary>Null if the configuration was not loaded from files.</summary>
-    public ConfigFiles? Files { get; init; }
+    public ConfigFiles? SourceFiles { get; init; }
 
     /// <summary>Null if the node's name is configured or comes from its certificate.</summary>
-    public required HostIdentity? NamedAfter { get; init; }
+    public required HostIdentity? NameSourceHost { get; init; }
 
     public string CrontabFolder => Path.GetFullPath(Path.Combine(DataDir, $"{Name}.crontabs"));
 
     public DcronSettings ActorSettings =>
-        DcronSettings.From(Hocon) with
+        DcronSettings.FromConfig(Hocon) with
         {
             HasNotifier = Webhooks.IsAnyConfigured && HasRole(NodeRoles.Scheduler),
             UsesMembershipTable = UsesMembershipTable,
-            ShimProgram = ShimProgram,
-            FirstStartLoaded = FirstStartCrontab is null ? Task.CompletedTask : FirstStartLoaded.Task,
-            IsOnlyScheduler = HasRole(NodeRoles.Scheduler) && Journal is { IsSqlite: true },
+            ShimCommandLine = ShimProgram,
+            FirstStartCrontabLoaded = FirstStartCrontab is null ? Task.CompletedTask : FirstStartLoaded.Task,
+            IsOnlyScheduler = HasRole(NodeRoles.Scheduler) && JournalSqlStore is { IsSqlite: true },
         };
 
     /// <summary>Null if OTLP export is disabled.</summary>
@@ -93,13 +95,13 @@ internal sealed record NodeConfig
     /// <summary>An absolute path; may not exist yet.</summary>
     public required string DataDir { get; init; }
 
-    public required IPEndPoint Http { get; init; }
+    public required IPEndPoint HttpEndpoint { get; init; }
 
     /// <summary>The URL at which browsers reach the node behind a proxy, or null.</summary>
     public required Uri? PublicUrl { get; init; }
 
     /// <summary>The origins that may call the Dkron API. <c>*</c> allows any origin.</summary>
-    public required ImmutableArray<string> HttpOrigins { get; init; }
+    public required ImmutableArray<string> CorsOrigins { get; init; }
 
     public required AccessSettings Access { get; init; }
 
@@ -120,21 +122,21 @@ internal sealed record NodeConfig
     public required TrustFiles? TrustFiles { get; init; }
 
     /// <summary>The certificate for HTTPS. If null, the node uses its own, if it has one.</summary>
-    public required CertificateFiles? HttpsFiles { get; init; }
+    public required CertificateFiles? HttpsCertificateFiles { get; init; }
 
-    public bool ServesHttps => Trust is not null || HttpsFiles is not null;
+    public bool ServesHttps => Trust is not null || HttpsCertificateFiles is not null;
 
     /// <summary>All settings before anything was derived from them.</summary>
-    public required Settings Given { get; init; }
+    public required Settings RawSettings { get; init; }
 
     public required string RemotingHost { get; init; }
     public required int RemotingPort { get; init; }
 
     /// <summary>Null if the journal and snapshots are in etcd.</summary>
-    public required SqlStore? Journal { get; init; }
+    public required SqlStore? JournalSqlStore { get; init; }
 
     /// <summary>Null if the history is in etcd.</summary>
-    public required SqlStore? History { get; init; }
+    public required SqlStore? HistorySqlStore { get; init; }
 
     /// <summary>Null if etcd is not used.</summary>
     public required EtcdStore? Etcd { get; init; }
@@ -142,7 +144,7 @@ internal sealed record NodeConfig
     /// <summary>An absolute path, or null if none is configured.</summary>
     public required string? FirstStartCrontab { get; init; }
 
-    /// <inheritdoc cref="DcronSettings.FirstStartLoaded"/>
+    /// <inheritdoc cref="DcronSettings.FirstStartCrontabLoaded"/>
     public TaskCompletionSource FirstStartLoaded { get; } = new();
 
     public required CrontabSettings Crontabs { get; init; }
@@ -162,29 +164,30 @@ internal sealed record NodeConfig
     /// <summary>Where other nodes reach this one, as host:port.</summary>
     public string RemotingAddress =>
         NodeAddress.Format(
-            NodeAddress.GetAdvertisedHost(Given),
-            Hocon.GetInt($"{NodeAddress.Remoting}.public-port") is > 0 and var port ? port : RemotingPort
+            NodeAddress.GetAdvertisedHost(RawSettings),
+            Hocon.GetInt($"{NodeAddress.RemotingSection}.public-port") is > 0 and var port ? port : RemotingPort
         );
 
     /// <summary>Empty if the node does not have the api role.</summary>
     public string HttpsAddress =>
-        HasRole(NodeRoles.Api) ? NodeAddress.Format(NodeAddress.GetAdvertisedHost(Given), Http.Port) : "";
+        HasRole(NodeRoles.Api) ? NodeAddress.Format(NodeAddress.GetAdvertisedHost(RawSettings), HttpEndpoint.Port) : "";
 
     public StorageOptions Storage =>
         new(Name, DataDir, RemotingHost, Hocon)
         {
             IsScheduler = HasRole(NodeRoles.Scheduler),
             HasMembershipTable = UsesMembershipTable,
-            Journal = Journal,
-            History = History,
+            Journal = JournalSqlStore,
+            History = HistorySqlStore,
             Etcd = Etcd,
             Trust = Trust,
         };
 
-    public ApplicationOptions Application =>
+    public ApplicationOptions ApplicationLayerOptions =>
         new(Name, DataDir, HasRole(NodeRoles.Scheduler))
         {
-            WhyNotRevocableAsync = (node, cancel) => Revocations.WhyNotRevocableAsync(Storage, node, cancel),
+            FindRevocationBlockerAsync = (node, cancel) =>
+                Revocations.FindRevocationBlockerAsync(Storage, node, cancel),
         };
 
     public bool HasRole(string role) => Roles.Contains(role);
@@ -193,8 +196,8 @@ internal sealed record NodeConfig
     public NodeConfig WithStorage(StorageOptions storage) =>
         this with
         {
-            Journal = storage.Journal,
-            History = storage.History,
+            JournalSqlStore = storage.Journal,
+            HistorySqlStore = storage.History,
             Hocon = storage.Hocon,
         };
 
@@ -215,10 +218,10 @@ internal sealed record NodeConfig
     {
         var warnings = new List<string>();
         var overlays = ReadOverlays(options, environment);
-        var given = GivenSettings.Load(files, overlays, warnings);
+        var given = UserSettings.Load(files, overlays, warnings);
         var config = FromSettings(CrontabKeys.WithWritableDataDir(given, warnings), isDraft: false, host);
         var telemetry = TelemetrySettings.Read(
-            new SettingsReader(config.Given).Under("dcron.telemetry"),
+            new SettingsReader(config.RawSettings).ForSection("dcron.telemetry"),
             environment,
             warnings
         );
@@ -226,7 +229,7 @@ internal sealed record NodeConfig
         {
             Telemetry = telemetry,
             Warnings = [.. config.Warnings, .. warnings],
-            Files = new(files, [.. given[..^overlays.Count]]),
+            SourceFiles = new(files, [.. given[..^overlays.Count]]),
         };
     }
 
@@ -260,7 +263,7 @@ internal sealed record NodeConfig
         return [.. Overlays.FromEnvironment(environment, Expects), .. Overlays.FromOptions(options, Expects)];
 
         static Expected? Expects(string path) =>
-            DcronKeys.Value.FindExpected(path) ?? AkkaKeys.Value.FindExpected(path);
+            DcronKeys.Value.FindConstraint(path) ?? AkkaKeys.Value.FindConstraint(path);
     }
 
     /// <param name="given">The settings that override the defaults.</param>
@@ -270,6 +273,6 @@ internal sealed record NodeConfig
     {
         var settings = new Settings(ConfigLayers.Defaults.Concat(given));
         var reader = new NodeConfigReader(settings, DcronKeys.Value, AkkaKeys.Value, host ?? HostIdentity.Current);
-        return reader.Read(secured: isDraft || TrustSettings.IsOn(settings));
+        return reader.Read(secured: isDraft || TrustSettings.IsCertificateConfigured(settings));
     }
 }

@@ -11,35 +11,41 @@ using Dcron.Node.Hocon;
 namespace Dcron.Node.Configuration;
 
 /// <summary>Converts settings to a <see cref="NodeConfig"/>, and collects all problems before it throws.</summary>
-internal sealed partial class NodeConfigReader(Settings settings, KnownKeys dcron, KnownKeys akka, HostIdentity machine)
+internal sealed partial class NodeConfigReader(
+    Settings settings,
+    KnownKeys knownDcronKeys,
+    KnownKeys knownAkkaKeys,
+    HostIdentity hostIdentity
+)
 {
     private const string DerivedOrigin = "derived";
     private const string RolesKey = "akka.cluster.roles";
     private const string SeedTimeoutKey = "akka.cluster.seed-node-timeout";
-    private const string StrategyKey = "akka.cluster.split-brain-resolver.active-strategy";
+    private const string SplitBrainStrategyKey = "akka.cluster.split-brain-resolver.active-strategy";
     private const string RemotingHostKey = "akka.remote.dot-netty.tcp.hostname";
     private const string RemotingPortKey = "akka.remote.dot-netty.tcp.port";
 
-    private const int MaxUnknown = 500,
+    private const int MaxReportedProblems = 500,
         MaxDurationDays = 36_500,
         MaxTimerDays = 24;
 
-    private static readonly Expected Role = Expected.OneOf([.. NodeRoles.All]) with
+    private static readonly Expected ExpectedRole = Expected.OneOf([.. NodeRoles.All]) with
     {
-        What = "scheduler, executor or api (set the node's name and tags with dcron.node.name and dcron.node.tags)",
+        Description =
+            "scheduler, executor or api (set the node's name and tags with dcron.node.name and dcron.node.tags)",
         Example = "[executor]",
     };
 
-    private static readonly Expected SeedAddress = new(
+    private static readonly Expected ExpectedSeedAddress = new(
         "addresses of the form akka.tcp://dcron@HOST:PORT",
         "[\"akka.tcp://dcron@10.0.0.1:4053\"]",
         text => SeedAddressRegex().IsMatch(text)
     );
 
-    private static readonly Expected Origin = new(
+    private static readonly Expected ExpectedWebOrigin = new(
         "web origins (http or https, a host and an optional port)",
         "[\"https://dkron-ui.example.org\"]",
-        text => text == "*" || IsOrigin(text)
+        text => text == "*" || IsWebOrigin(text)
     );
 
     private static readonly TimeSpan SeedRetryInterval = TimeSpan.FromSeconds(3);
@@ -47,94 +53,99 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys dcro
     private readonly List<Problem> problems = [];
     private readonly List<string> warnings = [];
 
-    private readonly HashSet<string> misspelled = [];
+    private readonly HashSet<string> misspelledSecretKeys = [];
 
-    private SettingsReader Keys => field ??= new SettingsReader(settings, problems);
+    private SettingsReader RootReader => field ??= new SettingsReader(settings, problems);
 
     /// <param name="secured">Whether the node has a cluster certificate.</param>
     public NodeConfig Read(bool secured)
     {
         var given = new Settings(settings.All);
         CheckKeys();
-        LimitDurations();
-        CheckLimits();
-        var trust = new TrustSettings(Keys);
-        var trustFiles = trust.Open();
+        CapDurations();
+        CheckLabelConcurrencyLimits();
+        var trust = new TrustSettings(RootReader);
+        var trustFiles = trust.OpenTrustFiles();
         var httpsFiles = trust.ReadHttpsFiles();
-        var remotingPort = Keys.Number(RemotingPortKey, 0, IPEndPoint.MaxPort);
-        var dataDir = Keys.FilePath(ConfigLayers.DataDirKey) ?? ConfigLayers.DataDirOf(settings.All);
+        var remotingPort = RootReader.ReadInt(RemotingPortKey, 0, IPEndPoint.MaxPort);
+        var dataDir = RootReader.ReadFilePath(ConfigLayers.DataDirKey) ?? ConfigLayers.ResolveDataDir(settings.All);
         var name = ReadName(remotingPort, dataDir);
-        var namedAfter = Keys.Text("dcron.node.name").Length == 0 ? machine : null;
+        var namedAfter = RootReader.ReadString("dcron.node.name").Length == 0 ? hostIdentity : null;
         var tags = ReadTags();
         var roles = ReadRoles();
         var http = ReadHttpEndpoint();
-        var stores = new StoreSettings(Keys, dataDir, roles);
+        var stores = new StoreSettings(RootReader, dataDir, roles);
         var journal = stores.ReadJournal();
         var history = stores.ReadHistory();
         var etcd = stores.ReadEtcd();
         // Use no membership table with SQLite, which is local to one node, or if the operator chose another split-brain
         // strategy.
-        var keepsMajority = Keys.Text(StrategyKey) == SplitBrainResolverSettings.KeepMajorityName;
+        var keepsMajority = RootReader.ReadString(SplitBrainStrategyKey) == SplitBrainResolverSettings.KeepMajorityName;
         var keepsList =
             roles.Contains(NodeRoles.Scheduler) && journal is null or { IsPostgreSql: true } && keepsMajority;
         var findsSeeds =
-            !roles.Contains(NodeRoles.Scheduler) && Keys.Text(KubernetesPods.SelectorKey).Trim().Length > 0;
+            !roles.Contains(NodeRoles.Scheduler) && RootReader.ReadString(KubernetesPods.SelectorKey).Trim().Length > 0;
         var seeds = ReadSeeds(keepsList || findsSeeds);
-        var crontab = Keys.FilePath("dcron.first-start.crontab");
+        var crontab = RootReader.ReadFilePath("dcron.first-start.crontab");
         var publicUrl = ReadPublicUrl();
-        var origins = Keys.ReadValidatedList("dcron.http.origins", Origin);
+        var origins = RootReader.ReadValidatedList("dcron.http.origins", ExpectedWebOrigin);
         var webhooks = new DkronWebhooks(ReadWebhook("dcron.dkron.pre-webhook-"), ReadWebhook("dcron.dkron.webhook-"));
-        var alerts = new AlertSettingsReader(Keys).Read();
-        var access = AccessSettingsReader.Read(Keys, secured, warnings);
-        var signIn = new SignInSettingsReader(Keys).Read(access.Required, https: secured || httpsFiles is not null);
+        var alerts = new AlertSettingsReader(RootReader).Read();
+        var access = AccessSettingsReader.Read(RootReader, secured, warnings);
+        var signIn = new SignInSettingsReader(RootReader).Read(
+            access.IsAuthenticationRequired,
+            https: secured || httpsFiles is not null
+        );
         if (!secured)
-            CheckBindings(http, httpIsGuarded: httpsFiles is not null && access.Required);
-        CheckCrontab(crontab);
-        var crontabs = CrontabKeys.Read(Keys, roles, warnings);
+            RejectInsecureBindAddresses(http, httpIsGuarded: httpsFiles is not null && access.IsAuthenticationRequired);
+        CheckFirstStartCrontabExists(crontab);
+        var crontabs = CrontabKeys.Read(RootReader, roles, warnings);
         ThrowIfProblems();
         CheckValueRanges();
-        problems.AddRange(ExecutorKeys.Check(settings));
+        problems.AddRange(ExecutorKeys.Validate(settings));
         if (roles.Contains(NodeRoles.Executor))
-            tags = ConnectorKeys.AddConnectorTag(tags, Keys);
-        ConnectionRules.Check(Keys);
+            tags = ConnectorKeys.AddConnectorTag(tags, RootReader);
+        ConnectionRules.Validate(RootReader);
         ThrowIfProblems();
 
         SetDerivedKeys(name, tags, roles, dataDir, keepsList);
         return new NodeConfig
         {
             Name = name,
-            NamedAfter = namedAfter,
+            NameSourceHost = namedAfter,
             Tags = tags,
             Roles = roles,
-            IsStandalone = seeds.IsEmpty && IsAlone && !findsSeeds,
+            IsStandalone = seeds.IsEmpty && IsSingleNodeEnabled && !findsSeeds,
             DiscoversSeeds = findsSeeds,
             UsesMembershipTable = keepsList,
             Seeds = seeds,
-            DrainTimeout = Keys.Duration("dcron.node.drain-timeout"),
+            DrainTimeout = RootReader.ReadDuration("dcron.node.drain-timeout"),
             DataDir = dataDir,
-            Http = http,
+            HttpEndpoint = http,
             PublicUrl = publicUrl,
-            HttpOrigins = origins,
+            CorsOrigins = origins,
             Access = access,
             SignIn = signIn,
             TrustFiles = trustFiles,
-            HttpsFiles = httpsFiles,
-            Given = given,
+            HttpsCertificateFiles = httpsFiles,
+            RawSettings = given,
             Webhooks = webhooks,
             Alerts = alerts,
             AllowInsecure = AllowInsecure,
-            RemotingHost = Keys.Text(RemotingHostKey),
+            RemotingHost = RootReader.ReadString(RemotingHostKey),
             RemotingPort = remotingPort,
-            Journal = journal,
-            History = history,
+            JournalSqlStore = journal,
+            HistorySqlStore = history,
             Etcd = etcd,
             FirstStartCrontab = crontab,
             Crontabs = crontabs,
-            LogLevel = Keys.Text("dcron.log.level"),
-            LogFormat = Keys.Text("dcron.log.format"),
+            LogLevel = RootReader.ReadString("dcron.log.level"),
+            LogFormat = RootReader.ReadString("dcron.log.format"),
             Hocon = ConfigurationFactory.ParseString(settings.ToHocon()),
             MaskedHocon = new Settings(
-                settings.All.Select(one => misspelled.Contains(one.Path) ? Secrets.HideAll(one) : Secrets.Hide(one))
+                settings.All.Select(one =>
+                    misspelledSecretKeys.Contains(one.Path) ? Secrets.MaskEntireValue(one) : Secrets.MaskSecrets(one)
+                )
             ).ToHocon(),
             Warnings = [.. warnings],
         };
@@ -145,71 +156,79 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys dcro
         foreach (var setting in settings.All)
         {
             var root = HoconPath.Split(setting.Path)[0];
-            if (root == "dcron" && dcron.Check(setting) is { } problem)
+            if (root == "dcron" && knownDcronKeys.FindProblem(setting) is { } problem)
                 problems.Add(problem);
             else if (root == "akka")
-                CheckAkka(setting);
+                CheckAkkaSetting(setting);
             else if (root != "dcron")
                 problems.Add(
-                    setting.Unknown("; setting names start with dcron. or akka.") with
+                    setting.CreateUnknownKeyProblem("; setting names start with dcron. or akka.") with
                     {
-                        Example = dcron.Suggest("dcron." + setting.Path),
+                        Example = knownDcronKeys.SuggestSimilarKey("dcron." + setting.Path),
                     }
                 );
             if (HoconPath.IsTooLong(setting.Path))
-                throw new ConfigException(setting.Origin, HoconPath.TooLong);
-            if (setting.Show().Contains('\0'))
-                throw new ConfigException([setting.Invalid("text without NUL characters")]);
+                throw new ConfigException(setting.Origin, HoconPath.TooLongMessage);
+            if (setting.FormatValue().Contains('\0'))
+                throw new ConfigException([setting.CreateInvalidValueProblem("text without NUL characters")]);
             // Limit the number of problems, because each suggestion compares a key with all known keys.
-            if (problems.Count + warnings.Count <= MaxUnknown)
+            if (problems.Count + warnings.Count <= MaxReportedProblems)
                 continue;
             problems.Add(
-                new Problem("", $"more than {MaxUnknown} settings are unknown or invalid, so the rest was not checked")
+                new Problem(
+                    "",
+                    $"more than {MaxReportedProblems} settings are unknown or invalid, so the rest was not checked"
+                )
             );
             ThrowIfProblems();
         }
     }
 
     // A huge duration means "never". Dates and timers cannot represent it, so cap it.
-    private void LimitDurations()
+    private void CapDurations()
     {
         foreach (
             var setting in settings
-                .Under("dcron")
-                .Where(setting => dcron.FindExpected(setting.Path) == Expected.Duration)
+                .GetDescendants("dcron")
+                .Where(setting => knownDcronKeys.FindConstraint(setting.Path) == Expected.Duration)
                 .ToList()
         )
         {
             var days = setting.Path.EndsWith("timeout", StringComparison.Ordinal) ? MaxTimerDays : MaxDurationDays;
-            if (Quantity.Duration(setting.Show()) > TimeSpan.FromDays(days))
+            if (Quantity.ParseDuration(setting.FormatValue()) > TimeSpan.FromDays(days))
                 settings.Set(setting with { Text = $"{days}d" });
         }
     }
 
     // Akka's reference files do not list every key that Akka reads, so an unknown key is only a warning. An invalid
     // value is an error.
-    private void CheckAkka(Setting setting)
+    private void CheckAkkaSetting(Setting setting)
     {
         if (
             setting.Path is RolesKey or NodeAddress.SeedsKey or SeedTimeoutKey or RemotingPortKey
-            && akka.Check(setting) is { } problem
+            && knownAkkaKeys.FindProblem(setting) is { } problem
         )
             problems.Add(problem);
-        if (akka.IsKnown(setting.Path) || AkkaSections.AcceptsAnyKey(setting.Path))
+        if (knownAkkaKeys.IsKnown(setting.Path) || AkkaSections.AcceptsAnyKey(setting.Path))
             return;
-        var known = akka.Suggest(setting.Path);
-        if (known is not null && Secrets.Hide(setting with { Path = known }).Show() != setting.Show())
-            misspelled.Add(setting.Path);
+        var known = knownAkkaKeys.SuggestSimilarKey(setting.Path);
+        if (
+            known is not null
+            && Secrets.MaskSecrets(setting with { Path = known }).FormatValue() != setting.FormatValue()
+        )
+            misspelledSecretKeys.Add(setting.Path);
         var nearest = known is null ? "" : $"; did you mean {known}?";
-        warnings.Add($"{HoconPath.Shorten(setting.Path)} ({setting.Origin}) is not a known Akka setting{nearest}");
+        warnings.Add(
+            $"{HoconPath.TruncateForErrorMessage(setting.Path)} ({setting.Origin}) is not a known Akka setting{nearest}"
+        );
     }
 
     private string ReadName(int remotingPort, string dataDir)
     {
-        var name = Keys.Text("dcron.node.name");
+        var name = RootReader.ReadString("dcron.node.name");
         if (name.Length == 0)
         {
-            var host = InvalidNameCharRegex().Replace(machine.ResolveName(dataDir).ToLowerInvariant(), "-");
+            var host = InvalidNameCharRegex().Replace(hostIdentity.ResolveHostName(dataDir).ToLowerInvariant(), "-");
             name = remotingPort switch
             {
                 NodeDefaults.RemotingPort => host,
@@ -219,7 +238,7 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys dcro
         }
 
         if (!NameRegex().IsMatch(name))
-            Keys.ReportInvalid(
+            RootReader.ReportInvalid(
                 "dcron.node.name",
                 "up to 64 letters, digits, '.', '_' and '-', starting with a letter or digit",
                 "node-1"
@@ -230,16 +249,16 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys dcro
     private ImmutableSortedDictionary<string, string> ReadTags()
     {
         var tags = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
-        foreach (var (key, setting) in Keys.Entries("dcron.node.tags"))
+        foreach (var (key, setting) in RootReader.ReadEntries("dcron.node.tags"))
         {
             if (!NameRegex().IsMatch(key))
-                Keys.ReportInvalid(
+                RootReader.ReportInvalid(
                     setting.Path,
                     "a tag name of up to 64 letters, digits, '.', '_' and '-'",
                     "dcron.node.tags { dc = eu }"
                 );
             else if (setting.Text is not { Length: > 0 and <= 128 } value || value.Any(char.IsControl))
-                Keys.ReportInvalid(setting.Path, "a string of 1 to 128 characters", "eu");
+                RootReader.ReportInvalid(setting.Path, "a string of 1 to 128 characters", "eu");
             else
                 tags[key] = value;
         }
@@ -247,41 +266,45 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys dcro
         return tags.ToImmutable();
     }
 
-    private void CheckLimits()
+    private void CheckLabelConcurrencyLimits()
     {
-        foreach (var (label, setting) in Keys.Entries("dcron.limits.labels"))
+        foreach (var (label, setting) in RootReader.ReadEntries("dcron.limits.labels"))
         {
             if (!JobLabel.TryParse(label, out _))
-                Keys.ReportInvalid(
+                RootReader.ReportInvalid(
                     setting.Path,
                     "a label as name=value, in quotes",
                     "dcron.limits.labels { \"pool=db\" = 4 }"
                 );
             else
-                Keys.ReadValidated(setting.Path, Expected.Between(1, 1_000_000), "");
+                RootReader.ReadValidated(setting.Path, Expected.Between(1, 1_000_000), "");
         }
     }
 
     private ImmutableArray<string> ReadRoles()
     {
-        if (Keys.List(RolesKey).IsEmpty)
-            Keys.ReportInvalid(RolesKey, "at least one of scheduler, executor, api", "[scheduler, executor, api]");
-        Keys.ReadValidatedList(RolesKey, Role);
-        return [.. Keys.List(RolesKey).Distinct()];
+        if (RootReader.ReadList(RolesKey).IsEmpty)
+            RootReader.ReportInvalid(
+                RolesKey,
+                "at least one of scheduler, executor, api",
+                "[scheduler, executor, api]"
+            );
+        RootReader.ReadValidatedList(RolesKey, ExpectedRole);
+        return [.. RootReader.ReadList(RolesKey).Distinct()];
     }
 
-    private bool IsAlone => Keys.IsOn("dcron.cluster.alone");
+    private bool IsSingleNodeEnabled => RootReader.IsOn("dcron.cluster.alone");
 
     /// <param name="optional">Whether the node can find the others through the store or Kubernetes.</param>
     private ImmutableArray<string> ReadSeeds(bool optional)
     {
-        var seeds = Keys.ReadValidatedList(NodeAddress.SeedsKey, SeedAddress);
-        if (seeds.IsEmpty && !IsAlone && !optional)
-            Keys.ReportInvalid(
+        var seeds = RootReader.ReadValidatedList(NodeAddress.SeedsKey, ExpectedSeedAddress);
+        if (seeds.IsEmpty && !IsSingleNodeEnabled && !optional)
+            RootReader.ReportInvalid(
                 NodeAddress.SeedsKey,
                 "the addresses of the nodes to join (the same list on every node), or dcron.cluster.alone = on for a single-node cluster "
                     + "(to extend the default single-node configuration, pass --config single.conf before your own file)",
-                SeedAddress.Example
+                ExpectedSeedAddress.Example
             );
         return [.. seeds.Select(s => s[(s.IndexOf('@', StringComparison.Ordinal) + 1)..])];
     }
@@ -289,25 +312,25 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys dcro
     // The first seed waits for the seed timeout before it forms a cluster. For other nodes, that timeout is only a
     // retry interval.
     private bool IsFirstSeed =>
-        Keys.List(NodeAddress.SeedsKey) is [var first, ..]
+        RootReader.ReadList(NodeAddress.SeedsKey) is [var first, ..]
         && first
-            == $"akka.tcp://dcron@{ReadPublicOrBound("hostname", RemotingHostKey)}:{ReadPublicOrBound("port", RemotingPortKey)}";
+            == $"akka.tcp://dcron@{ReadAdvertisedRemotingValue("hostname", RemotingHostKey)}:{ReadAdvertisedRemotingValue("port", RemotingPortKey)}";
 
     // In a container, a node's public address differs from the one that it binds.
-    private string ReadPublicOrBound(string what, string boundKey) =>
-        Keys.Text($"akka.remote.dot-netty.tcp.public-{what}") is { Length: > 0 } given and not "0"
+    private string ReadAdvertisedRemotingValue(string what, string boundKey) =>
+        RootReader.ReadString($"akka.remote.dot-netty.tcp.public-{what}") is { Length: > 0 } given and not "0"
             ? given
-            : Keys.Text(boundKey);
+            : RootReader.ReadString(boundKey);
 
     private IPEndPoint ReadHttpEndpoint()
     {
-        var host = Keys.Text("dcron.http.host");
-        var port = Keys.Number("dcron.http.port", 0, IPEndPoint.MaxPort);
+        var host = RootReader.ReadString("dcron.http.host");
+        var port = RootReader.ReadInt("dcron.http.port", 0, IPEndPoint.MaxPort);
         if (host == "localhost")
             return new IPEndPoint(IPAddress.Loopback, port);
         if (IPAddress.TryParse(host, out var address))
             return new IPEndPoint(address, port);
-        Keys.ReportInvalid(
+        RootReader.ReportInvalid(
             "dcron.http.host",
             "an IP address (0.0.0.0 or :: for all interfaces) or localhost",
             "127.0.0.1"
@@ -318,7 +341,7 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys dcro
     private Uri? ReadPublicUrl()
     {
         const string key = "dcron.http.public-url";
-        if (Keys.Text(key) is not { Length: > 0 } text)
+        if (RootReader.ReadString(key) is not { Length: > 0 } text)
             return null;
         if (
             Uri.TryCreate(text, UriKind.Absolute, out var url)
@@ -326,7 +349,7 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys dcro
             && url is { Query: "", Fragment: "", UserInfo: "" }
         )
             return url;
-        Keys.ReportInvalid(
+        RootReader.ReportInvalid(
             key,
             "the URL that browsers use: http or https, a host, and an optional port and path",
             "https://example.org/cron"
@@ -334,7 +357,7 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys dcro
         return null;
     }
 
-    private static bool IsOrigin(string text) =>
+    private static bool IsWebOrigin(string text) =>
         Uri.TryCreate(text, UriKind.Absolute, out var page)
         && page.Scheme is "http" or "https"
         && page.GetLeftPart(UriPartial.Authority).Equals(text, StringComparison.OrdinalIgnoreCase);
@@ -342,27 +365,27 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys dcro
     private DkronWebhook? ReadWebhook(string prefix)
     {
         const string example = "{{ .JobName }} {{ .Success }}";
-        if (!Keys.IsSet(prefix + "url"))
+        if (!RootReader.IsSet(prefix + "url"))
             return null;
-        var url = Keys.Url(prefix + "url");
-        if (!Keys.IsSet(prefix + "payload"))
-            Keys.ReportInvalid(prefix + "payload", "a template for the request body", example);
-        var payload = Keys.ParseOrReport(
+        var url = RootReader.ReadUrl(prefix + "url");
+        if (!RootReader.IsSet(prefix + "payload"))
+            RootReader.ReportInvalid(prefix + "payload", "a template for the request body", example);
+        var payload = RootReader.ParseOrReport(
             prefix + "payload",
-            () => DkronTemplate.Parse(Keys.Text(prefix + "payload")),
+            () => DkronTemplate.Parse(RootReader.ReadString(prefix + "payload")),
             example
         );
-        var headers = Keys.ParseOrReport(
+        var headers = RootReader.ParseOrReport(
             prefix + "headers",
-            () => Keys.List(prefix + "headers").Select(DkronWebhook.ParseHeader).ToImmutableArray(),
+            () => RootReader.ReadList(prefix + "headers").Select(DkronWebhook.ParseHeader).ToImmutableArray(),
             "[\"Content-Type: application/json\"]"
         );
         return url is null || payload is null ? null : new DkronWebhook(url, payload, headers);
     }
 
-    private bool AllowInsecure => Keys.IsOn("dcron.security.allow-insecure");
+    private bool AllowInsecure => RootReader.IsOn("dcron.security.allow-insecure");
 
-    private void CheckBindings(IPEndPoint http, bool httpIsGuarded)
+    private void RejectInsecureBindAddresses(IPEndPoint http, bool httpIsGuarded)
     {
         if (AllowInsecure)
             return;
@@ -373,16 +396,16 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys dcro
             problems.Add(
                 new Problem("dcron.http.host", $"is not allowed: HTTP lacks encryption or authentication, {remedy}")
             );
-        if (!IsLoopback(Keys.Text(RemotingHostKey)))
+        if (!IsLoopback(RootReader.ReadString(RemotingHostKey)))
             problems.Add(
                 new Problem(RemotingHostKey, $"is not allowed: remoting has no encryption or authentication, {remedy}")
             );
     }
 
-    private void CheckCrontab(string? path)
+    private void CheckFirstStartCrontabExists(string? path)
     {
         if (path is not null && !File.Exists(path))
-            Keys.ReportInvalid("dcron.first-start.crontab", "an existing crontab file", "/etc/dcron/crontab");
+            RootReader.ReportInvalid("dcron.first-start.crontab", "an existing crontab file", "/etc/dcron/crontab");
     }
 
     // Sets the keys that are derived from others, so that Akka and the actors find everything in one configuration.
@@ -395,7 +418,7 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys dcro
     )
     {
         var advertised = AgreedKeys
-            .Collect(Keys, roles)
+            .CollectAdvertisedSettings(RootReader, roles)
             .Add(NodeRoles.ProfilesCapability.Key, NodeRoles.ProfilesCapability.Value);
         if (roles is not [NodeRoles.Executor])
             advertised = advertised.Add(NodeRoles.ChangeLogCapability.Key, NodeRoles.ChangeLogCapability.Value);
@@ -409,7 +432,8 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys dcro
         if (roles is not [NodeRoles.Executor] && ConnectionRules.CanUseDcronTransport(settings))
             advertised = advertised.Add(NodeRoles.LinksCapability.Key, NodeRoles.LinksCapability.Value);
         var keepsRollbackPossible =
-            roles.Contains(NodeRoles.Scheduler) && Keys.Text("dcron.cluster.keep-way-back") is not ("off" or "false");
+            roles.Contains(NodeRoles.Scheduler)
+            && RootReader.ReadString("dcron.cluster.keep-way-back") is not ("off" or "false");
         if (roles.Contains(NodeRoles.Scheduler) && !keepsRollbackPossible)
             advertised = advertised.Add(NodeRoles.Format2Capability.Key, NodeRoles.Format2Capability.Value);
         if (!keepsRollbackPossible)
@@ -417,38 +441,38 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys dcro
         settings.Set("dcron.node.name", name, DerivedOrigin);
         settings.Set("dcron.data-dir", dataDir, DerivedOrigin);
         settings.Set(new Setting(RolesKey, null, [.. NodeRoles.Encode(roles, name, tags, advertised)], DerivedOrigin));
-        settings.Set("akka.loglevel", Keys.Text("dcron.log.level"), DerivedOrigin);
-        if (!IsFirstSeed && Keys.Duration(SeedTimeoutKey) > SeedRetryInterval)
+        settings.Set("akka.loglevel", RootReader.ReadString("dcron.log.level"), DerivedOrigin);
+        if (!IsFirstSeed && RootReader.ReadDuration(SeedTimeoutKey) > SeedRetryInterval)
             settings.Set(SeedTimeoutKey, $"{SeedRetryInterval.TotalSeconds}s", DerivedOrigin);
     }
 
     // Semantic checks, which run after every value's type has been validated.
     private void CheckValueRanges()
     {
-        if (Keys.Duration("dcron.executor.warrant") < TimeSpan.FromSeconds(1))
-            Keys.ReportInvalid(
+        if (RootReader.ReadDuration("dcron.executor.warrant") < TimeSpan.FromSeconds(1))
+            RootReader.ReportInvalid(
                 "dcron.executor.warrant",
                 "at least 1s, because the execution lease is renewed every second",
                 "3s"
             );
-        if (Keys.Bytes("dcron.executor.output-limit") > MaxOutput)
-            Keys.ReportInvalid(
+        if (RootReader.ReadByteSize("dcron.executor.output-limit") > MaxOutputLimitBytes)
+            RootReader.ReportInvalid(
                 "dcron.executor.output-limit",
                 "at most 2MiB, because output is sent in a single message",
                 "256KiB"
             );
-        Keys.Duration("dcron.scheduler.stall-after", TimeSpan.FromSeconds(1), TimeSpan.FromDays(30));
-        if (Keys.Duration("dcron.scheduler.arm-ahead") < MaxFailoverTime)
+        RootReader.ReadDuration("dcron.scheduler.stall-after", TimeSpan.FromSeconds(1), TimeSpan.FromDays(30));
+        if (RootReader.ReadDuration("dcron.scheduler.arm-ahead") < MaxFailoverTime)
             warnings.Add(
-                $"dcron.scheduler.arm-ahead = {Keys.Text("dcron.scheduler.arm-ahead")} is shorter than a failover may take "
+                $"dcron.scheduler.arm-ahead = {RootReader.ReadString("dcron.scheduler.arm-ahead")} is shorter than a failover may take "
                     + $"({MaxFailoverTime.TotalSeconds:0}s): if the active scheduler fails, attempts that are not yet armed start late"
             );
     }
 
     // The regexes use a timeout: the non-backtracking engine would be compiled at every startup.
-    private const int MatchTimeout = 60_000;
+    private const int RegexTimeoutMilliseconds = 60_000;
 
-    private const long MaxOutput = 2 * 1024 * 1024;
+    private const long MaxOutputLimitBytes = 2 * 1024 * 1024;
 
     /// <summary>The longest failover after a scheduler crash, with the failure detector of dcron.conf.</summary>
     private static readonly TimeSpan MaxFailoverTime = TimeSpan.FromSeconds(12);
@@ -462,16 +486,16 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys dcro
     private static bool IsLoopback(string host) =>
         host == "localhost" || (IPAddress.TryParse(host, out var address) && IPAddress.IsLoopback(address));
 
-    [GeneratedRegex("^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$", RegexOptions.None, MatchTimeout)]
+    [GeneratedRegex("^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$", RegexOptions.None, RegexTimeoutMilliseconds)]
     private static partial Regex NameRegex();
 
-    [GeneratedRegex("[^a-z0-9._-]", RegexOptions.None, MatchTimeout)]
+    [GeneratedRegex("[^a-z0-9._-]", RegexOptions.None, RegexTimeoutMilliseconds)]
     private static partial Regex InvalidNameCharRegex();
 
     [GeneratedRegex(
         @"^akka\.tcp://dcron@[^@:/\s]+:\d{1,5}$|^akka\.tcp://dcron@\[[0-9A-Fa-f:]+\]:\d{1,5}$",
         RegexOptions.ExplicitCapture,
-        MatchTimeout
+        RegexTimeoutMilliseconds
     )]
     private static partial Regex SeedAddressRegex();
 }

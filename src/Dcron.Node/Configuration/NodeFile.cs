@@ -17,13 +17,13 @@ internal static class NodeFile
     public static List<Setting>? Read(string dataDir, IEnumerable<Setting>? earlier = null) =>
         File.Exists(GetPath(dataDir))
         && ConfigLayers.Load([GetPath(dataDir)], earlier) is var settings
-        && settings.Exists(IsMarkerSetting)
+        && settings.Exists(IndicatesGeneratedFile)
             ? settings
             : null;
 
     public static bool ExistsIn(string dataDir) => Read(dataDir) is not null;
 
-    public static bool IsMarkerSetting(Setting setting) => setting.Path == TrustSettings.ClusterKey;
+    public static bool IndicatesGeneratedFile(Setting setting) => setting.Path == TrustSettings.ClusterIdKey;
 
     public static void Write(string dataDir, Settings settings) =>
         PrivateFile.Write(

@@ -9,10 +9,10 @@ internal static class NodePorts
         ProbeHostKey = "dcron.probes.host";
 
     /// <exception cref="StartException">A port cannot be bound. The message names the key to change.</exception>
-    public static void Check(NodeConfig config, bool holdsHttpPort = false)
+    public static void EnsureBindable(NodeConfig config, bool holdsHttpPort = false)
     {
         if (config.HasRole(NodeRoles.Api) && !holdsHttpPort)
-            PortCheck.EnsureBindable(config.Http, "HTTP", "dcron.http.port", "dcron.http.host");
+            PortCheck.EnsureBindable(config.HttpEndpoint, "HTTP", "dcron.http.port", "dcron.http.host");
         var address = PortCheck.ResolveRemotingAddress(config.RemotingHost);
         PortCheck.EnsureBindable(
             new IPEndPoint(address, config.RemotingPort),

@@ -11,7 +11,7 @@ internal static class Secrets
 {
     private const string Mask = SecretNames.Mask;
 
-    public static Setting Hide(Setting setting)
+    public static Setting MaskSecrets(Setting setting)
     {
         // These settings only say where secrets are and who may use them.
         if (setting.Path.StartsWith(ExecutorKeys.SecretsSection, StringComparison.Ordinal))
@@ -19,18 +19,18 @@ internal static class Secrets
         var key = HoconPath.Split(setting.Path)[^1];
         // Any webhook setting may contain the credential by which the receiver authenticates the sender.
         if (SecretNames.IsSecret(key) || key.Contains("webhook-", StringComparison.Ordinal))
-            return HideAll(setting);
+            return MaskEntireValue(setting);
         if (setting.Path == TelemetrySettings.HeadersKey)
-            return HideAll(setting);
+            return MaskEntireValue(setting);
         // The URL of a Slack channel or a heartbeat is a credential, and a pager's key is in the body.
-        if (HoconPath.IsUnder(setting.Path, AlertSettings.Section) && key is "url" or "headers" or "body")
-            return HideAll(setting);
+        if (HoconPath.IsUnder(setting.Path, AlertSettings.ConfigSection) && key is "url" or "headers" or "body")
+            return MaskEntireValue(setting);
         if (key.EndsWith("connection-string", StringComparison.Ordinal))
-            return MapValues(setting, Redaction.HideInConnectionString);
-        return MapValues(setting, Redaction.HideInAddress);
+            return MapValues(setting, Redaction.RedactConnectionString);
+        return MapValues(setting, Redaction.RedactUrlPassword);
     }
 
-    public static Setting HideAll(Setting setting) => MapValues(setting, _ => Mask);
+    public static Setting MaskEntireValue(Setting setting) => MapValues(setting, _ => Mask);
 
     private static Setting MapValues(Setting setting, Func<string, string> hide) =>
         setting with

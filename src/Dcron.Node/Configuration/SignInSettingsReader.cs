@@ -8,18 +8,18 @@ using Dcron.Node.Hocon;
 namespace Dcron.Node.Configuration;
 
 /// <summary>Reads and validates <c>dcron.auth.oidc</c> and <c>dcron.auth.certificates</c>.</summary>
-internal sealed class SignInSettingsReader(SettingsReader keys)
+internal sealed class SignInSettingsReader(SettingsReader reader)
 {
-    private const string Oidc = "dcron.auth.oidc.";
-    private const string Machines = Oidc + "machines.";
-    private const string Certificates = "dcron.auth.certificates.";
-    private const string IssuerKey = Oidc + "issuer";
-    private const string ClientKey = Oidc + "client-id";
-    private const string AudienceKey = Machines + "audience";
-    private const string AuthorityKey = Certificates + "authority";
+    private const string OidcKeyPrefix = "dcron.auth.oidc.";
+    private const string MachinesKeyPrefix = OidcKeyPrefix + "machines.";
+    private const string CertificatesKeyPrefix = "dcron.auth.certificates.";
+    private const string IssuerKey = OidcKeyPrefix + "issuer";
+    private const string ClientIdKey = OidcKeyPrefix + "client-id";
+    private const string AudienceKey = MachinesKeyPrefix + "audience";
+    private const string AuthorityKey = CertificatesKeyPrefix + "authority";
     private const string IssuerExample = "https://login.example.org/realms/main";
 
-    private static readonly Expected Serials = new("hexadecimal serial numbers", "[\"5F:3A:09\"]", text =>
+    private static readonly Expected ExpectedSerialNumbers = new("hexadecimal serial numbers", "[\"5F:3A:09\"]", text =>
         ClientCertificateSettings.NormalizeSerial(text).All(char.IsAsciiHexDigit)
     );
 
@@ -27,13 +27,13 @@ internal sealed class SignInSettingsReader(SettingsReader keys)
     public SignInSettings Read(bool authRequired, bool https)
     {
         // An operator who sets these keys expects the node to require authentication.
-        foreach (var key in new[] { IssuerKey, AuthorityKey }.Where(key => !authRequired && keys.IsSet(key)))
-            keys.ReportProblem(
+        foreach (var key in new[] { IssuerKey, AuthorityKey }.Where(key => !authRequired && reader.IsSet(key)))
+            reader.ReportProblem(
                 key,
                 "is set, but authentication is disabled on this node; set dcron.auth.mode = required, or remove this setting"
             );
-        if (keys.IsSet(AuthorityKey) && !https)
-            keys.ReportProblem(
+        if (reader.IsSet(AuthorityKey) && !https)
+            reader.ReportProblem(
                 AuthorityKey,
                 "requires HTTPS on this node; run 'dcrond init', or set dcron.http.tls.certificate"
             );
@@ -42,24 +42,24 @@ internal sealed class SignInSettingsReader(SettingsReader keys)
 
     private Uri? ReadIssuer()
     {
-        var used = keys.IsSet(ClientKey) || keys.IsSet(AudienceKey);
-        if (!used && !keys.IsSet(IssuerKey))
+        var used = reader.IsSet(ClientIdKey) || reader.IsSet(AudienceKey);
+        if (!used && !reader.IsSet(IssuerKey))
             return null;
         if (!used)
-            keys.ReportProblem(
-                ClientKey,
+            reader.ReportProblem(
+                ClientIdKey,
                 $"is missing: an issuer requires it for user sign-in, or {AudienceKey} for machine clients",
                 "dcron"
             );
         if (
-            Uri.TryCreate(keys.Text(IssuerKey), UriKind.Absolute, out var issuer)
+            Uri.TryCreate(reader.ReadString(IssuerKey), UriKind.Absolute, out var issuer)
             && issuer
                 is { Query: "", Fragment: "", UserInfo: "" }
                     and ({ Scheme: "https" } or { Scheme: "http", IsLoopback: true })
             && !issuer.AbsolutePath.Contains("/.well-known/", StringComparison.Ordinal)
         )
             return issuer;
-        keys.ReportProblem(
+        reader.ReportProblem(
             IssuerKey,
             "must be the provider's https URL, without the /.well-known/... suffix",
             IssuerExample
@@ -69,52 +69,58 @@ internal sealed class SignInSettingsReader(SettingsReader keys)
 
     private OidcSettings? ReadUserSignIn()
     {
-        if (ReadRoles(Oidc + "roles", ClientKey) is not { } roles)
+        if (ReadRoles(OidcKeyPrefix + "roles", ClientIdKey) is not { } roles)
             return null;
         var title =
-            keys.IsSet(Oidc + "title") || !Uri.TryCreate(keys.Text(IssuerKey), UriKind.Absolute, out var issuer)
-                ? keys.Text(Oidc + "title")
+            reader.IsSet(OidcKeyPrefix + "title")
+            || !Uri.TryCreate(reader.ReadString(IssuerKey), UriKind.Absolute, out var issuer)
+                ? reader.ReadString(OidcKeyPrefix + "title")
                 : issuer.Host;
         return new OidcSettings(
             title,
-            keys.Text(ClientKey),
-            keys.Text(Oidc + "client-secret"),
-            keys.List(Oidc + "scopes"),
-            keys.Text(Oidc + "name-claim"),
-            keys.Text(Oidc + "role-claim"),
+            reader.ReadString(ClientIdKey),
+            reader.ReadString(OidcKeyPrefix + "client-secret"),
+            reader.ReadList(OidcKeyPrefix + "scopes"),
+            reader.ReadString(OidcKeyPrefix + "name-claim"),
+            reader.ReadString(OidcKeyPrefix + "role-claim"),
             roles
         );
     }
 
     private JwtSettings? ReadMachineSignIn()
     {
-        if (ReadRoles(Machines + "roles", AudienceKey) is not { } roles)
+        if (ReadRoles(MachinesKeyPrefix + "roles", AudienceKey) is not { } roles)
             return null;
-        if (keys.Text(AudienceKey) == keys.Text(ClientKey))
-            keys.ReportProblem(
+        if (reader.ReadString(AudienceKey) == reader.ReadString(ClientIdKey))
+            reader.ReportProblem(
                 AudienceKey,
-                $"must differ from {ClientKey}; otherwise a user's ID token would be accepted as a machine token",
+                $"must differ from {ClientIdKey}; otherwise a user's ID token would be accepted as a machine token",
                 "dcron-api"
             );
         return new JwtSettings(
-            keys.Text(AudienceKey),
-            keys.Duration(Machines + "max-lifetime"),
-            keys.Text(Machines + "role-claim"),
+            reader.ReadString(AudienceKey),
+            reader.ReadDuration(MachinesKeyPrefix + "max-lifetime"),
+            reader.ReadString(MachinesKeyPrefix + "role-claim"),
             roles
         );
     }
 
     private ClientCertificateSettings? ReadClientCertificates()
     {
-        if (ReadRoles(Certificates + "roles", AuthorityKey) is not { } roles)
+        if (ReadRoles(CertificatesKeyPrefix + "roles", AuthorityKey) is not { } roles)
             return null;
         foreach (var grant in roles.Grants.Where(grant => grant.Group.Split('=', 2) is not ["CN" or "OU" or "O", _]))
-            keys.ReportProblem(roles.Key, $"'{grant.Group}' must begin with CN=, OU= or O=", "\"OU=ops\" = operator");
-        var revoked = keys.ReadValidatedList(Certificates + "revoked", Serials)
+            reader.ReportProblem(
+                roles.ConfigKey,
+                $"'{grant.Group}' must begin with CN=, OU= or O=",
+                "\"OU=ops\" = operator"
+            );
+        var revoked = reader
+            .ReadValidatedList(CertificatesKeyPrefix + "revoked", ExpectedSerialNumbers)
             .Select(ClientCertificateSettings.NormalizeSerial)
             .ToImmutableHashSet();
         return new ClientCertificateSettings(
-            keys.FilePath(AuthorityKey) is { } path ? LoadAuthorities(path) : [],
+            reader.ReadFilePath(AuthorityKey) is { } path ? LoadAuthorities(path) : [],
             revoked,
             roles
         );
@@ -125,14 +131,14 @@ internal sealed class SignInSettingsReader(SettingsReader keys)
         try
         {
             var all = Pem.ReadCertificates(File.ReadAllText(path));
-            if (!all.Any(Chains.IsRoot))
-                keys.ReportProblem(AuthorityKey, $"{path} contains no PEM root certificate; include the full chain");
+            if (!all.Any(CertificateChains.IsRoot))
+                reader.ReportProblem(AuthorityKey, $"{path} contains no PEM root certificate; include the full chain");
             return all;
         }
         catch (Exception e)
             when (e is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
         {
-            keys.ReportProblem(AuthorityKey, $"{path} cannot be read: {e.Message}");
+            reader.ReportProblem(AuthorityKey, $"{path} cannot be read: {e.Message}");
             return [];
         }
     }
@@ -140,16 +146,16 @@ internal sealed class SignInSettingsReader(SettingsReader keys)
     /// <summary>Returns null if the sign-in method that these roles belong to is not configured.</summary>
     private RoleMap? ReadRoles(string key, string methodKey)
     {
-        var lines = keys.Entries(key).ToList();
-        if (!keys.IsSet(methodKey))
+        var lines = reader.ReadEntries(key).ToList();
+        if (!reader.IsSet(methodKey))
         {
             if (lines.Count > 0)
-                keys.ReportProblem(key, $"has no effect without {methodKey}");
+                reader.ReportProblem(key, $"has no effect without {methodKey}");
             return null;
         }
 
         if (lines.Count == 0)
-            keys.ReportProblem(
+            reader.ReportProblem(
                 key,
                 "grants no roles, so nobody could sign in with this method",
                 "{ \"GROUP\" = viewer }"
@@ -167,12 +173,12 @@ internal sealed class SignInSettingsReader(SettingsReader keys)
             .ToImmutableArray();
         if (
             words is [var first, ..]
-            && RoleWords.Parse(first) is { } role
+            && RoleNames.Parse(first) is { } role
             && labels.DistinctBy(label => label.Name).Count() == words.Length - 1
         )
             return new Grant(group, role, labels);
-        var expected = $"one of {string.Join(", ", RoleWords.All)}, optionally followed by labels with distinct names";
-        keys.ReportInvalid(line.Path, expected, "\"editor team=web\"");
+        var expected = $"one of {string.Join(", ", RoleNames.All)}, optionally followed by labels with distinct names";
+        reader.ReportInvalid(line.Path, expected, "\"editor team=web\"");
         return null;
     }
 }

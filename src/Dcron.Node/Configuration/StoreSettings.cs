@@ -8,12 +8,12 @@ namespace Dcron.Node.Configuration;
 /// Derives the locations of the journal, snapshots and history from <c>dcron.data-dir</c> or
 /// <c>dcron.postgresql.connection-string</c>, so that the operator configures the directory or server only once.
 /// </summary>
-internal sealed class StoreSettings(SettingsReader keys, string dataDir, ImmutableArray<string> roles)
+internal sealed class StoreSettings(SettingsReader reader, string dataDir, ImmutableArray<string> roles)
 {
     private const string JournalSection = "akka.persistence.journal.sql";
     private const string SnapshotSection = "akka.persistence.snapshot-store.sql";
     private const string HistorySection = "dcron.history";
-    private const string MaxSizeKey = $"{HistorySection}.etcd.max-size";
+    private const string EtcdMaxSizeKey = $"{HistorySection}.etcd.max-size";
     private const string SqlMaxSizeKey = $"{HistorySection}.sql.max-size";
     private const long MinHistoryBytes = 1024 * 1024,
         MaxHistoryBytes = 1_000_000L << 30;
@@ -21,40 +21,41 @@ internal sealed class StoreSettings(SettingsReader keys, string dataDir, Immutab
 
     private const string HistoryFile = "history.db";
 
-    private static readonly Expected SqlMaxSize = new(
+    private static readonly Expected ExpectedSqlMaxSize = new(
         $"1MiB to {MaxHistoryBytes >> 30}GiB, or 0B for no limit",
         "10GiB",
-        text => Quantity.Bytes(text) is 0 or (>= MinHistoryBytes and <= MaxHistoryBytes)
+        text => Quantity.ParseByteSize(text) is 0 or (>= MinHistoryBytes and <= MaxHistoryBytes)
     );
 
     // Only scheduler nodes open the stores. Executors and API nodes need no access.
     private readonly bool opensStores = roles.Contains(NodeRoles.Scheduler);
 
-    private ManagedEtcdSettings? managed;
+    private ManagedEtcdSettings? managedEtcd;
 
-    private bool JournalInEtcd => keys.Text("akka.persistence.journal.plugin") == EtcdPlugin("journal");
+    private bool IsJournalInEtcd => reader.ReadString("akka.persistence.journal.plugin") == GetEtcdPluginId("journal");
 
-    private bool SnapshotsInEtcd => keys.Text("akka.persistence.snapshot-store.plugin") == EtcdPlugin("snapshot-store");
+    private bool AreSnapshotsInEtcd =>
+        reader.ReadString("akka.persistence.snapshot-store.plugin") == GetEtcdPluginId("snapshot-store");
 
-    private bool HistoryInEtcd =>
-        keys.Text($"{HistorySection}.store") is "etcd"
-        || (keys.Text($"{HistorySection}.store") is "auto" && JournalInEtcd);
+    private bool IsHistoryInEtcd =>
+        reader.ReadString($"{HistorySection}.store") is "etcd"
+        || (reader.ReadString($"{HistorySection}.store") is "auto" && IsJournalInEtcd);
 
     /// <summary>Returns null if the journal is in etcd.</summary>
     public SqlStore? ReadJournal()
     {
         if (opensStores)
-            managed = ManagedEtcdReader.Read(keys, dataDir);
-        if (JournalInEtcd != SnapshotsInEtcd)
-            keys.ReportProblem(
+            managedEtcd = ManagedEtcdReader.Read(reader, dataDir);
+        if (IsJournalInEtcd != AreSnapshotsInEtcd)
+            reader.ReportProblem(
                 "akka.persistence.snapshot-store.plugin",
                 "journal and snapshots are in different stores: expected both in SQL or both in etcd",
-                EtcdPlugin("snapshot-store")
+                GetEtcdPluginId("snapshot-store")
             );
-        if (JournalInEtcd)
+        if (IsJournalInEtcd)
             return null;
         var store = ResolveSqlStore(JournalSection, "journal.db", "");
-        ResolveSqlStore(SnapshotSection, "journal.db", keys.Text($"{JournalSection}.provider-name"));
+        ResolveSqlStore(SnapshotSection, "journal.db", reader.ReadString($"{JournalSection}.provider-name"));
         return store;
     }
 
@@ -62,56 +63,62 @@ internal sealed class StoreSettings(SettingsReader keys, string dataDir, Immutab
     /// <summary>Returns null if the history is in etcd.</summary>
     public SqlStore? ReadHistory()
     {
-        if (HistoryInEtcd)
+        if (IsHistoryInEtcd)
             return null;
-        var given = keys.Text($"{HistorySection}.connection-string");
+        var given = reader.ReadString($"{HistorySection}.connection-string");
         var store = ResolveSqlStore(
             HistorySection,
             HistoryFile,
-            keys.Text($"{JournalSection}.provider-name"),
+            reader.ReadString($"{JournalSection}.provider-name"),
             "provider"
         );
         if (store.IsSqlite && given.Length > 0)
-            keys.ReportProblem(
+            reader.ReportProblem(
                 $"{HistorySection}.connection-string",
                 "has no effect: "
                     + $"SQLite history is always stored in {HistoryFile} in dcron.data-dir. Leave it empty"
             );
         return store with
         {
-            HistoryMaxBytes = Quantity.Bytes(keys.ReadValidated(SqlMaxSizeKey, SqlMaxSize, "0B")) ?? 0,
+            HistoryMaxBytes = Quantity.ParseByteSize(reader.ReadValidated(SqlMaxSizeKey, ExpectedSqlMaxSize, "0B"))
+                ?? 0,
         };
     }
 
     /// <summary>Returns null if no store is in etcd.</summary>
     public EtcdStore? ReadEtcd()
     {
-        if (!JournalInEtcd && !HistoryInEtcd)
+        if (!IsJournalInEtcd && !IsHistoryInEtcd)
             return null;
 
         // Same default as etcd.conf, which may be absent if only the history is in etcd. Without compaction, etcd keeps
         // all trimmed data.
-        if (keys.Settings.Find(CompactionKey) is null)
-            keys.Settings.Set(CompactionKey, "5m", "derived");
+        if (reader.Settings.Find(CompactionKey) is null)
+            reader.Settings.Set(CompactionKey, "5m", "derived");
         try
         {
-            var maxBytes = keys.Bytes(MaxSizeKey);
+            var maxBytes = reader.ReadByteSize(EtcdMaxSizeKey);
             if (maxBytes < MinHistoryBytes)
-                keys.ReportInvalid(MaxSizeKey, "at least 1MiB", "256MiB");
-            var client = EtcdStore.Read(ConfigurationFactory.ParseString(keys.Settings.ToHocon()));
-            return new EtcdStore(managed?.ConfigureClient(client) ?? client, JournalInEtcd, HistoryInEtcd, maxBytes)
+                reader.ReportInvalid(EtcdMaxSizeKey, "at least 1MiB", "256MiB");
+            var client = EtcdStore.ReadSettings(ConfigurationFactory.ParseString(reader.Settings.ToHocon()));
+            return new EtcdStore(
+                managedEtcd?.ConfigureClient(client) ?? client,
+                IsJournalInEtcd,
+                IsHistoryInEtcd,
+                maxBytes
+            )
             {
-                Managed = managed,
+                ManagedSettings = managedEtcd,
             };
         }
         catch (ConfigurationException e)
         {
-            keys.ReportProblem(EtcdStore.Section, e.Message);
+            reader.ReportProblem(EtcdStore.Section, e.Message);
             return null;
         }
     }
 
-    private static string EtcdPlugin(string kind) => $"akka.persistence.{kind}.etcd";
+    private static string GetEtcdPluginId(string kind) => $"akka.persistence.{kind}.etcd";
 
     private SqlStore ResolveSqlStore(
         string section,
@@ -120,13 +127,13 @@ internal sealed class StoreSettings(SettingsReader keys, string dataDir, Immutab
         string providerKey = "provider-name"
     )
     {
-        var provider = keys.Text($"{section}.{providerKey}") is { Length: > 0 } own ? own : defaultProvider;
+        var provider = reader.ReadString($"{section}.{providerKey}") is { Length: > 0 } own ? own : defaultProvider;
         var store = new SqlStore(provider, "");
         if (!store.IsSqlite && !store.IsPostgreSql)
         {
             // Report only the key that sets the provider, not the keys that inherit it.
             if (provider != defaultProvider)
-                keys.ReportInvalid(
+                reader.ReportInvalid(
                     $"{section}.{providerKey}",
                     "SQLite.MS, or PostgreSQL with its version",
                     "PostgreSQL.13"
@@ -135,20 +142,20 @@ internal sealed class StoreSettings(SettingsReader keys, string dataDir, Immutab
         }
 
         var connection =
-            keys.Text($"{section}.connection-string") is { Length: > 0 } given ? given
+            reader.ReadString($"{section}.connection-string") is { Length: > 0 } given ? given
             : store.IsSqlite ? $"Data Source={Path.Combine(dataDir, file)}"
             : ReadPostgreSqlConnectionString();
-        keys.Settings.Set($"{section}.{providerKey}", provider, "derived");
-        keys.Settings.Set($"{section}.connection-string", connection, "derived");
+        reader.Settings.Set($"{section}.{providerKey}", provider, "derived");
+        reader.Settings.Set($"{section}.connection-string", connection, "derived");
         return store with { ConnectionString = connection };
     }
 
     private string ReadPostgreSqlConnectionString()
     {
         const string key = "dcron.postgresql.connection-string";
-        var text = keys.Text(key);
+        var text = reader.ReadString(key);
         if (text.Length == 0 && opensStores)
-            keys.ReportInvalid(
+            reader.ReportInvalid(
                 key,
                 "the connection string of the PostgreSQL database",
                 "Host=db;Database=dcron;Username=dcron;Password=..."

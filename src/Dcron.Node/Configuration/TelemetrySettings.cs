@@ -16,9 +16,9 @@ internal sealed record TelemetrySettings(OtlpTarget? Traces, OtlpTarget? Metrics
 {
     public const string HeadersKey = "dcron.telemetry.headers";
 
-    private const string Otlp = "OTEL_EXPORTER_OTLP_";
+    private const string OtlpVariablePrefix = "OTEL_EXPORTER_OTLP_";
 
-    public static readonly Expected Endpoint = new(
+    public static readonly Expected ExpectedEndpoint = new(
         "an http or https URL without credentials",
         "http://localhost:4318",
         text =>
@@ -28,18 +28,18 @@ internal sealed record TelemetrySettings(OtlpTarget? Traces, OtlpTarget? Metrics
             )
     );
 
-    public static readonly Expected Protocol = new("http/protobuf or grpc", "grpc", text =>
+    public static readonly Expected ExpectedProtocol = new("http/protobuf or grpc", "grpc", text =>
         text is "" or "http/protobuf" or "grpc"
     );
 
-    public static readonly Expected Headers = new(
+    public static readonly Expected ExpectedHeaders = new(
         "comma-separated name=value pairs",
         "\"authorization=Bearer abc\"",
         text =>
             text is "" || (text.Split(',').All(header => header.Trim().IndexOf('=') > 0) && !text.Any(char.IsControl))
     );
 
-    public static readonly Expected Ratio = new("a number from 0 to 1", "0.1", text =>
+    public static readonly Expected ExpectedSampleRatio = new("a number from 0 to 1", "0.1", text =>
         text is ""
         || (
             double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var ratio)
@@ -68,7 +68,7 @@ internal sealed record TelemetrySettings(OtlpTarget? Traces, OtlpTarget? Metrics
         var logs = reader.ReadTarget("logs");
         return (traces ?? metrics ?? logs) is null
             ? null
-            : new TelemetrySettings(traces, metrics, logs, traces is null ? 0 : reader.SampleRatio());
+            : new TelemetrySettings(traces, metrics, logs, traces is null ? 0 : reader.ReadSampleRatio());
     }
 
     private sealed class Reader(SettingsReader keys, Dictionary<string, string?> variables, List<string> warnings)
@@ -78,31 +78,39 @@ internal sealed record TelemetrySettings(OtlpTarget? Traces, OtlpTarget? Metrics
 
         public OtlpTarget? ReadTarget(string signal)
         {
-            var own = $"{Otlp}{signal.ToUpperInvariant()}_";
+            var own = $"{OtlpVariablePrefix}{signal.ToUpperInvariant()}_";
             var exporters = GetNormalizedVariable($"OTEL_{signal.ToUpperInvariant()}_EXPORTER")
                 ?.Split(',', StringSplitOptions.TrimEntries);
             if (!keys.IsOn(signal) || exporters?.Contains("otlp") == false || Option("ENDPOINT") is not { } endpoint)
                 return null;
-            if (!Validate("ENDPOINT", Endpoint) || !Validate("PROTOCOL", Protocol) || !Validate("HEADERS", Headers))
+            if (
+                !Validate("ENDPOINT", ExpectedEndpoint)
+                || !Validate("PROTOCOL", ExpectedProtocol)
+                || !Validate("HEADERS", ExpectedHeaders)
+            )
                 return null;
 
             var url = new UriBuilder(endpoint);
             var isGrpc = Option("PROTOCOL") == "grpc";
-            if (!isGrpc && (Setting("endpoint") is not null || !variables.ContainsKey(own + "ENDPOINT")))
+            if (!isGrpc && (ReadSettingOrNull("endpoint") is not null || !variables.ContainsKey(own + "ENDPOINT")))
                 url.Path = $"{url.Path.TrimEnd('/')}/v1/{signal}";
             string[] passed = ["HEADERS", "TIMEOUT", "COMPRESSION", "CERTIFICATE", "CLIENT_CERTIFICATE", "CLIENT_KEY"];
-            var options = passed.ToDictionary(option => Otlp + option, Option);
+            var options = passed.ToDictionary(option => OtlpVariablePrefix + option, Option);
             return new OtlpTarget(
                 url.Uri,
                 isGrpc,
-                variables.ToImmutableDictionary().SetItems(options).RemoveRange([Otlp + "ENDPOINT", Otlp + "PROTOCOL"])
+                variables
+                    .ToImmutableDictionary()
+                    .SetItems(options)
+                    .RemoveRange([OtlpVariablePrefix + "ENDPOINT", OtlpVariablePrefix + "PROTOCOL"])
             );
 
-            string VariableOf(string option) => variables.ContainsKey(own + option) ? own + option : Otlp + option;
+            string VariableOf(string option) =>
+                variables.ContainsKey(own + option) ? own + option : OtlpVariablePrefix + option;
 
             // Headers from the environment are credentials for the environment's collector. Never send them to another.
             string? Option(string option) =>
-                Setting(option.ToLowerInvariant())
+                ReadSettingOrNull(option.ToLowerInvariant())
                 ?? (
                     option == "HEADERS" && IsEndpointOverridden()
                         ? null
@@ -110,21 +118,24 @@ internal sealed record TelemetrySettings(OtlpTarget? Traces, OtlpTarget? Metrics
                 );
 
             bool IsEndpointOverridden() =>
-                Setting("endpoint") is { } set && variables.GetValueOrDefault(VariableOf("ENDPOINT"), set) != set;
+                ReadSettingOrNull("endpoint") is { } set
+                && variables.GetValueOrDefault(VariableOf("ENDPOINT"), set) != set;
 
             bool Validate(string option, Expected expected)
             {
                 if (expected.Accepts(Option(option) ?? ""))
                     return true;
-                warnings.Add($"Not exporting {signal}: {VariableOf(option)} is invalid; expected {expected.What}");
+                warnings.Add(
+                    $"Not exporting {signal}: {VariableOf(option)} is invalid; expected {expected.Description}"
+                );
                 return false;
             }
         }
 
-        public double SampleRatio()
+        public double ReadSampleRatio()
         {
             // An execution has no parent span, so parent-based sampling does not apply.
-            var text = Setting("sample-ratio")
+            var text = ReadSettingOrNull("sample-ratio")
                 ?? GetNormalizedVariable("OTEL_TRACES_SAMPLER")
                     ?.Replace("parentbased_", "", StringComparison.Ordinal) switch
                 {
@@ -133,7 +144,7 @@ internal sealed record TelemetrySettings(OtlpTarget? Traces, OtlpTarget? Metrics
                     "traceidratio" => GetNormalizedVariable("OTEL_TRACES_SAMPLER_ARG") ?? "1",
                     _ => "",
                 };
-            if (text is not "" && Ratio.Accepts(text))
+            if (text is not "" && ExpectedSampleRatio.Accepts(text))
                 return double.Parse(text, CultureInfo.InvariantCulture);
             warnings.Add(
                 "Tracing all executions: OTEL_TRACES_SAMPLER must be always_on, always_off, or traceidratio with an argument from 0 to 1"
@@ -141,6 +152,6 @@ internal sealed record TelemetrySettings(OtlpTarget? Traces, OtlpTarget? Metrics
             return 1;
         }
 
-        private string? Setting(string key) => keys.Text(key) is { Length: > 0 } text ? text : null;
+        private string? ReadSettingOrNull(string key) => keys.ReadString(key) is { Length: > 0 } text ? text : null;
     }
 }

@@ -4,56 +4,56 @@ using Dcron.Node.Hocon;
 namespace Dcron.Node.Configuration;
 
 /// <summary>Reads <c>dcron.trust</c> and <c>dcron.http.tls</c>, and the files that they name.</summary>
-internal sealed class TrustSettings(SettingsReader keys)
+internal sealed class TrustSettings(SettingsReader reader)
 {
-    public const string ClusterKey = "dcron.trust.cluster";
+    public const string ClusterIdKey = "dcron.trust.cluster";
     public const string AddressesKey = "dcron.trust.addresses";
-    public const string LifetimeKey = "dcron.trust.lifetime";
+    public const string CertificateLifetimeKey = "dcron.trust.lifetime";
     public const string CertificateKey = "dcron.trust.certificate";
-    public const string NameKey = "dcron.node.name";
+    public const string NodeNameKey = "dcron.node.name";
     public const string RolesKey = "akka.cluster.roles";
 
     private const string AuthoritiesKey = "dcron.trust.authorities";
-    private const string NodesKey = "dcron.trust.nodes";
+    private const string NodeRolesByNameKey = "dcron.trust.nodes";
 
-    private static readonly Expected Host = new(
+    private static readonly Expected ExpectedHost = new(
         "the host name or IP address of a single machine",
         "host1",
-        NodeAddress.IsHost
+        NodeAddress.IsValidHost
     );
 
     /// <summary>True even if the certificate is unreadable.</summary>
-    public static bool IsOn(Settings settings) =>
-        settings.Find(ClusterKey)?.Text?.Length > 0 || settings.Find(CertificateKey)?.Text?.Length > 0;
+    public static bool IsCertificateConfigured(Settings settings) =>
+        settings.Find(ClusterIdKey)?.Text?.Length > 0 || settings.Find(CertificateKey)?.Text?.Length > 0;
 
     public static IEnumerable<string> GetSeedAddresses(ClusterTrust cluster) =>
-        cluster.Schedulers().Select(node => $"akka.tcp://dcron@{node.Remoting}");
+        cluster.GetSchedulerNodes().Select(node => $"akka.tcp://dcron@{node.Remoting}");
 
     /// <summary>Also derives the node name and seeds. Null if there is no certificate, or on an error.</summary>
-    public TrustFiles? Open()
+    public TrustFiles? OpenTrustFiles()
     {
         var own = ReadCertificateFiles("dcron.trust");
-        var issued = keys.IsSet(ClusterKey);
-        var lifetime = keys.Duration(LifetimeKey, TimeSpan.FromMinutes(1), TimeSpan.FromDays(825));
-        if (own is null && (keys.IsSet(AuthoritiesKey) || keys.Entries(NodesKey).Any()))
-            keys.ReportProblem(
+        var issued = reader.IsSet(ClusterIdKey);
+        var lifetime = reader.ReadDuration(CertificateLifetimeKey, TimeSpan.FromMinutes(1), TimeSpan.FromDays(825));
+        if (own is null && (reader.IsSet(AuthoritiesKey) || reader.ReadEntries(NodeRolesByNameKey).Any()))
+            reader.ReportProblem(
                 CertificateKey,
-                $"is not set, so {AuthoritiesKey} and {NodesKey} provide no protection",
+                $"is not set, so {AuthoritiesKey} and {NodeRolesByNameKey} provide no protection",
                 "/etc/dcron/node.pem"
             );
         if (own is not null && issued)
-            keys.ReportProblem(
+            reader.ReportProblem(
                 CertificateKey,
-                $"cannot be combined with {ClusterKey}: a node has only one certificate. Remove one of the two"
+                $"cannot be combined with {ClusterIdKey}: a node has only one certificate. Remove one of the two"
             );
         if (own is null && !issued)
             return null;
-        var folder = TrustFiles.FolderIn(ConfigLayers.DataDirOf(keys.Settings.All));
+        var folder = TrustFiles.GetTrustDirectory(ConfigLayers.ResolveDataDir(reader.Settings.All));
         try
         {
             TrustFiles? files = issued
                 ? new TrustFolder(folder, ReadHosts(), lifetime, TimeProvider.System)
-                : OpenOwnCertificates(folder, own!);
+                : OpenExternalCertificates(folder, own!);
             if (files is not null)
                 ReconcileWithCertificate(files.Trust.Identity, files.Trust.Current.Cluster);
             return files;
@@ -62,7 +62,7 @@ internal sealed class TrustSettings(SettingsReader keys)
         {
             const string remedy =
                 "Start dcrond as the user who ran init or join. If the file is lost, join again with an empty data directory and --replace";
-            keys.ReportProblem(issued ? ClusterKey : CertificateKey, issued ? $"{e.Message}. {remedy}" : e.Message);
+            reader.ReportProblem(issued ? ClusterIdKey : CertificateKey, issued ? $"{e.Message}. {remedy}" : e.Message);
             return null;
         }
     }
@@ -77,79 +77,82 @@ internal sealed class TrustSettings(SettingsReader keys)
         }
         catch (TrustException e)
         {
-            keys.ReportProblem("dcron.http.tls.certificate", e.Message);
+            reader.ReportProblem("dcron.http.tls.certificate", e.Message);
         }
 
         return files;
     }
 
-    private ExternalCertificates? OpenOwnCertificates(string folder, CertificateFiles files)
+    private ExternalCertificates? OpenExternalCertificates(string folder, CertificateFiles files)
     {
-        var before = keys.ProblemCount;
-        var authorities = keys.FilePath(AuthoritiesKey);
+        var before = reader.ProblemCount;
+        var authorities = reader.ReadFilePath(AuthoritiesKey);
         if (authorities is null)
-            keys.ReportInvalid(AuthoritiesKey, "a file with the CA certificates for all nodes", "/etc/dcron/ca.pem");
+            reader.ReportInvalid(AuthoritiesKey, "a file with the CA certificates for all nodes", "/etc/dcron/ca.pem");
         var roles = ImmutableSortedDictionary.CreateBuilder<string, ImmutableArray<string>>(StringComparer.Ordinal);
-        foreach (var (name, rule) in keys.Entries(NodesKey))
+        foreach (var (name, rule) in reader.ReadEntries(NodeRolesByNameKey))
         {
             var given = rule.List ?? [.. (rule.Text ?? "").Split(',', StringSplitOptions.TrimEntries)];
             if (given.All(NodeRoles.All.Contains))
                 roles[name] = given;
             else
-                keys.ReportInvalid(rule.Path, "one or more of scheduler, executor, api", "[executor]");
+                reader.ReportInvalid(rule.Path, "one or more of scheduler, executor, api", "[executor]");
         }
 
-        if (authorities is null || keys.ProblemCount > before)
+        if (authorities is null || reader.ProblemCount > before)
             return null;
         var source = new ExternalCertificates.Source(
             files,
             authorities,
             roles.ToImmutable(),
-            NodeAddress.GetAdvertisedHost(keys.Settings)
+            NodeAddress.GetAdvertisedHost(reader.Settings)
         );
         return new ExternalCertificates(folder, source, TimeProvider.System);
     }
 
     private void ReconcileWithCertificate(NodeIdentity identity, ClusterTrust cluster)
     {
-        if (cluster.HasAuthority() && cluster.Id != keys.Text(ClusterKey))
-            keys.ReportProblem(
-                ClusterKey,
+        if (cluster.HasBuiltInAuthority() && cluster.Id != reader.ReadString(ClusterIdKey))
+            reader.ReportProblem(
+                ClusterIdKey,
                 $"the certificate in dcron.data-dir belongs to another cluster ({cluster.Id}). Specify this node's own data directory"
             );
-        if (keys.Text(NameKey).Length == 0)
-            keys.Settings.Set(NameKey, DeriveNodeName(identity), "the node's certificate");
-        else if (!identity.AllowsNodeName(keys.Text(NameKey)))
-            keys.ReportProblem(
-                NameKey,
+        if (reader.ReadString(NodeNameKey).Length == 0)
+            reader.Settings.Set(NodeNameKey, DeriveNodeName(identity), "the node's certificate");
+        else if (!identity.AllowsNodeName(reader.ReadString(NodeNameKey)))
+            reader.ReportProblem(
+                NodeNameKey,
                 $"differs from the node's certificate, which was issued to {identity.Name}. A different name requires a new certificate"
             );
         if (
-            identity.SharedPrefix() is not null
-            && (identity.Roles is not [NodeRoles.Executor] || keys.Text(ConnectionRules.Key) != "link")
+            identity.GetSharedNamePrefix() is not null
+            && (
+                identity.Roles is not [NodeRoles.Executor]
+                || reader.ReadString(ConnectionRules.ConnectionSettingKey) != "link"
+            )
         )
         {
-            keys.ReportProblem(
+            reader.ReportProblem(
                 CertificateKey,
                 $"is a shared certificate for {identity.Name}, which only linked executors can use: "
-                    + $"set {ConnectionRules.Key} = link, and give that name only the executor role in {NodesKey}"
+                    + $"set {ConnectionRules.ConnectionSettingKey} = link, and give that name only the executor role in {NodeRolesByNameKey}"
             );
         }
 
-        var roles = keys.List(RolesKey);
+        var roles = reader.ReadList(RolesKey);
         if (roles.Intersect(NodeRoles.All).Except(identity.Roles).FirstOrDefault() is { } beyond)
-            keys.ReportProblem(
+            reader.ReportProblem(
                 RolesKey,
                 $"includes {beyond}, which the node's certificate does not allow",
                 $"[{string.Join(", ", identity.Roles)}]"
             );
         // The scheduler nodes that existed when this node joined may all have been replaced.
-        if (cluster.HasAuthority() && !identity.HasRole(NodeRoles.Scheduler))
-            keys.Settings.Set(
+        if (cluster.HasBuiltInAuthority() && !identity.HasRole(NodeRoles.Scheduler))
+            reader.Settings.Set(
                 new Setting(
                     NodeAddress.SeedsKey,
                     null,
-                    [.. GetSeedAddresses(cluster).Union(keys.List(NodeAddress.SeedsKey))],
+                    [.. GetSeedAddresses(cluster).Union(reader.ReadList(NodeAddress.SeedsKey))],
                     "derived"
                 )
             );
@@ -158,26 +161,26 @@ internal sealed class TrustSettings(SettingsReader keys)
     private static string DeriveNodeName(NodeIdentity identity)
     {
         var host = Environment.MachineName.ToLowerInvariant();
-        return identity.SharedPrefix() is not { } prefix ? identity.Name
+        return identity.GetSharedNamePrefix() is not { } prefix ? identity.Name
             : identity.AllowsNodeName(host) ? host
             : prefix + host;
     }
 
     private ImmutableArray<string> ReadHosts()
     {
-        var host = NodeAddress.GetAdvertisedHost(keys.Settings);
-        if (!Host.Accepts(host))
-            keys.ReportInvalid(NodeAddress.PublicKey, Host);
-        return [.. keys.ReadValidatedList(AddressesKey, Host).Prepend(host).Distinct()];
+        var host = NodeAddress.GetAdvertisedHost(reader.Settings);
+        if (!ExpectedHost.Accepts(host))
+            reader.ReportInvalid(NodeAddress.PublicHostnameKey, ExpectedHost);
+        return [.. reader.ReadValidatedList(AddressesKey, ExpectedHost).Prepend(host).Distinct()];
     }
 
     private CertificateFiles? ReadCertificateFiles(string section)
     {
-        var key = keys.FilePath($"{section}.key");
-        if (keys.FilePath($"{section}.certificate") is { } certificate)
+        var key = reader.ReadFilePath($"{section}.key");
+        if (reader.ReadFilePath($"{section}.certificate") is { } certificate)
             return new CertificateFiles(certificate, key ?? certificate);
         if (key is not null)
-            keys.ReportProblem(
+            reader.ReportProblem(
                 $"{section}.certificate",
                 $"is not set, but {section}.key is",
                 "/etc/dcron/fullchain.pem"

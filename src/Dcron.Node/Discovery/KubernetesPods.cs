@@ -26,7 +26,7 @@ internal sealed class KubernetesPods(ActorSystem system, ServiceDiscovery discov
     /// <exception cref="StartException">The node is not in a pod with a service account.</exception>
     public static KubernetesPods Open(Config settings)
     {
-        var account = HoconFile.FullPath(Text("service-account"));
+        var account = HoconFile.ExpandToAbsolutePath(Text("service-account"));
         var podNamespace = Text("namespace");
         if (
             Array.Find(["KUBERNETES_SERVICE_HOST", "KUBERNETES_SERVICE_PORT"], name =>
@@ -34,11 +34,11 @@ internal sealed class KubernetesPods(ActorSystem system, ServiceDiscovery discov
             ) is
             { } unset
         )
-            throw ConfigurationError(
+            throw CreateConfigurationError(
                 $"{unset} is not, so this is not a Kubernetes pod. List the scheduler nodes in {NodeAddress.SeedsKey} instead."
             );
         if (!File.Exists(Path.Combine(account, "token")))
-            throw ConfigurationError(
+            throw CreateConfigurationError(
                 $"there is no token in {account}. Give the pod a service account, with automountServiceAccountToken."
             );
         var config = ConfigurationFactory.ParseString(
@@ -66,7 +66,7 @@ internal sealed class KubernetesPods(ActorSystem system, ServiceDiscovery discov
         catch (Exception e)
         {
             system.Dispose();
-            throw ConfigurationError($"the Kubernetes API connection cannot be set up: {e.Message}");
+            throw CreateConfigurationError($"the Kubernetes API connection cannot be set up: {e.Message}");
         }
 
         string Text(string key) => settings.GetString($"{Section}.{key}") ?? "";
@@ -76,7 +76,7 @@ internal sealed class KubernetesPods(ActorSystem system, ServiceDiscovery discov
 
     /// <summary>Returns the running pods as host:port.</summary>
     /// <exception cref="IOException">No pod was found. The message gives the reason.</exception>
-    public async Task<IReadOnlyList<string>> ListAsync()
+    public async Task<IReadOnlyList<string>> ListSchedulerAddressesAsync()
     {
         try
         {
@@ -99,6 +99,6 @@ internal sealed class KubernetesPods(ActorSystem system, ServiceDiscovery discov
 
     public async ValueTask DisposeAsync() => await system.Terminate();
 
-    private static StartException ConfigurationError(string why) =>
-        new(NodeExitCode.Configuration, $"{SelectorKey} is set, but {why}");
+    private static StartException CreateConfigurationError(string why) =>
+        new(NodeExitCode.ConfigurationError, $"{SelectorKey} is set, but {why}");
 }

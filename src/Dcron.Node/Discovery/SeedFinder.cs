@@ -10,12 +10,12 @@ namespace Dcron.Node.Discovery;
 /// Discovers seeds for a node that has no store in which to look up the scheduler nodes. It polls only on demand, so it
 /// is idle once the node has joined. Discovered seeds are only joined and never bootstrap a new cluster.
 /// </summary>
-/// <param name="list">Lists the current scheduler nodes as host:port, or throws an <see cref="IOException"/> with the
+/// <param name="listSchedulers">Lists the current scheduler nodes as host:port, or throws an <see cref="IOException"/> with the
 /// reason.</param>
 internal sealed class SeedFinder(
-    ImmutableArray<string> configured,
+    ImmutableArray<string> configuredSeeds,
     NodeTrust? trust,
-    Func<Task<IReadOnlyList<string>>> list,
+    Func<Task<IReadOnlyList<string>>> listSchedulers,
     ILogger log,
     TimeProvider clock
 )
@@ -25,40 +25,38 @@ internal sealed class SeedFinder(
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
     private readonly Lock gate = new();
-    private Task discovery = Task.CompletedTask;
-    private ImmutableArray<string> found = [];
-    private ImmutableArray<string> answering = [];
+    private Task discoveryTask = Task.CompletedTask;
+    private ImmutableArray<string> discoveredSeeds = [];
+    private ImmutableArray<string> respondingSeeds = [];
     private (string? Why, long At) lastWarning;
 
     /// <summary>Returns the last discovered seeds without waiting, and starts a refresh. Thread-safe.</summary>
-    public ImmutableArray<string> Latest()
+    public ImmutableArray<string> GetSeedsAndRefresh()
     {
         lock (gate)
         {
-            if (discovery.IsCompleted)
-                discovery = Task.Run(DiscoverAsync);
-            return found;
+            if (discoveryTask.IsCompleted)
+                discoveryTask = Task.Run(DiscoverAsync);
+            return discoveredSeeds;
         }
     }
 
-    /// <summary>
-    /// The seeds from <see cref="Latest"/> that a member may dial. A pod that has not answered yet may advertise a
-    /// different address. An Akka node that is dialed under two addresses reads only the later connection, and if that
-    /// is the wrong one, the member never joins.
-    /// </summary>
-    public ImmutableArray<string> Joinable()
+    /// <summary>The seeds from <see cref="GetSeedsAndRefresh"/> that a member may dial. A pod that has not answered yet
+    /// may advertise a different address. An Akka node that is dialed under two addresses reads only the later
+    /// connection, and if that is the wrong one, the member never joins.</summary>
+    public ImmutableArray<string> GetJoinableSeeds()
     {
         lock (gate)
         {
-            Latest();
-            return answering;
+            GetSeedsAndRefresh();
+            return respondingSeeds;
         }
     }
 
     /// <summary>Waits, without a timeout, until at least one seed is known.</summary>
-    public async Task WaitAsync(CancellationToken stop)
+    public async Task WaitForFirstSeedAsync(CancellationToken stop)
     {
-        while (Latest().IsEmpty && configured.IsEmpty)
+        while (GetSeedsAndRefresh().IsEmpty && configuredSeeds.IsEmpty)
             await Task.Delay(PollInterval, clock, stop);
     }
 
@@ -69,8 +67,8 @@ internal sealed class SeedFinder(
         while (!cluster.IsTerminated && cluster.State.Members.IsEmpty)
         {
             // Akka bootstraps a new cluster if a node is its own first seed, so exclude this node.
-            var seeds = configured
-                .Union(Joinable())
+            var seeds = configuredSeeds
+                .Union(GetJoinableSeeds())
                 .Select(seed => Address.Parse($"akka.tcp://dcron@{seed}"))
                 .Where(address => address != cluster.SelfAddress)
                 .ToList();
@@ -84,20 +82,20 @@ internal sealed class SeedFinder(
     {
         try
         {
-            var pods = await list();
+            var pods = await listSchedulers();
             var own = await Task.WhenAll(
-                pods.Select(pod => OwnAddress.ResolveAsync(pod, trust, clock, CancellationToken.None))
+                pods.Select(pod => AdvertisedAddressResolver.ResolveAsync(pod, trust, clock, CancellationToken.None))
             );
             ImmutableArray<string> now =
             [
                 .. pods.Zip(own, (pod, address) => address ?? pod).Distinct().Order(StringComparer.Ordinal),
             ];
-            if (!now.SequenceEqual(found))
+            if (!now.SequenceEqual(discoveredSeeds))
                 log.Information("Discovered scheduler nodes through Kubernetes: {Seeds:l}", string.Join(", ", now));
             lock (gate)
             {
-                found = now;
-                answering = [.. now.Intersect(own.OfType<string>())];
+                discoveredSeeds = now;
+                respondingSeeds = [.. now.Intersect(own.OfType<string>())];
             }
         }
         catch (IOException e)

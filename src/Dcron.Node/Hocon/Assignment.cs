@@ -1,9 +1,9 @@
 namespace Dcron.Node.Hocon;
 
 /// <summary>One <c>path = value</c> of a file, before its substitutions are resolved.</summary>
-/// <param name="Value">The parts to concatenate; none for an empty section.</param>
+/// <param name="ValueParts">The parts to concatenate; none for an empty section.</param>
 /// <param name="Origin">File, line and column of its key.</param>
-internal sealed record Assignment(string Path, ImmutableArray<ValuePart> Value, string Origin);
+internal sealed record Assignment(string Path, ImmutableArray<ValuePart> ValueParts, string Origin);
 
 internal abstract record ValuePart
 {

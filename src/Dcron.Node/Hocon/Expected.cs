@@ -3,27 +3,27 @@ using System.Globalization;
 namespace Dcron.Node.Hocon;
 
 /// <summary>The valid values of a setting: a description, an example and a validator.</summary>
-/// <param name="What">The description that follows "expected" in an error message.</param>
-internal sealed record Expected(string What, string Example, Func<string, bool> Accepts)
+/// <param name="Description">The description that follows "expected" in an error message.</param>
+internal sealed record Expected(string Description, string Example, Func<string, bool> Accepts)
 {
-    public static readonly Expected Text = new("a string", "\"abc\"", _ => true);
+    public static readonly Expected AnyString = new("a string", "\"abc\"", _ => true);
     public static readonly Expected OnOff = new("on or off", "on", t => t is "on" or "off" or "true" or "false");
     public static readonly Expected Duration = new("a duration with a unit (ms, s, m, h, d)", "30s", t =>
-        Quantity.Duration(t) is not null
+        Quantity.ParseDuration(t) is not null
     );
     public static readonly Expected ByteSize = new(
         "a size in bytes with a unit (B, KiB, MiB, GiB), as a whole number",
         "256KiB",
-        t => Quantity.Bytes(t) is not null
+        t => Quantity.ParseByteSize(t) is not null
     );
     public static readonly Expected WholeNumber = Between(int.MinValue, int.MaxValue) with
     {
-        What = "a whole number",
+        Description = "a whole number",
         Example = "8",
     };
     public static readonly Expected Port = Between(0, 65535) with
     {
-        What = "a port from 0 to 65535 (0 picks a free port)",
+        Description = "a port from 0 to 65535 (0 picks a free port)",
         Example = "8080",
     };
 
@@ -46,24 +46,24 @@ internal sealed record Expected(string What, string Example, Func<string, bool> 
 
     public static Expected Between(TimeSpan least, TimeSpan most) =>
         new($"a duration from {DurationText.Format(least)} to {DurationText.Format(most)}", "1m", t =>
-            Quantity.Duration(t) is { } d && d >= least && d <= most
+            Quantity.ParseDuration(t) is { } d && d >= least && d <= most
         );
 
     public static Expected OneOf(params string[] words) =>
         new("one of " + string.Join(", ", words), words[0], words.Contains);
 
-    public static Expected From(Setting reference)
+    public static Expected InferFromDefault(Setting reference)
     {
         if (reference.List is not null)
             return List;
         return reference.Text switch
         {
-            null => Text,
+            null => AnyString,
             "on" or "off" or "true" or "false" => OnOff,
             { } text when text != "0" && Duration.Accepts(text) => Duration,
             { } text when ByteSize.Accepts(text) => ByteSize,
             { } text when WholeNumber.Accepts(text) => WholeNumber,
-            _ => Text,
+            _ => AnyString,
         };
     }
 }

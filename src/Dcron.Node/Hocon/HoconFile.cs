@@ -13,29 +13,34 @@ internal sealed class HoconFile
     private const int MinBytesPerFile = 4096;
 
     private readonly List<Assignment> assignments = [];
-    private int bytesLeft = MaxBytes;
+    private int remainingByteBudget = MaxBytes;
 
-    public static string ShippedFolder => Path.Combine(AppContext.BaseDirectory, "hocon");
+    public static string BundledConfigDirectory => Path.Combine(AppContext.BaseDirectory, "hocon");
 
     /// <param name="below">Lower configuration layers that the file's substitutions can refer to.</param>
     /// <exception cref="ConfigException">The file is missing or invalid.</exception>
     public static IReadOnlyList<Setting> Load(string file, Settings? below = null)
     {
-        var path = Locate(file, Environment.CurrentDirectory)
+        var path = FindFile(file, Environment.CurrentDirectory)
             ?? throw new ConfigException(
                 $"--config {file}",
-                $"file not found; tried {Path.GetFullPath(file)} and {Path.Combine(ShippedFolder, file)}"
+                $"file not found; tried {Path.GetFullPath(file)} and {Path.Combine(BundledConfigDirectory, file)}"
             );
         var reader = new HoconFile();
-        return reader.Resolve(reader.ReadText(path), file, Path.GetDirectoryName(path)!, below);
+        return reader.ParseAndResolve(reader.ReadText(path), file, Path.GetDirectoryName(path)!, below);
     }
 
     /// <exception cref="ConfigException">The text is invalid.</exception>
-    public static IReadOnlyList<Setting> Read(string text, string origin) =>
-        new HoconFile().Resolve(FileText.WithLineFeeds(text), origin, Environment.CurrentDirectory, below: null);
+    public static IReadOnlyList<Setting> ParseText(string text, string origin) =>
+        new HoconFile().ParseAndResolve(
+            FileText.NormalizeLineEndings(text),
+            origin,
+            Environment.CurrentDirectory,
+            below: null
+        );
 
     // No shell expands '~' in a configuration file. Unexpanded, it would create a directory named '~'.
-    public static string FullPath(string path)
+    public static string ExpandToAbsolutePath(string path)
     {
         var inHome = path == "~" || path.StartsWith("~/", StringComparison.Ordinal);
         return Path.GetFullPath(
@@ -48,23 +53,23 @@ internal sealed class HoconFile
         using var stream = assembly.GetManifestResourceStream(name)
             ?? throw new InvalidOperationException($"{assembly.GetName().Name} has no resource {name}.");
         using var reader = new StreamReader(stream);
-        return Read(reader.ReadToEnd(), name);
+        return ParseText(reader.ReadToEnd(), name);
     }
 
-    private static string? Locate(string file, string folder) =>
+    private static string? FindFile(string file, string folder) =>
         file.Contains('\0')
             ? null
-            : new[] { Path.GetFullPath(file, folder), Path.GetFullPath(file, ShippedFolder) }.FirstOrDefault(
+            : new[] { Path.GetFullPath(file, folder), Path.GetFullPath(file, BundledConfigDirectory) }.FirstOrDefault(
                 File.Exists
             );
 
-    private IReadOnlyList<Setting> Resolve(string text, string origin, string folder, Settings? below)
+    private IReadOnlyList<Setting> ParseAndResolve(string text, string origin, string folder, Settings? below)
     {
-        Parse(text, origin, folder, section: "", depth: 0);
+        ParseWithIncludes(text, origin, folder, section: "", depth: 0);
         return new HoconResolver(assignments, below ?? new Settings()).Resolve();
     }
 
-    private void Parse(string text, string origin, string folder, string section, int depth)
+    private void ParseWithIncludes(string text, string origin, string folder, string section, int depth)
     {
         new HoconParser(new HoconScanner(text, origin), section, assignments, Include).Parse();
 
@@ -75,12 +80,12 @@ internal sealed class HoconFile
                     position,
                     $"includes are nested {MaxIncludeDepth} files deep: check whether a file includes itself"
                 );
-            var path = Locate(file, folder)
+            var path = FindFile(file, folder)
                 ?? throw new ConfigException(
                     position,
-                    $"the included file was not found in {folder} or {ShippedFolder}"
+                    $"the included file was not found in {folder} or {BundledConfigDirectory}"
                 );
-            Parse(ReadText(path), file, Path.GetDirectoryName(path)!, into, depth + 1);
+            ParseWithIncludes(ReadText(path), file, Path.GetDirectoryName(path)!, into, depth + 1);
         }
     }
 
@@ -92,14 +97,14 @@ internal sealed class HoconFile
             using var file = File.OpenRead(path);
             using var bytes = new MemoryStream();
             var chunk = new byte[MinBytesPerFile];
-            while (bytesLeft >= 0 && file.Read(chunk) is > 0 and var read)
+            while (remainingByteBudget >= 0 && file.Read(chunk) is > 0 and var read)
             {
                 bytes.Write(chunk, 0, read);
-                bytesLeft -= read;
+                remainingByteBudget -= read;
             }
 
-            bytesLeft -= Math.Max(0, MinBytesPerFile - (int)bytes.Length);
-            if (bytesLeft < 0)
+            remainingByteBudget -= Math.Max(0, MinBytesPerFile - (int)bytes.Length);
+            if (remainingByteBudget < 0)
                 throw new ConfigException(path, $"a file and its includes may have at most {MaxBytes >> 20} MiB");
             return FileText.Decode(bytes.ToArray());
         }

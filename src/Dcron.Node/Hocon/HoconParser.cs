@@ -5,54 +5,54 @@ namespace Dcron.Node.Hocon;
 /// make it loop or overflow the stack, it ignores unmatched brackets, and its errors quote the text.
 /// </summary>
 /// <param name="section">Where the text is included; empty for the root.</param>
-/// <param name="include">Parses an included file. It gets the file's name, the section and the position of the
+/// <param name="parseIncludedFile">Parses an included file. It gets the file's name, the section and the position of the
 /// statement.</param>
 internal sealed class HoconParser(
     HoconScanner scanner,
     string section,
     List<Assignment> assignments,
-    Action<string, string, string> include
+    Action<string, string, string> parseIncludedFile
 )
 {
     public const int MaxAssignments = 20_000;
 
-    private const string Include = "include";
+    private const string IncludeKeyword = "include";
 
-    private const string NeedsQuotes =
+    private const string NeedsQuotesMessage =
         "the value has a character that needs double quotes, such as : = @ * ! ? & $ or \\. "
         + "Quote the value, and separate settings by a comma or a new line";
 
     /// <exception cref="ConfigException">The first syntax error, with its position.</exception>
     public void Parse()
     {
-        scanner.SkipBlank();
+        scanner.SkipWhitespaceAndComments();
         if (scanner.IsAt("{"))
-            ParseBraces(section);
+            ParseBracedSection(section);
         ParseStatements(section);
         if (!scanner.IsAtEnd)
-            throw scanner.Error("unmatched '}'");
+            throw scanner.CreateError("unmatched '}'");
     }
 
-    private void ParseBraces(string path)
+    private void ParseBracedSection(string path)
     {
         var start = scanner.Position;
-        scanner.Skip("{");
+        scanner.TrySkip("{");
         ParseStatements(path);
-        if (!scanner.Skip("}"))
-            throw scanner.Error("'{' is never closed", start);
+        if (!scanner.TrySkip("}"))
+            throw scanner.CreateError("'{' is never closed", start);
     }
 
     private void ParseStatements(string parent)
     {
         while (true)
         {
-            scanner.Key = parent;
-            scanner.SkipBlank();
+            scanner.KeyForErrors = parent;
+            scanner.SkipWhitespaceAndComments();
             if (scanner.IsAtEnd || scanner.IsAt("}"))
                 return;
-            if (scanner.Skip(","))
+            if (scanner.TrySkip(","))
                 continue;
-            if (scanner.PeekAfterWord(Include) is not (null or '=' or ':' or '{'))
+            if (scanner.PeekAfterWord(IncludeKeyword) is not (null or '=' or ':' or '{'))
                 ParseInclude(parent);
             else
                 ParseField(parent);
@@ -62,33 +62,33 @@ internal sealed class HoconParser(
     private void ParseInclude(string parent)
     {
         var start = scanner.Position;
-        scanner.Skip(Include);
-        scanner.SkipBlank();
+        scanner.TrySkip(IncludeKeyword);
+        scanner.SkipWhitespaceAndComments();
         if (!scanner.IsAt("\""))
-            throw scanner.Error("include needs a file name in quotes, as in include \"dcron.conf\"", start);
-        include(scanner.ReadQuoted(), parent, start);
+            throw scanner.CreateError("include needs a file name in quotes, as in include \"dcron.conf\"", start);
+        parseIncludedFile(scanner.ReadQuoted(), parent, start);
     }
 
     private void ParseField(string parent)
     {
         var origin = scanner.Position;
         var path = ParsePath(parent);
-        scanner.SkipBlank();
-        var appends = scanner.Skip("+=");
+        scanner.SkipWhitespaceAndComments();
+        var appends = scanner.TrySkip("+=");
         // The supposed key may be a stray piece of a credential, so the error omits it.
-        if (!appends && !scanner.IsAt("{") && !scanner.Skip("=") && !scanner.Skip(":"))
-            throw scanner.Error(
+        if (!appends && !scanner.IsAt("{") && !scanner.TrySkip("=") && !scanner.TrySkip(":"))
+            throw scanner.CreateError(
                 "expected key = value. Put a key or value that has special characters in double quotes",
                 origin
             );
 
-        scanner.Key = path;
+        scanner.KeyForErrors = path;
         if (!appends)
             ParseValue(path, origin);
         else
-            Add(
+            AddAssignment(
                 path,
-                [new ValuePart.Substitution(path, "", IsOptional: true), new ValuePart.List([ParseEntry()])],
+                [new ValuePart.Substitution(path, "", IsOptional: true), new ValuePart.List([ParseListEntry()])],
                 origin
             );
     }
@@ -98,17 +98,17 @@ internal sealed class HoconParser(
         var path = parent;
         do
         {
-            while (scanner.ReadSpace().Length > 0 || scanner.Skip("."))
+            while (scanner.ReadInlineWhitespace().Length > 0 || scanner.TrySkip("."))
                 continue;
             var isQuoted = scanner.IsAt("\"");
             var segment = isQuoted ? scanner.ReadQuoted() : scanner.ReadUnquotedKey();
             if (!isQuoted && segment.Length == 0)
-                throw scanner.Error("expected a key, as in dcron.http.port = 8080");
+                throw scanner.CreateError("expected a key, as in dcron.http.port = 8080");
             path = HoconPath.Append(path, segment);
             // This also limits the depth of the recursion.
             if (HoconPath.IsTooLong(path))
-                throw scanner.Error(HoconPath.TooLong);
-            scanner.ReadSpace();
+                throw scanner.CreateError(HoconPath.TooLongMessage);
+            scanner.ReadInlineWhitespace();
         } while (scanner.IsAt("."));
         return path;
     }
@@ -117,33 +117,33 @@ internal sealed class HoconParser(
     {
         var line = scanner.Line;
         var before = assignments.Count;
-        scanner.SkipBlank();
+        scanner.SkipWhitespaceAndComments();
         var isOnNextLine = scanner.Line > line;
         var hasSection = false;
         while (true)
         {
-            var parts = ParseParts(isInList: false);
+            var parts = ParseValueParts(isInList: false);
             if (!scanner.IsAt("{"))
             {
                 if ((parts.IsEmpty && !hasSection) || (isOnNextLine && !hasSection && scanner.IsAt("=")))
-                    throw scanner.Error("has no value. Use \"\" for an empty string", origin);
+                    throw scanner.CreateError("has no value. Use \"\" for an empty string", origin);
                 if (!parts.IsEmpty)
-                    Add(path, parts, origin);
+                    AddAssignment(path, parts, origin);
                 if (!IsAtEndOfValue)
-                    throw scanner.Error(NeedsQuotes);
+                    throw scanner.CreateError(NeedsQuotesMessage);
                 return;
             }
 
             if (parts.Any(part => part is ValuePart.Text or ValuePart.List))
-                throw scanner.Error(NeedsQuotes);
+                throw scanner.CreateError(NeedsQuotesMessage);
             if (!parts.IsEmpty)
-                Add(path, parts, origin);
-            ParseBraces(path);
+                AddAssignment(path, parts, origin);
+            ParseBracedSection(path);
             if (assignments.Count == before)
-                Add(path, [], origin);
+                AddAssignment(path, [], origin);
             hasSection = true;
             // Only a substitution or another section continues the value; anything else ends it.
-            scanner.ReadSpace();
+            scanner.ReadInlineWhitespace();
             if (!scanner.IsAt("${") && !scanner.IsAt("{"))
                 return;
         }
@@ -152,13 +152,13 @@ internal sealed class HoconParser(
     private bool IsAtEndOfValue =>
         scanner.IsAtEnd || scanner.IsAtComment || scanner.IsAt("\n") || scanner.IsAt(",") || scanner.IsAt("}");
 
-    private ImmutableArray<ValuePart> ParseParts(bool isInList)
+    private ImmutableArray<ValuePart> ParseValueParts(bool isInList)
     {
         var parts = ImmutableArray.CreateBuilder<ValuePart>();
         while (true)
         {
-            var space = scanner.ReadSpace();
-            if (ParsePart(isInList) is not { } part)
+            var space = scanner.ReadInlineWhitespace();
+            if (ParseValuePart(isInList) is not { } part)
                 return parts.DrainToImmutable();
             if (parts.Count > 0 && space.Length > 0)
                 parts.Add(new ValuePart.Space(space));
@@ -166,14 +166,14 @@ internal sealed class HoconParser(
         }
     }
 
-    private ValuePart? ParsePart(bool isInList)
+    private ValuePart? ParseValuePart(bool isInList)
     {
         if (scanner.IsAt("\""))
             return new ValuePart.Text(scanner.ReadQuoted());
         if (scanner.IsAt("${"))
             return ParseSubstitution();
         if (scanner.IsAt("["))
-            return isInList ? throw scanner.Error("is a list of lists; expected a list of strings") : ParseList();
+            return isInList ? throw scanner.CreateError("is a list of lists; expected a list of strings") : ParseList();
         return scanner.ReadUnquoted() is { Length: > 0 } word ? new ValuePart.Text(word) : null;
     }
 
@@ -182,42 +182,42 @@ internal sealed class HoconParser(
         var start = scanner.Position;
         var line = scanner.Line;
         var entries = ImmutableArray.CreateBuilder<ImmutableArray<ValuePart>>();
-        scanner.Skip("[");
-        for (scanner.SkipBlank(); !scanner.Skip("]"); scanner.SkipBlank())
+        scanner.TrySkip("[");
+        for (scanner.SkipWhitespaceAndComments(); !scanner.TrySkip("]"); scanner.SkipWhitespaceAndComments())
         {
             if (scanner.IsAtEnd)
-                throw scanner.Error("'[' is never closed", start);
+                throw scanner.CreateError("'[' is never closed", start);
             if (scanner.IsAt("}"))
-                throw scanner.Error($"'}}' does not match the '[' on line {line}");
-            entries.Add(ParseEntry());
-            scanner.SkipBlank();
-            scanner.Skip(",");
+                throw scanner.CreateError($"'}}' does not match the '[' on line {line}");
+            entries.Add(ParseListEntry());
+            scanner.SkipWhitespaceAndComments();
+            scanner.TrySkip(",");
         }
 
         return new ValuePart.List(entries.DrainToImmutable());
     }
 
-    private ImmutableArray<ValuePart> ParseEntry()
+    private ImmutableArray<ValuePart> ParseListEntry()
     {
-        var parts = ParseParts(isInList: true);
+        var parts = ParseValueParts(isInList: true);
         if (parts.IsEmpty && scanner.IsAt("{"))
-            throw scanner.Error("is a list of sections; expected a list of strings");
+            throw scanner.CreateError("is a list of sections; expected a list of strings");
         if (!IsAtEndOfValue && !scanner.IsAt("]"))
-            throw scanner.Error(NeedsQuotes);
-        return parts.IsEmpty ? throw scanner.Error("has an empty list entry") : parts;
+            throw scanner.CreateError(NeedsQuotesMessage);
+        return parts.IsEmpty ? throw scanner.CreateError("has an empty list entry") : parts;
     }
 
     private ValuePart.Substitution ParseSubstitution()
     {
         var start = scanner.Position;
-        scanner.Skip("${");
-        var isOptional = scanner.Skip("?");
+        scanner.TrySkip("${");
+        var isOptional = scanner.TrySkip("?");
         var path = ParsePath("");
-        if (!scanner.Skip("}"))
-            throw scanner.Error("'${' is never closed", start);
-        if (isOptional && path != scanner.Key && HoconPath.Join(section, path) != scanner.Key)
+        if (!scanner.TrySkip("}"))
+            throw scanner.CreateError("'${' is never closed", start);
+        if (isOptional && path != scanner.KeyForErrors && HoconPath.Join(section, path) != scanner.KeyForErrors)
         {
-            throw scanner.Error(
+            throw scanner.CreateError(
                 "'${?...}' can only name the key itself, because the environment is not read here. Set the variable DCRON__SECTION__KEY instead",
                 start
             );
@@ -226,10 +226,10 @@ internal sealed class HoconParser(
         return new ValuePart.Substitution(path, section, isOptional);
     }
 
-    private void Add(string path, ImmutableArray<ValuePart> value, string origin)
+    private void AddAssignment(string path, ImmutableArray<ValuePart> value, string origin)
     {
         if (assignments.Count == MaxAssignments)
-            throw scanner.Error($"a file and its includes may have at most {MaxAssignments} settings", origin);
+            throw scanner.CreateError($"a file and its includes may have at most {MaxAssignments} settings", origin);
         assignments.Add(new Assignment(path, value, origin));
     }
 }

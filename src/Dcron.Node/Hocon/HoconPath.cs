@@ -9,7 +9,7 @@ namespace Dcron.Node.Hocon;
 /// </summary>
 internal static class HoconPath
 {
-    public const string TooLong = "a key may have at most 32 parts and 1024 characters";
+    public const string TooLongMessage = "a key may have at most 32 parts and 1024 characters";
 
     public static bool IsTooLong(string path) =>
         path.Length > 1024 || (path.AsSpan().Count('.') >= 32 && Split(path).Count > 32);
@@ -17,16 +17,16 @@ internal static class HoconPath
     public static string Join(string section, string path) => section.Length == 0 ? path : $"{section}.{path}";
 
     /// <summary>Cuts at the first unusual character: an unknown key may be a misplaced credential.</summary>
-    public static string Shorten(string path)
+    public static string TruncateForErrorMessage(string path)
     {
         var plain = string.Concat(path.TakeWhile(c => char.IsLetterOrDigit(c) || c is '-' or '_' or '.' or '"'));
         return plain == path ? path : plain + "...";
     }
 
     public static string Append(string path, string segment) =>
-        path.Length == 0 ? Quote(segment) : path + "." + Quote(segment);
+        path.Length == 0 ? QuoteSegmentIfNeeded(segment) : path + "." + QuoteSegmentIfNeeded(segment);
 
-    public static string Quote(string segment) =>
+    public static string QuoteSegmentIfNeeded(string segment) =>
         segment.Length > 0 && segment.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_')
             ? segment
             : QuoteText(segment);

@@ -2,17 +2,17 @@ namespace Dcron.Node.Hocon;
 
 /// <summary>Turns the assignments of a file into settings. As HOCON specifies, a substitution sees the final value of
 /// another key, the earlier value of its own key, and the lower layers.</summary>
-internal sealed class HoconResolver(IReadOnlyList<Assignment> assignments, Settings below)
+internal sealed class HoconResolver(IReadOnlyList<Assignment> assignments, Settings lowerLayers)
 {
     private const int MaxDepth = 32;
 
     // Limits the characters copied and assignments searched. Otherwise a few lines that each double a value would
     // exhaust memory.
-    private const int MaxWork = 8_000_000;
+    private const int MaxSubstitutionCost = 8_000_000;
 
-    private readonly Dictionary<int, List<Setting>> resolved = [];
-    private readonly HashSet<int> resolving = [];
-    private long work;
+    private readonly Dictionary<int, List<Setting>> resolvedByIndex = [];
+    private readonly HashSet<int> indexesBeingResolved = [];
+    private long substitutionCost;
 
     /// <exception cref="ConfigException">A substitution has no value, or cannot be combined with its
     /// neighbors.</exception>
@@ -24,26 +24,27 @@ internal sealed class HoconResolver(IReadOnlyList<Assignment> assignments, Setti
         return [.. all.All];
     }
 
-    private static bool AreRelated(string a, string b) => a == b || HoconPath.IsUnder(a, b) || HoconPath.IsUnder(b, a);
+    private static bool PathsOverlap(string a, string b) =>
+        a == b || HoconPath.IsUnder(a, b) || HoconPath.IsUnder(b, a);
 
     private List<Setting> ResolveAssignment(int index)
     {
-        if (resolved.TryGetValue(index, out var known))
+        if (resolvedByIndex.TryGetValue(index, out var known))
             return known;
-        if (!resolving.Add(index))
-            throw Error(index, "its substitutions form a cycle");
-        if (resolving.Count > MaxDepth)
-            throw Error(index, $"substitutions may be nested at most {MaxDepth} deep");
-        var settings = assignments[index].Value.IsEmpty
-            ? [EmptySetting(index) with { IsEmptySection = true }]
-            : Concatenate(index, assignments[index].Value);
-        resolving.Remove(index);
-        return resolved[index] = settings;
+        if (!indexesBeingResolved.Add(index))
+            throw CreateError(index, "its substitutions form a cycle");
+        if (indexesBeingResolved.Count > MaxDepth)
+            throw CreateError(index, $"substitutions may be nested at most {MaxDepth} deep");
+        var settings = assignments[index].ValueParts.IsEmpty
+            ? [CreateEmptySetting(index) with { IsEmptySection = true }]
+            : Concatenate(index, assignments[index].ValueParts);
+        indexesBeingResolved.Remove(index);
+        return resolvedByIndex[index] = settings;
     }
 
     private List<Setting> Concatenate(int index, ImmutableArray<ValuePart> parts)
     {
-        var own = EmptySetting(index);
+        var own = CreateEmptySetting(index);
         var pieces = parts
             .SelectMany(part =>
                 ResolvePart(index, part).Select(value => (IsSpace: part is ValuePart.Space, Value: value))
@@ -53,7 +54,7 @@ internal sealed class HoconResolver(IReadOnlyList<Assignment> assignments, Setti
         if (values.TrueForAll(value => value.Path != own.Path || value.IsEmptySection))
             return values;
         if (values.Exists(value => value.Path != own.Path || value.IsEmptySection))
-            throw Error(index, "a section cannot be combined with a value");
+            throw CreateError(index, "a section cannot be combined with a value");
         if (values.TrueForAll(value => value.List is null))
         {
             // Akka parses these settings again, and it trims even quoted text and reads "null" as null.
@@ -62,7 +63,7 @@ internal sealed class HoconResolver(IReadOnlyList<Assignment> assignments, Setti
         }
 
         if (values.Exists(value => value.Text?.Length > 0))
-            throw Error(
+            throw CreateError(
                 index,
                 "a list cannot be combined with text. Write both as lists, or put text that has brackets in double quotes"
             );
@@ -72,28 +73,28 @@ internal sealed class HoconResolver(IReadOnlyList<Assignment> assignments, Setti
     private IEnumerable<Setting> ResolvePart(int index, ValuePart part) =>
         part switch
         {
-            ValuePart.Text text => [EmptySetting(index) with { Text = text.Value }],
-            ValuePart.Space space => [EmptySetting(index) with { Text = space.Value }],
+            ValuePart.Text text => [CreateEmptySetting(index) with { Text = text.Value }],
+            ValuePart.Space space => [CreateEmptySetting(index) with { Text = space.Value }],
             ValuePart.List list =>
             [
-                EmptySetting(index) with
+                CreateEmptySetting(index) with
                 {
                     List = [.. list.Entries.Select(entry => ResolveListEntry(index, entry))],
                 },
             ],
-            _ => Substitute(index, (ValuePart.Substitution)part),
+            _ => ResolveSubstitution(index, (ValuePart.Substitution)part),
         };
 
     private string ResolveListEntry(int index, ImmutableArray<ValuePart> entry) =>
         Concatenate(index, entry) is [{ List: null, IsEmptySection: false } value]
         && value.Path == assignments[index].Path
             ? value.Text ?? "null"
-            : throw Error(index, "a list entry must be a string. To extend a list, write ${KEY} [ENTRY]");
+            : throw CreateError(index, "a list entry must be a string. To extend a list, write ${KEY} [ENTRY]");
 
     /// <summary>Returns the referenced settings, relocated to the assignment's path.</summary>
-    private List<Setting> Substitute(int index, ValuePart.Substitution substitution)
+    private List<Setting> ResolveSubstitution(int index, ValuePart.Substitution substitution)
     {
-        var own = EmptySetting(index);
+        var own = CreateEmptySetting(index);
         foreach (
             var target in new[]
             {
@@ -102,7 +103,7 @@ internal sealed class HoconResolver(IReadOnlyList<Assignment> assignments, Setti
             }.Distinct()
         )
         {
-            if (ValuesAt(target, index) is not { Count: > 0 } found)
+            if (ResolveValuesAtPath(target, index) is not { Count: > 0 } found)
                 continue;
             return
             [
@@ -118,34 +119,38 @@ internal sealed class HoconResolver(IReadOnlyList<Assignment> assignments, Setti
 
         return substitution.IsOptional
             ? []
-            : throw Error(index, "a substitution names a setting that has no value. Put literal text in double quotes");
+            : throw CreateError(
+                index,
+                "a substitution names a setting that has no value. Put literal text in double quotes"
+            );
     }
 
-    private List<Setting> ValuesAt(string target, int index)
+    private List<Setting> ResolveValuesAtPath(string target, int index)
     {
-        var end = AreRelated(target, assignments[index].Path) ? index : assignments.Count;
-        ChargeWork(index, end);
-        var related = Enumerable.Range(0, end).Where(other => AreRelated(assignments[other].Path, target));
+        var end = PathsOverlap(target, assignments[index].Path) ? index : assignments.Count;
+        AddSubstitutionCost(index, end);
+        var related = Enumerable.Range(0, end).Where(other => PathsOverlap(assignments[other].Path, target));
         var values = new Settings();
-        foreach (var setting in below.At(target).Concat(related.SelectMany(ResolveAssignment)))
+        foreach (var setting in lowerLayers.GetSelfOrDescendants(target).Concat(related.SelectMany(ResolveAssignment)))
         {
             var size = (setting.Text?.Length ?? 0) + (setting.List?.Sum(entry => entry.Length + IntPtr.Size) ?? 0);
-            ChargeWork(index, size + setting.Path.Length + assignments[index].Path.Length);
+            AddSubstitutionCost(index, size + setting.Path.Length + assignments[index].Path.Length);
             values.Set(setting);
         }
 
-        return [.. values.At(target)];
+        return [.. values.GetSelfOrDescendants(target)];
     }
 
-    private void ChargeWork(int index, int amount)
+    private void AddSubstitutionCost(int index, int amount)
     {
-        work += amount;
-        if (work > MaxWork)
-            throw Error(index, "the substitutions of this file are too many or too large. Write the values out");
+        substitutionCost += amount;
+        if (substitutionCost > MaxSubstitutionCost)
+            throw CreateError(index, "the substitutions of this file are too many or too large. Write the values out");
     }
 
-    private Setting EmptySetting(int index) => new(assignments[index].Path, null, null, assignments[index].Origin);
+    private Setting CreateEmptySetting(int index) =>
+        new(assignments[index].Path, null, null, assignments[index].Origin);
 
-    private ConfigException Error(int index, string message) =>
+    private ConfigException CreateError(int index, string message) =>
         new(assignments[index].Origin, $"{assignments[index].Path}: {message}");
 }

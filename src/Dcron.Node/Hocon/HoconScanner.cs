@@ -12,24 +12,24 @@ internal sealed class HoconScanner(string text, string file)
 {
     private const string TripleQuote = "\"\"\"";
 
-    private static readonly SearchValues<char> NeedQuotes = SearchValues.Create("$\"{}[]:=,#`^?!@*&\\");
+    private static readonly SearchValues<char> CharsRequiringQuotes = SearchValues.Create("$\"{}[]:=,#`^?!@*&\\");
 
-    private int at;
+    private int offset;
     private int line = 1;
-    private int lineStart;
+    private int lineStartOffset;
 
     public int Line => line;
 
-    public string Position => $"{file}, line {line}, column {at - lineStart + 1}";
+    public string Position => $"{file}, line {line}, column {offset - lineStartOffset + 1}";
 
-    public bool IsAtEnd => at >= text.Length;
+    public bool IsAtEnd => offset >= text.Length;
 
     /// <summary>Empty if there is none.</summary>
-    public string Key { get; set; } = "";
+    public string KeyForErrors { get; set; } = "";
 
     public bool IsAtComment => IsAt("#") || IsAt("//");
 
-    public bool IsAt(string token) => text.AsSpan(at).StartsWith(token, StringComparison.Ordinal);
+    public bool IsAt(string token) => text.AsSpan(offset).StartsWith(token, StringComparison.Ordinal);
 
     /// <summary>
     /// If <paramref name="word"/> is next and is followed by white space or a quote, returns the first non-space
@@ -37,22 +37,22 @@ internal sealed class HoconScanner(string text, string file)
     /// </summary>
     public char? PeekAfterWord(string word) =>
         IsAt(word)
-        && text.AsSpan(at + word.Length) is [' ' or '\t' or '\n' or '"', ..] rest
+        && text.AsSpan(offset + word.Length) is [' ' or '\t' or '\n' or '"', ..] rest
         && rest.TrimStart() is [var next, ..]
             ? next
             : null;
 
-    public bool Skip(string token)
+    public bool TrySkip(string token)
     {
         if (!IsAt(token))
             return false;
-        Read(token.Length);
+        ReadChars(token.Length);
         return true;
     }
 
-    public void SkipBlank()
+    public void SkipWhitespaceAndComments()
     {
-        while (!IsAtEnd && (IsAtComment || char.IsWhiteSpace(text[at])))
+        while (!IsAtEnd && (IsAtComment || char.IsWhiteSpace(text[offset])))
         {
             if (IsAtComment)
                 ReadWhile(c => c != '\n');
@@ -61,44 +61,45 @@ internal sealed class HoconScanner(string text, string file)
         }
     }
 
-    public string ReadSpace() => ReadWhile(c => c != '\n' && char.IsWhiteSpace(c));
+    public string ReadInlineWhitespace() => ReadWhile(c => c != '\n' && char.IsWhiteSpace(c));
 
-    public string ReadUnquoted() => ReadWhile(c => !char.IsWhiteSpace(c) && IsUnquoted(c));
+    public string ReadUnquoted() => ReadWhile(c => !char.IsWhiteSpace(c) && IsAllowedUnquoted(c));
 
     /// <summary>One segment of a path, which may contain spaces.</summary>
-    public string ReadUnquotedKey() => ReadWhile(c => c is not ('.' or '\n') && IsUnquoted(c) && !IsAt("+=")).TrimEnd();
+    public string ReadUnquotedKey() =>
+        ReadWhile(c => c is not ('.' or '\n') && IsAllowedUnquoted(c) && !IsAt("+=")).TrimEnd();
 
     public string ReadQuoted()
     {
         var start = Position;
-        if (Skip(TripleQuote))
+        if (TrySkip(TripleQuote))
         {
             var raw = ReadWhile(_ => !IsAt(TripleQuote) || IsAt(TripleQuote + '"'));
-            return Skip(TripleQuote) ? raw : throw Error("unterminated \"\"\" string", start);
+            return TrySkip(TripleQuote) ? raw : throw CreateError("unterminated \"\"\" string", start);
         }
 
         Advance();
         var read = new StringBuilder();
-        while (!Skip("\""))
+        while (!TrySkip("\""))
         {
             if (IsAtEnd || IsAt("\n"))
-                throw Error("unterminated quoted string", start);
+                throw CreateError("unterminated quoted string", start);
             read.Append(IsAt("\\") ? ReadEscape() : Advance());
         }
 
         return read.ToString();
     }
 
-    public ConfigException Error(string message, string? position = null) =>
-        new(position ?? Position, Key.Length > 0 ? $"{Key}: {message}" : message);
+    public ConfigException CreateError(string message, string? position = null) =>
+        new(position ?? Position, KeyForErrors.Length > 0 ? $"{KeyForErrors}: {message}" : message);
 
-    private bool IsUnquoted(char c) => !NeedQuotes.Contains(c) && !IsAtComment;
+    private bool IsAllowedUnquoted(char c) => !CharsRequiringQuotes.Contains(c) && !IsAtComment;
 
     private char ReadEscape()
     {
         var from = line;
-        var column = at - lineStart + 1;
-        return Read(2) switch
+        var column = offset - lineStartOffset + 1;
+        return ReadChars(2) switch
         {
             [_, var same and ('"' or '\\' or '/')] => same,
             @"\b" => '\b',
@@ -108,39 +109,39 @@ internal sealed class HoconScanner(string text, string file)
             @"\t" => '\t',
             @"\u"
                 when ushort.TryParse(
-                    Read(4),
+                    ReadChars(4),
                     NumberStyles.AllowHexSpecifier,
                     CultureInfo.InvariantCulture,
                     out var code
                 ) => (char)code,
-            _ => throw Error(
+            _ => throw CreateError(
                 @"invalid escape sequence; write a backslash as \\",
                 $"{file}, line {from}, column {column}"
             ),
         };
     }
 
-    private string Read(int length)
+    private string ReadChars(int length)
     {
-        var end = at + length;
-        return ReadWhile(_ => at < end);
+        var end = offset + length;
+        return ReadWhile(_ => offset < end);
     }
 
     private string ReadWhile(Func<char, bool> accepts)
     {
-        var start = at;
-        while (!IsAtEnd && accepts(text[at]))
+        var start = offset;
+        while (!IsAtEnd && accepts(text[offset]))
             Advance();
-        return text[start..at];
+        return text[start..offset];
     }
 
     private char Advance()
     {
-        var c = text[at++];
+        var c = text[offset++];
         if (c == '\n')
         {
             line = line + 1;
-            lineStart = at;
+            lineStartOffset = offset;
         }
         return c;
     }

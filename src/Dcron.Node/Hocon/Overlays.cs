@@ -68,9 +68,9 @@ internal static class Overlays
     private static Setting ParseSetting(string path, string text, string origin, Func<string, Expected?> expects)
     {
         if (HoconPath.IsTooLong(path))
-            throw new ConfigException(origin, HoconPath.TooLong);
-        var shown = HoconPath.Shorten(path);
-        if (text.StartsWith('{') && expects(path) != Expected.Text)
+            throw new ConfigException(origin, HoconPath.TooLongMessage);
+        var shown = HoconPath.TruncateForErrorMessage(path);
+        if (text.StartsWith('{') && expects(path) != Expected.AnyString)
             throw new ConfigException([
                 new Problem(
                     shown,
@@ -80,7 +80,7 @@ internal static class Overlays
             ]);
         if (IsQuoted(text) || (text.StartsWith('[') && text.Contains('"', StringComparison.Ordinal)))
         {
-            return HoconFile.Read($"value = {text}", $"{origin} {shown}") is [var value]
+            return HoconFile.ParseText($"value = {text}", $"{origin} {shown}") is [var value]
                 ? value with
                 {
                     Path = path,

@@ -7,9 +7,9 @@ namespace Dcron.Node.Hocon;
 /// </summary>
 internal static class Quantity
 {
-    public static TimeSpan? Duration(string text)
+    public static TimeSpan? ParseDuration(string text)
     {
-        var (number, unit) = Split(text, NumberStyles.AllowDecimalPoint);
+        var (number, unit) = SplitNumberAndUnit(text, NumberStyles.AllowDecimalPoint);
         long? ticks = unit switch
         {
             "" when text == "0" => 1,
@@ -20,13 +20,13 @@ internal static class Quantity
             "d" or "day" or "days" => TimeSpan.TicksPerDay,
             _ => null,
         };
-        return Multiply(number, ticks) is { } total ? TimeSpan.FromTicks(total) : null;
+        return MultiplyOrNull(number, ticks) is { } total ? TimeSpan.FromTicks(total) : null;
     }
 
-    public static long? Bytes(string text)
+    public static long? ParseByteSize(string text)
     {
-        var (number, unit) = Split(text, NumberStyles.None);
-        return Multiply(
+        var (number, unit) = SplitNumberAndUnit(text, NumberStyles.None);
+        return MultiplyOrNull(
             number,
             unit switch
             {
@@ -42,7 +42,7 @@ internal static class Quantity
         );
     }
 
-    private static (decimal? Number, string Unit) Split(string text, NumberStyles style)
+    private static (decimal? Number, string Unit) SplitNumberAndUnit(string text, NumberStyles style)
     {
         var digits = string.Concat(text.TakeWhile(c => char.IsAsciiDigit(c) || c == '.'));
         var isNumber =
@@ -51,6 +51,6 @@ internal static class Quantity
         return (isNumber ? number : null, text[digits.Length..].TrimStart());
     }
 
-    private static long? Multiply(decimal? number, long? unit) =>
+    private static long? MultiplyOrNull(decimal? number, long? unit) =>
         number <= long.MaxValue / unit ? (long)(number * unit)! : null;
 }

@@ -14,12 +14,13 @@ internal sealed record Setting(string Path, string? Text, ImmutableArray<string>
     /// </summary>
     public bool IsEmptySection { get; init; }
 
-    public Problem Invalid(string expected, string? example = null) =>
+    public Problem CreateInvalidValueProblem(string expected, string? example = null) =>
         new(Path, $"is invalid ({Origin}): expected {expected}", example);
 
-    public Problem Unknown(string hint) => new(HoconPath.Shorten(Path), $"unknown setting ({Origin}){hint}");
+    public Problem CreateUnknownKeyProblem(string hint) =>
+        new(HoconPath.TruncateForErrorMessage(Path), $"unknown setting ({Origin}){hint}");
 
-    public string Show() => List is { } list ? "[" + string.Join(", ", list) + "]" : Text ?? "null";
+    public string FormatValue() => List is { } list ? "[" + string.Join(", ", list) + "]" : Text ?? "null";
 
     public string ToHocon()
     {
@@ -52,13 +53,13 @@ internal sealed class Settings
 
     public IEnumerable<Setting> All => paths.Select(path => byPath[path]);
 
-    public Setting? Find(string path) => byPath.GetValueOrDefault(ToReleasedPath(path));
+    public Setting? Find(string path) => byPath.GetValueOrDefault(ResolveAlias(path));
 
-    public IEnumerable<Setting> Under(string section) =>
-        PathsUnder(section).Select(path => byPath[path]).Where(setting => !setting.IsEmptySection);
+    public IEnumerable<Setting> GetDescendants(string section) =>
+        GetDescendantPaths(section).Select(path => byPath[path]).Where(setting => !setting.IsEmptySection);
 
-    public IEnumerable<Setting> At(string path) =>
-        Find(path) is { } value ? [value] : PathsUnder(path).Select(inner => byPath[inner]);
+    public IEnumerable<Setting> GetSelfOrDescendants(string path) =>
+        Find(path) is { } value ? [value] : GetDescendantPaths(path).Select(inner => byPath[inner]);
 
     public void Set(string path, string text, string origin) => Set(new Setting(path, text, null, origin));
 
@@ -70,8 +71,8 @@ internal sealed class Settings
 
     public void Set(Setting setting)
     {
-        setting = setting with { Path = ToReleasedPath(setting.Path) };
-        var replaced = PathsUnder(setting.Path).ToList();
+        setting = setting with { Path = ResolveAlias(setting.Path) };
+        var replaced = GetDescendantPaths(setting.Path).ToList();
         if (setting.IsEmptySection && replaced.Count > 0)
             return;
 
@@ -96,12 +97,12 @@ internal sealed class Settings
             for (var depth = open.Count - 1; depth >= shared; depth--)
                 Line(depth, "}");
             for (var depth = shared; depth < section.Count; depth++)
-                Line(depth, HoconPath.Quote(section[depth]) + " {");
+                Line(depth, HoconPath.QuoteSegmentIfNeeded(section[depth]) + " {");
             Line(
                 section.Count,
                 setting.IsEmptySection
-                    ? HoconPath.Quote(path[^1]) + " { }"
-                    : HoconPath.Quote(path[^1]) + " = " + setting.ToHocon()
+                    ? HoconPath.QuoteSegmentIfNeeded(path[^1]) + " { }"
+                    : HoconPath.QuoteSegmentIfNeeded(path[^1]) + " = " + setting.ToHocon()
             );
             open = section;
         }
@@ -113,13 +114,13 @@ internal sealed class Settings
         void Line(int depth, string line) => text.Append(' ', depth * 2).Append(line).Append('\n');
     }
 
-    private static string ToReleasedPath(string path) =>
+    private static string ResolveAlias(string path) =>
         Aliases.FirstOrDefault(alias => path == alias.Key || HoconPath.IsUnder(path, alias.Key))
             is ({ } standard, var released)
             ? released + path[standard.Length..]
             : path;
 
     // '/' is the next character after '.' in ordinal order.
-    private IEnumerable<string> PathsUnder(string section) =>
+    private IEnumerable<string> GetDescendantPaths(string section) =>
         paths.GetViewBetween($"{section}.", $"{section}/").Where(path => HoconPath.IsUnder(path, section));
 }

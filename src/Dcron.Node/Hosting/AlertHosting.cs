@@ -62,7 +62,7 @@ internal static class AlertHosting
             .AddSingleton<OAuthTokens>()
             .AddSingleton(s => new ChannelFiles(
                 config.DataDir,
-                () => Path.Combine(config.DataDir, settings.Value.KeyDir),
+                () => Path.Combine(config.DataDir, settings.Value.EncryptionKeyDirectory),
                 s.GetRequiredService<ILogger<ChannelFiles>>()
             ))
             .AddSingleton<ChannelCopy>()
@@ -86,12 +86,12 @@ internal static class AlertHosting
     private static Alerting CreateAlerting(IServiceProvider services, NodeConfig config, ChannelDirectory channels) =>
         new(
             channels.Policies,
-            () => CreateSender(services, config, channels.Effective),
+            () => CreateSender(services, config, channels.EffectiveSettings),
             () => GetUnguardedClient(services)
         );
 
     private static IDcronClient GetUnguardedClient(IServiceProvider services) =>
-        services.GetRequiredKeyedService<IDcronClient>(Unguarded.Key);
+        services.GetRequiredKeyedService<IDcronClient>(Unguarded.ServiceKey);
 
     private static AlertSender CreateSender(IServiceProvider services, NodeConfig config, AlertSettings settings)
     {
@@ -101,10 +101,10 @@ internal static class AlertHosting
         var tokens = services.GetRequiredService<OAuthTokens>();
         return new AlertSender(settings, http, tokens, clock, services.GetRequiredService<ILogger<AlertSender>>())
         {
-            Cluster = services.GetRequiredService<DcronSettings>().ClusterName,
+            ClusterName = services.GetRequiredService<DcronSettings>().ClusterName,
             PublicUrl = site,
-            WriteDigest = (question, cancel) =>
-                RunReportDigest.WriteAsync(
+            DigestGenerator = (question, cancel) =>
+                RunReportDigest.CreateAsync(
                     GetUnguardedClient(services),
                     services.GetService<IAudit>() is { IsEnabled: true } audit ? audit : null,
                     services.GetRequiredService<IAlertClient>(),
@@ -118,15 +118,15 @@ internal static class AlertHosting
 
     private static Uri? GetOwnBaseUrl(NodeConfig config)
     {
-        if (!config.HasRole(NodeRoles.Api) || config.Http.Port == 0)
+        if (!config.HasRole(NodeRoles.Api) || config.HttpEndpoint.Port == 0)
             return null;
         var known = config.Hocon.GetString("akka.remote.dot-netty.tcp.public-hostname") is { Length: > 0 } name
             ? name
             : config.RemotingHost;
         var host =
-            config.Http.Address.Equals(IPAddress.Any) || config.Http.Address.Equals(IPAddress.IPv6Any)
+            config.HttpEndpoint.Address.Equals(IPAddress.Any) || config.HttpEndpoint.Address.Equals(IPAddress.IPv6Any)
                 ? known
-                : config.Http.Address.ToString();
-        return new UriBuilder(config.ServesHttps ? "https" : "http", host, config.Http.Port).Uri;
+                : config.HttpEndpoint.Address.ToString();
+        return new UriBuilder(config.ServesHttps ? "https" : "http", host, config.HttpEndpoint.Port).Uri;
     }
 }

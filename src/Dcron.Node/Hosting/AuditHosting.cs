@@ -15,37 +15,41 @@ internal static class AuditHosting
     private static readonly TimeSpan FinalFlushTimeout = TimeSpan.FromSeconds(2);
 
     public static IServiceCollection AddDcronAudit(this IServiceCollection services, NodeConfig config) =>
-        IsOn(config)
-            ? services.AddSingleton<IAudit>(Open).AddSingleton<IAccessObserver, AuditObserver>()
+        IsAuditEnabled(config)
+            ? services.AddSingleton<IAudit>(CreateAuditLog).AddSingleton<IAccessObserver, AuditObserver>()
             : services.AddSingleton<IAudit, NoAudit>();
 
     /// <summary>Runs on every scheduler node, because the API nodes decide whether anything is recorded.</summary>
-    public static void StartStore(ActorSystem system, NodeConfig config)
+    public static void StartAuditStore(ActorSystem system, NodeConfig config)
     {
         var store = AuditStore.Create(config.Storage);
         var maxAge = config.Hocon.GetTimeSpan("dcron.audit.max-age");
         system.ActorOf(Props.Create(() => new AuditActor(store, maxAge, TimeProvider.System)), AuditActor.Name);
-        AtShutdown(system, CoordinatedShutdown.PhaseBeforeActorSystemTerminate, () => store.DisposeAsync().AsTask());
+        AddShutdownTask(system, CoordinatedShutdown.PhaseBeforeActorSystemTerminate, () =>
+            store.DisposeAsync().AsTask()
+        );
     }
 
-    private static bool IsOn(NodeConfig config) =>
+    private static bool IsAuditEnabled(NodeConfig config) =>
         config.Hocon.GetString("dcron.audit.mode") switch
         {
-            "auto" => config.Access.Required || config.Trust is not null,
+            "auto" => config.Access.IsAuthenticationRequired || config.Trust is not null,
             var mode => mode == "on",
         };
 
-    private static AuditLog Open(IServiceProvider services)
+    private static AuditLog CreateAuditLog(IServiceProvider services)
     {
         var system = services.GetRequiredService<ActorSystem>();
         var settings = services.GetRequiredService<DcronSettings>();
-        var link = new AuditLink(new ClusterPeers(system).Audits, settings.ClientTimeout / 2);
+        var link = new AuditLink(new ClusterPeers(system).GetAuditActors, settings.ClientTimeout / 2);
         var audit = new AuditLog(link, settings.NodeName, TimeProvider.System, system.Log);
-        AtShutdown(system, CoordinatedShutdown.PhaseBeforeClusterShutdown, () => audit.CloseAsync(FinalFlushTimeout));
+        AddShutdownTask(system, CoordinatedShutdown.PhaseBeforeClusterShutdown, () =>
+            audit.CloseAsync(FinalFlushTimeout)
+        );
         return audit;
     }
 
-    private static void AtShutdown(ActorSystem system, string phase, Func<Task> close) =>
+    private static void AddShutdownTask(ActorSystem system, string phase, Func<Task> close) =>
         CoordinatedShutdown
             .Get(system)
             .AddTask(phase, "audit", async () =>

@@ -13,7 +13,7 @@ internal static class BackupHosting
     public static IServiceCollection AddDcronBackups(this IServiceCollection services) =>
         services.AddSingleton<IBackups>(s => new ClusterBackups(
             s.GetRequiredService<IReadOnlyActorRegistry>().Get<SchedulerProxy>(),
-            s.GetRequiredKeyedService<IDcronClient>(Unguarded.Key),
+            s.GetRequiredKeyedService<IDcronClient>(Unguarded.ServiceKey),
             s.GetRequiredService<ChannelCopy>(),
             s.GetRequiredService<DcronSettings>().ClientTimeout,
             TimeProvider.System

@@ -21,13 +21,13 @@ internal sealed class CrontabHost : IAsyncDisposable
     private static readonly TimeSpan MinDrainTimeout = TimeSpan.FromSeconds(5);
 
     private readonly IHost host;
-    private readonly SpoolServer? spool;
+    private readonly SpoolServer? spoolServer;
 
     private CrontabHost(IHost host, NodeCrontabs crontabs, SpoolServer? spool)
     {
         this.host = host;
         Crontabs = crontabs;
-        this.spool = spool;
+        this.spoolServer = spool;
     }
 
     public NodeCrontabs Crontabs { get; }
@@ -36,13 +36,13 @@ internal sealed class CrontabHost : IAsyncDisposable
     public static async Task<CrontabHost?> StartAsync(NodeConfig config, Reloader reloader, ILogger log)
     {
         var folder = config.CrontabFolder;
-        if (!config.Crontabs.WatchesAny)
+        if (!config.Crontabs.WatchesAnyCrontab)
         {
             if (CrontabHosting.ReleaseLocalShims(config.ActorSettings, folder))
                 log.Warning(
                     "This node has stopped watching crontabs. Lines that were running continue, but their results will not be recorded"
                 );
-            else if (LastValidSettings.Read(config.DataDir)?.Name == config.Name)
+            else if (LastValidSettings.Read(config.DataDir)?.NodeName == config.Name)
                 log.Warning(
                     "This node has stopped watching crontabs, because dcron.crontabs names none. Their lines no longer run"
                 );
@@ -63,7 +63,7 @@ internal sealed class CrontabHost : IAsyncDisposable
             .AddAkka("crontabs", (akka, services) =>
                 akka.AddHocon(config.Hocon, HoconAddMode.Prepend)
                     .WithNodeLog(log, services)
-                    .WithReloads(config, services)
+                    .WithConfigReloads(config, services)
                     .WithLocalJobs(
                         config.ActorSettings,
                         crontabs,
@@ -77,7 +77,7 @@ internal sealed class CrontabHost : IAsyncDisposable
         var started = new CrontabHost(host, crontabs, SpoolServer.Start(config.Crontabs, log, clock));
         var paths = config
             .Crontabs.SystemPaths.Append(config.Crontabs.SpoolDirectory)
-            .Append(config.Crontabs.File)
+            .Append(config.Crontabs.StandaloneCrontabPath)
             .OfType<string>();
         log.Information("Watching crontabs: {Paths:l}", string.Join(", ", paths));
         // Report readiness without waiting for the cluster, which may only become reachable through an @reboot line.
@@ -89,7 +89,7 @@ internal sealed class CrontabHost : IAsyncDisposable
     /// shutdown.</summary>
     /// <param name="isRestart">If true, running commands are left to the next process when adoption is enabled.</param>
     public Task DrainAsync(bool isRestart, TimeSpan timeLeft) =>
-        ExecutorShutdown.RunAsync(
+        ExecutorShutdown.ShutDownWithTimeoutAsync(
             host.Services.GetRequiredService<ActorSystem>(),
             isRestart,
             timeLeft > MinDrainTimeout ? timeLeft : MinDrainTimeout,
@@ -99,8 +99,8 @@ internal sealed class CrontabHost : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await host.StopAsync();
-        if (spool is not null)
-            await spool.DisposeAsync();
+        if (spoolServer is not null)
+            await spoolServer.DisposeAsync();
         host.Dispose();
         Crontabs.Dispose();
     }

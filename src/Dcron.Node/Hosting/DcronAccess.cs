@@ -41,11 +41,16 @@ internal static class DcronAccess
 
     /// <summary>Call before <see cref="SubscribeToTokens"/>. A node that does not need offline tokens deletes any that
     /// remain from an earlier configuration.</summary>
-    public static void KeepOfflineTokens(NodeConfig config, IServiceProvider services)
+    public static void ConfigureOfflineTokenCache(NodeConfig config, IServiceProvider services)
     {
         var tokens = new OfflineTokens(config.DataDir, TimeProvider.System);
         if (
-            config is { Crontabs.WatchesAny: true, Access.Required: true, ActorSettings.IsOnlyScheduler: true }
+            config
+                is {
+                    Crontabs.WatchesAnyCrontab: true,
+                    Access.IsAuthenticationRequired: true,
+                    ActorSettings.IsOnlyScheduler: true
+                }
             && config.HasRole(NodeRoles.Api)
         )
             tokens.SaveOnChange(services.GetRequiredService<TokenCopy>());
@@ -57,7 +62,7 @@ internal static class DcronAccess
     public static void SubscribeToTokens(ActorSystem system, IReadOnlyActorRegistry registry, IServiceProvider services)
     {
         var copy = services.GetRequiredService<TokenCopy>();
-        var authRequired = services.GetRequiredService<AccessSettings>().Required;
+        var authRequired = services.GetRequiredService<AccessSettings>().IsAuthenticationRequired;
         var scheduler = registry.Get<SchedulerProxy>();
         system.ActorOf(
             Props.Create(() => new TokenSubscriber(copy, scheduler, authRequired, TimeProvider.System)),

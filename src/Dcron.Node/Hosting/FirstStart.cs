@@ -15,7 +15,7 @@ namespace Dcron.Node.Hosting;
 /// </summary>
 internal sealed class FirstStart(
     NodeConfig config,
-    [FromKeyedServices(Unguarded.Key)] IDcronClient client,
+    [FromKeyedServices(Unguarded.ServiceKey)] IDcronClient client,
     TimeProvider clock,
     ILogger<FirstStart> log
 )
@@ -23,10 +23,10 @@ internal sealed class FirstStart(
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
     // Marks an import in progress, so that an interrupted node resumes it at its next start.
-    private readonly string progressMarker = Path.Combine(config.DataDir, config.Name + ".first-start");
+    private readonly string progressMarkerPath = Path.Combine(config.DataDir, config.Name + ".first-start");
 
     /// <summary>Waits for the scheduler without a timeout.</summary>
-    public async Task LoadAsync(CancellationToken cancel)
+    public async Task ImportCrontabAsync(CancellationToken cancel)
     {
         if (config.FirstStartCrontab is not { } file)
             return;
@@ -41,7 +41,7 @@ internal sealed class FirstStart(
 
         try
         {
-            await LoadAsync(file, cancel);
+            await ImportCrontabAsync(file, cancel);
         }
         catch (UnreadableTextException fault)
         {
@@ -63,10 +63,10 @@ internal sealed class FirstStart(
         config.FirstStartLoaded.TrySetResult();
     }
 
-    private async Task LoadAsync(string file, CancellationToken cancel)
+    private async Task ImportCrontabAsync(string file, CancellationToken cancel)
     {
         if (
-            !File.Exists(progressMarker)
+            !File.Exists(progressMarkerPath)
             && (await RetryUntilAvailableAsync(() => client.ListJobsAsync(null, 1, cancel), cancel)).Items.Length > 0
         )
         {
@@ -89,7 +89,7 @@ internal sealed class FirstStart(
             if (await RetryUntilAvailableAsync(() => client.FindJobAsync(name, cancel), cancel) is not null)
                 existing.Add(name);
         var crontab = CrontabReader.Read(text, new CrontabOptions { JobExists = existing.Contains });
-        PrivateFile.Write(progressMarker, $"Jobs of {file} are being loaded.\n");
+        PrivateFile.Write(progressMarkerPath, $"Jobs of {file} are being loaded.\n");
         if (crontab.Format == CrontabFormat.System)
             log.LogInformation("{File} is a system crontab: each command runs as the user specified on its line", file);
         foreach (var note in crontab.Notes)
@@ -104,7 +104,7 @@ internal sealed class FirstStart(
                 log.LogWarning("{File}, line {Line}: {Reason}", file, job.Line, refused.Reason);
         }
 
-        File.Delete(progressMarker);
+        File.Delete(progressMarkerPath);
         var zones = crontab
             .Jobs.Select(job => job.Definition.Schedule.TimeZone ?? "UTC")
             .Distinct()

@@ -8,12 +8,15 @@ internal static class HttpsNames
     /// <summary>Sets the host names that the node accepts. HTTPS alone does not prevent DNS rebinding, because users
     /// click through browser warnings. So without authentication, only the names in the certificate at startup are
     /// added.</summary>
-    public static ApiSettings WithNamesOf(this ApiSettings settings, NodeConfig config)
+    public static ApiSettings WithAllowedHostNames(this ApiSettings settings, NodeConfig config)
     {
         if (!config.ServesHttps)
             return settings;
-        if (config.Access.Required)
+        if (config.Access.IsAuthenticationRequired)
             return settings with { AllowInsecure = true };
-        return settings with { Certificate = config.HttpsFiles?.Read().WithKey ?? config.Trust!.Certificate };
+        return settings with
+        {
+            Certificate = config.HttpsCertificateFiles?.Read().WithKey ?? config.Trust!.Certificate,
+        };
     }
 }

@@ -24,32 +24,33 @@ internal static class LinkedHost
     /// <summary>In <c>auto</c> mode, this asks the cluster and waits without a timeout.</summary>
     public static async Task<bool> ShouldLinkAsync(NodeConfig config, ILogger log, CancellationToken stop)
     {
-        var mode = config.Hocon.GetString(ConnectionRules.Key);
+        var mode = config.Hocon.GetString(ConnectionRules.ConnectionSettingKey);
         if (
             mode == "member"
             || config is { Seeds.IsEmpty: true, DiscoversSeeds: false }
-            || ConnectionRules.WhyMustBeMember(config.Given) is not null
+            || ConnectionRules.GetReasonLinkIsNotAllowed(config.RawSettings) is not null
         )
             return false;
         // With this setting the operator wants the node to give up after a failed join, as a member does.
         if (
             mode == "auto"
-            && config.Given.Find("akka.cluster.shutdown-after-unsuccessful-join-seed-nodes") is { Text: not "off" }
+            && config.RawSettings.Find("akka.cluster.shutdown-after-unsuccessful-join-seed-nodes")
+                is { Text: not "off" }
         )
             return false;
         log.Information(
             "Connecting to the cluster through {Seeds:l}",
-            string.Join(", ", CreateContact(config).FindSeeds())
+            string.Join(", ", CreateClusterContact(config).FindSeeds())
         );
         if (mode == "link")
             return true;
-        var why = await LinkHosting.WhyNoLinkAsync(
-            CreateContact(config),
+        var why = await LinkHosting.FindLinkRefusalReasonAsync(
+            CreateClusterContact(config),
             trouble =>
                 log.Warning(
                     "Waiting for the cluster. {Trouble:l}. {Advice:l}",
                     trouble.TrimEnd('.'),
-                    LinkDefaults.MovedAdvice
+                    LinkDefaults.AddressChangeAdvice
                 ),
             TimeProvider.System,
             stop
@@ -77,11 +78,11 @@ internal static class LinkedHost
             .AddAkka("dcron", (akka, services) =>
                 akka.AddHocon(config.Hocon, HoconAddMode.Prepend)
                     .WithNodeLog(log, services)
-                    .WithReloads(config, services)
+                    .WithConfigReloads(config, services)
                     .WithLink(
                         settings,
                         new LinkedExecutor(
-                            CreateContact(config),
+                            CreateClusterContact(config),
                             config.Traces,
                             config.Tags,
                             port,
@@ -116,13 +117,13 @@ internal static class LinkedHost
             {
                 config.TrustFiles?.ApplyUpdate(trust);
             }
-            catch (Exception e) when (TrustAgent.IsExpected(e))
+            catch (Exception e) when (TrustAgent.IsExpectedException(e))
             {
                 // The trust agent also receives this update, retries it and logs a warning.
             }
         }
     }
 
-    private static ClusterContact CreateContact(NodeConfig config) =>
-        new(config.Seeds, config.Trust, config.SeedFinder is { } finder ? finder.Latest : null);
+    private static ClusterContact CreateClusterContact(NodeConfig config) =>
+        new(config.Seeds, config.Trust, config.SeedFinder is { } finder ? finder.GetSeedsAndRefresh : null);
 }

@@ -70,12 +70,12 @@ internal static class NodeHost
     }
 
     public static ApiSettings CreateApiSettings(NodeConfig config) =>
-        new ApiSettings(config.Http.Address.ToString(), config.AllowInsecure)
+        new ApiSettings(config.HttpEndpoint.Address.ToString(), config.AllowInsecure)
         {
             PublicUrl = config.PublicUrl,
             PublicBadges = [.. config.Hocon.GetStringList("dcron.http.public-badges")],
-            RequestsPerClient = config.Hocon.GetInt("dcron.http.requests-per-client"),
-        }.WithNamesOf(config);
+            MaxConcurrentRequestsPerClient = config.Hocon.GetInt("dcron.http.requests-per-client"),
+        }.WithAllowedHostNames(config);
 
     private static WebApplication BuildWeb(
         NodeConfig config,
@@ -103,12 +103,12 @@ internal static class NodeHost
         builder
             .Services.AddSingleton(ring)
             .AddDcronApi(CreateApiSettings(config))
-            .AddDkronApi(new DkronSettings(config.Name, config.HttpOrigins))
+            .AddDkronApi(new DkronSettings(config.Name, config.CorsOrigins))
             .AddSingleton(services => new JobProjection(
                 services.GetRequiredService<DcronSettings>().ClientTimeout,
                 TimeProvider.System
             ))
-            .AddKeyedSingleton<IJobProjection>(Unguarded.Key, (services, _) =>
+            .AddKeyedSingleton<IJobProjection>(Unguarded.ServiceKey, (services, _) =>
                 services.GetRequiredService<JobProjection>()
             )
             .AddSingleton<IChangeStore>(services => new ChangeClient(
@@ -147,7 +147,7 @@ internal static class NodeHost
             .Configure<HostOptions>(host => host.ShutdownTimeout = config.DrainTimeout + ShutdownMargin)
             .AddSingleton(config)
             .AddSingleton(new Reloadable<NodeConfig>(config))
-            .AddSingleton(config.Application)
+            .AddSingleton(config.ApplicationLayerOptions)
             .AddSingleton(TimeProvider.System)
             // Not AddSystemd: it reports READY when the host has started, and a node is ready only as a member of its
             // cluster.
@@ -160,7 +160,7 @@ internal static class NodeHost
                 PetabridgeCmd.AddHost(akka, services);
 #endif
             })
-            .AddKeyedSingleton(Unguarded.Key, (services, _) =>
+            .AddKeyedSingleton(Unguarded.ServiceKey, (services, _) =>
                 DcronHosting.CreateClient(
                     services.GetRequiredService<ActorSystem>(),
                     services.GetRequiredService<IReadOnlyActorRegistry>(),
@@ -181,7 +181,7 @@ internal static class NodeHost
             builder.Services.AddSingleton(services => new StoreHealth(() =>
                 EtcdStatus.FromHealth(
                     EtcdPersistence.Get(services.GetRequiredService<ActorSystem>()).LatestHealth,
-                    config.Etcd.Managed?.Known
+                    config.Etcd.ManagedSettings?.KnownEtcdMembers
                 )
             ));
         else if (SqliteFolder.CreateHealthCheck(config.Storage) is { } files)
@@ -203,7 +203,7 @@ internal static class NodeHost
             .AddHocon(EtcdPersistence.DefaultConfiguration, HoconAddMode.Append)
             .AddSetup(new EtcdPersistenceSetup().With(EtcdStore.Section, config.Etcd?.Settings.Client ?? new()))
             .WithNodeLog(log, services)
-            .WithReloads(config, services)
+            .WithConfigReloads(config, services)
             .WithChannelSubscriber(services)
             .WithRoleActors(config, services)
             .AddStartup(
@@ -214,7 +214,7 @@ internal static class NodeHost
                     if (config.Etcd is not null && config.HasRole(NodeRoles.Scheduler))
                         EtcdPersistence.Get(system);
                     var cluster = Cluster.Get(system);
-                    DcronAccess.KeepOfflineTokens(config, services);
+                    DcronAccess.ConfigureOfflineTokenCache(config, services);
                     if (config.HasRole(NodeRoles.Api))
                     {
                         system.ActorOf(
@@ -231,7 +231,7 @@ internal static class NodeHost
                     }
 
                     if (config.HasRole(NodeRoles.Scheduler))
-                        AuditHosting.StartStore(system, config);
+                        AuditHosting.StartAuditStore(system, config);
                     if (settings.HasNotifier)
                         StartNotifier(config, services, system, registry, settings);
                     if (config is { IsStandalone: true, UsesMembershipTable: false })
@@ -253,7 +253,7 @@ internal static class NodeHost
         var contact = new ClusterContact(
             config.Seeds,
             config.Trust,
-            config.SeedFinder is { } finder ? finder.Joinable : null
+            config.SeedFinder is { } finder ? finder.GetJoinableSeeds : null
         );
         akka.WithMembership(settings, contact, MemberStore.Create(config.Storage), clock);
         if (config.HasRole(NodeRoles.Scheduler))
@@ -263,7 +263,7 @@ internal static class NodeHost
                 .WithWatchdog(clock)
                 .WithCalendars()
                 .WithPauses()
-                .WithChanges()
+                .WithChangeLog()
                 .WithExecutorRegistry(settings)
                 .WithTrust(config.Trust)
                 .WithAlerts(services.GetRequiredService<Alerting>(), services.GetRequiredService<ChannelCopy>())

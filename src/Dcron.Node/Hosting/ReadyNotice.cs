@@ -28,16 +28,16 @@ internal sealed class ReadyNotice(
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         using var stopping = lifetime.ApplicationStopping.Register(NotifyStopping);
-        await WhenCalledBack(done => lifetime.ApplicationStarted.Register(done)).WaitAsync(stoppingToken);
+        await WaitForCallback(done => lifetime.ApplicationStarted.Register(done)).WaitAsync(stoppingToken);
         var cluster = Cluster.Get(system);
         if (config is { UsesMembershipTable: false, IsStandalone: false, DiscoversSeeds: false })
             log.LogInformation("Joining the cluster through {Seeds}", string.Join(", ", cluster.Settings.SeedNodes));
-        await WhenCalledBack(cluster.RegisterOnMemberUp).WaitAsync(stoppingToken);
+        await WaitForCallback(cluster.RegisterOnMemberUp).WaitAsync(stoppingToken);
 
         systemd.Notify(ServiceState.Ready);
         services.GetRequiredService<Readiness>().IsReady = true;
-        await services.GetRequiredService<FirstStart>().LoadAsync(stoppingToken);
-        await WaitForValidLineAsync(stoppingToken);
+        await services.GetRequiredService<FirstStart>().ImportCrontabAsync(stoppingToken);
+        await WaitForValidCrontabLineAsync(stoppingToken);
         if (config.HasRole(NodeRoles.Api))
             log.LogInformation(
                 "dcron is ready: {Address} (node {Node}, {Jobs})",
@@ -50,7 +50,7 @@ internal sealed class ReadyNotice(
     }
 
     // The probes fail until the crontab has a valid line, and the log must not contradict them.
-    private async Task WaitForValidLineAsync(CancellationToken cancel)
+    private async Task WaitForValidCrontabLineAsync(CancellationToken cancel)
     {
         if (services.GetService<NodeCrontabs>() is not { WhyNoLineRuns: not null } crontabs)
             return;
@@ -63,7 +63,7 @@ internal sealed class ReadyNotice(
     // The process keeps running when the node rejoins, and systemd would kill a service that reports STOPPING.
     private void NotifyStopping()
     {
-        if (!config.Crontabs.WatchesAny && CoordinatedShutdown.Get(system).ShutdownReason is not Rejoining)
+        if (!config.Crontabs.WatchesAnyCrontab && CoordinatedShutdown.Get(system).ShutdownReason is not Rejoining)
             systemd.Notify(ServiceState.Stopping);
     }
 
@@ -72,7 +72,9 @@ internal sealed class ReadyNotice(
         try
         {
             var count = (
-                await services.GetRequiredKeyedService<IJobProjection>(Unguarded.Key).FreshAsync(cancel)
+                await services
+                    .GetRequiredKeyedService<IJobProjection>(Unguarded.ServiceKey)
+                    .GetWithLocalChangesAsync(cancel)
             ).Count;
             return DisplayText.Pluralize(count, "job");
         }
@@ -86,7 +88,7 @@ internal sealed class ReadyNotice(
         services.GetService<IServer>()?.Features.Get<IServerAddressesFeature>()?.Addresses.FirstOrDefault()
         ?? cluster.SelfAddress.ToString();
 
-    private static Task WhenCalledBack(Action<Action> register)
+    private static Task WaitForCallback(Action<Action> register)
     {
         var completion = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         register(() => completion.TrySetResult());

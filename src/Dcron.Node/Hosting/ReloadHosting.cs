@@ -14,7 +14,7 @@ internal static class ReloadHosting
     /// Call this before adding actors, so that they start with any reload that arrived after the host was built.
     /// </summary>
     /// <param name="built">The configuration with which the host was built.</param>
-    public static AkkaConfigurationBuilder WithReloads(
+    public static AkkaConfigurationBuilder WithConfigReloads(
         this AkkaConfigurationBuilder akka,
         NodeConfig built,
         IServiceProvider services
@@ -29,7 +29,7 @@ internal static class ReloadHosting
                     .GetRequiredService<Reloadable<NodeConfig>>()
                     .Subscribe(next =>
                     {
-                        Apply(applied, next, actors);
+                        ApplyReloadedConfig(applied, next, actors);
                         // Applied even if no key changed, because a referenced file may have changed.
                         if (!ReferenceEquals(next.Alerts, applied.Alerts))
                             alerts?.Set(next.Alerts);
@@ -38,17 +38,18 @@ internal static class ReloadHosting
             }
         );
 
-    internal static void Apply(NodeConfig before, NodeConfig next, ReloadedSettings actors)
+    internal static void ApplyReloadedConfig(NodeConfig before, NodeConfig next, ReloadedSettings actors)
     {
-        var changed = ConfigReload.ChangedKeys(before, next);
+        var changed = ConfigReload.GetChangedKeys(before, next);
         // Apply the runner policy first, so that it already covers jobs that match the new tags.
-        if (ConfigReload.RunnerSections.Any(HasChanged))
+        if (ConfigReload.ReloadableExecutorSections.Any(HasChanged))
             actors.Runners.Set(RunnerSettings.Read(next.Hocon));
-        if (HasChanged(ConfigReload.Limits))
-            actors.Limits.Set(DcronSettings.From(next.Hocon).Limits);
+        if (HasChanged(ConfigReload.LimitsSection))
+            actors.Limits.Set(DcronSettings.FromConfig(next.Hocon).ConcurrencyLimits);
         var agreed = ConfigReload.GetAgreedSettings(next);
         var published = actors.Profile.Value;
-        var exposure = Exposure.FindProblems(next, Environment.IsPrivilegedProcess).ToList() is { Count: > 0 } found
+        var exposure = Exposure.FindSecurityProblems(next, Environment.IsPrivilegedProcess).ToList()
+            is { Count: > 0 } found
             ? NodeProblems.Join(found)
             : null;
         var isSame =

@@ -8,13 +8,13 @@ using ILogger = Serilog.ILogger;
 namespace Dcron.Node.Hosting;
 
 /// <summary>Reloads the configuration of a process. It outlives the hosts, because a rejoin builds a new one.</summary>
-/// <param name="load">Reads the same sources again.</param>
-internal sealed class Reloader(NodeConfig started, Func<NodeConfig> load, LogLevels levels, ILogger log)
+/// <param name="loadConfig">Reads the same sources again.</param>
+internal sealed class Reloader(NodeConfig started, Func<NodeConfig> loadConfig, LogLevels logLevels, ILogger log)
 {
     private readonly Lock gate = new();
-    private NodeConfig started = started;
+    private NodeConfig startupConfig = started;
     private TaskCompletionSource nextReload = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private NodeConfig? reloaded;
+    private NodeConfig? lastReloadedConfig;
     private Reloadable<NodeConfig>? hostConfig;
     private string? reloadProblem;
 
@@ -25,12 +25,16 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> load, LogLev
     public Task NextReload => Volatile.Read(ref nextReload).Task;
 
     /// <summary>Builds a host with the reloaded settings. Later reloads apply to that host.</summary>
-    public IHost Build(NodeConfig config, Func<NodeConfig, IHost> build)
+    public IHost BuildHost(NodeConfig config, Func<NodeConfig, IHost> build)
     {
         lock (gate)
         {
             var host = build(
-                (reloaded is null ? config : ConfigReload.Merge(config, reloaded)) with
+                (
+                    lastReloadedConfig is null
+                        ? config
+                        : ConfigReload.MergeReloadableSettings(config, lastReloadedConfig)
+                ) with
                 {
                     ReloadProblem = reloadProblem,
                 }
@@ -44,29 +48,32 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> load, LogLev
     /// Rereads and applies the configuration in a process that started on a <see cref="FallbackConfig"/>.
     /// </summary>
     /// <exception cref="StartException">The configuration is still invalid.</exception>
-    public NodeConfig Recover()
+    public NodeConfig RecoverFromFallbackConfig()
     {
         lock (gate)
         {
             try
             {
-                var read = load();
-                started = ConfigReload.ResumeFromFallback(started, read);
-                var pending = ConfigReload.ChangedKeys(started, read);
+                var read = loadConfig();
+                startupConfig = ConfigReload.ResumeFromFallback(startupConfig, read);
+                var pending = ConfigReload.GetChangedKeys(startupConfig, read);
                 if (read.Telemetry is not null)
                     pending.Add("dcron.telemetry");
-                reloadProblem = RestartNotice(pending);
-                ProcessConfig.Set(started);
-                levels.Set(LogLevels.LevelOf(started));
+                reloadProblem = FormatRestartRequiredMessage(pending);
+                ProcessConfig.Set(startupConfig);
+                logLevels.Set(LogLevels.GetConfiguredLevel(startupConfig));
                 log.Information("The configuration is valid again");
                 foreach (var warning in read.Warnings.Append(reloadProblem).OfType<string>())
                     log.Warning("{Warning}", warning);
                 SaveLastValidSettings(read);
-                return started;
+                return startupConfig;
             }
             catch (ConfigException e)
             {
-                throw new StartException(NodeExitCode.Configuration, $"Invalid configuration: {FormatProblems(e)}");
+                throw new StartException(
+                    NodeExitCode.ConfigurationError,
+                    $"Invalid configuration: {FormatProblems(e)}"
+                );
             }
         }
     }
@@ -79,8 +86,8 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> load, LogLev
     {
         try
         {
-            LastValidSettings.Update(config);
-            config.NamedAfter?.SaveName(config.DataDir);
+            LastValidSettings.SaveOrDelete(config);
+            config.NameSourceHost?.SaveHostName(config.DataDir);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -97,12 +104,12 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> load, LogLev
     /// process.
     /// </summary>
     /// <param name="start">Reads the configuration as a starting node does.</param>
-    public bool AllowsRestart(Func<NodeConfig> start)
+    public bool ValidateConfigForRestart(Func<NodeConfig> start)
     {
         try
         {
             lock (gate)
-                (started.IsFallback ? start : load)();
+                (startupConfig.IsFallback ? start : loadConfig)();
             return true;
         }
         catch (Exception e)
@@ -128,8 +135,8 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> load, LogLev
         {
             // A node on fallback settings rereads its whole configuration at its next join attempt.
             lock (gate)
-                if (!started.IsFallback)
-                    Apply(load());
+                if (!startupConfig.IsFallback)
+                    ApplyReloadedConfig(loadConfig());
         }
         catch (ConfigException e)
         {
@@ -144,7 +151,7 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> load, LogLev
         {
             log.Error(e, "Reload failed: {Reason:l}. Restart the node to apply its configuration", e.Message);
             PublishProblem(
-                $"The reload failed. Restart the node to apply its configuration. Cause: {Redaction.HideInText(e.Message)}"
+                $"The reload failed. Restart the node to apply its configuration. Cause: {Redaction.RedactText(e.Message)}"
             );
         }
 
@@ -154,8 +161,10 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> load, LogLev
     private static string FormatProblems(ConfigException error) => string.Join("; ", error.Problems);
 
     // 'systemctl reload' prints nothing, so 'dcron doctor' must also list the pending settings.
-    private static string? RestartNotice(List<string> pending) =>
-        pending.Count == 0 ? null : NodeProblems.Shorten($"Restart the node to apply {string.Join(", ", pending)}.");
+    private static string? FormatRestartRequiredMessage(List<string> pending) =>
+        pending.Count == 0
+            ? null
+            : NodeProblems.TruncateAndSanitize($"Restart the node to apply {string.Join(", ", pending)}.");
 
     // Put the remedy first, because long text is truncated. Any viewer can read this text in the node list.
     private void PublishProblem(string failure)
@@ -164,7 +173,7 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> load, LogLev
         {
             lock (gate)
             {
-                reloadProblem = NodeProblems.Shorten(failure);
+                reloadProblem = NodeProblems.TruncateAndSanitize(failure);
                 hostConfig?.Set(hostConfig.Value with { ReloadProblem = reloadProblem });
             }
         }
@@ -175,27 +184,32 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> load, LogLev
         }
     }
 
-    private void Apply(NodeConfig read)
+    private void ApplyReloadedConfig(NodeConfig read)
     {
-        var before = reloaded ?? started;
-        ConfigReload.Check(before, read);
-        var next = ConfigReload.Merge(before, read);
-        var pending = ConfigReload.ChangedKeys(next, read);
-        var needsRestart = RestartNotice(pending);
-        hostConfig?.Set(ConfigReload.Merge(hostConfig.Value, read) with { ReloadProblem = needsRestart });
+        var before = lastReloadedConfig ?? startupConfig;
+        ConfigReload.ValidateForRunningNode(before, read);
+        var next = ConfigReload.MergeReloadableSettings(before, read);
+        var pending = ConfigReload.GetChangedKeys(next, read);
+        var needsRestart = FormatRestartRequiredMessage(pending);
+        hostConfig?.Set(
+            ConfigReload.MergeReloadableSettings(hostConfig.Value, read) with
+            {
+                ReloadProblem = needsRestart,
+            }
+        );
         ProcessConfig.Set(next);
-        reloaded = next;
+        lastReloadedConfig = next;
         reloadProblem = needsRestart;
-        if (read.Crontabs.WatchesAny && read.CrontabFolder == before.CrontabFolder)
+        if (read.Crontabs.WatchesAnyCrontab && read.CrontabFolder == before.CrontabFolder)
             SaveLastValidSettings(read);
 
         // Use the more verbose of the old and new log levels while logging the result.
-        var level = LogLevels.LevelOf(next);
-        levels.Set((LogEventLevel)Math.Min((int)level, (int)levels.Application.MinimumLevel));
-        LogChanges(ConfigReload.ChangedKeys(before, next), pending);
-        foreach (var warning in read.Warnings.Except(started.Warnings))
+        var level = LogLevels.GetConfiguredLevel(next);
+        logLevels.Set((LogEventLevel)Math.Min((int)level, (int)logLevels.Application.MinimumLevel));
+        LogChanges(ConfigReload.GetChangedKeys(before, next), pending);
+        foreach (var warning in read.Warnings.Except(startupConfig.Warnings))
             log.Warning("{Warning}", warning);
-        levels.Set(level);
+        logLevels.Set(level);
     }
 
     // Log only the keys, because a value may be a secret.

@@ -17,25 +17,25 @@ namespace Dcron.Node.Hosting;
 /// Serves the HTTP port and sends alerts while the cluster host cannot start. The two hosts never run at the same time.
 /// A node without the API or scheduler role does neither, and the cluster reports it as missing.
 /// </summary>
-internal sealed class StandaloneHost(Reloader reloader, Lazy<OutageState> outages, ILogger log) : IAsyncDisposable
+internal sealed class StandaloneHost(Reloader reloader, Lazy<OutageState> outageState, ILogger log) : IAsyncDisposable
 {
     private StandaloneStatus? status;
-    private IHost? alerts;
-    private IDisposable? reloads;
-    private WebApplication? web;
+    private IHost? alertsHost;
+    private IDisposable? reloadSubscription;
+    private WebApplication? webApp;
 
-    public bool HoldsHttpPort => web is not null;
+    public bool HoldsHttpPort => webApp is not null;
 
     /// <inheritdoc cref="StandaloneStatus.SetFailure"/>
-    public async Task ReportAsync(NodeConfig config, NodeExitCode code, string cause)
+    public async Task ReportClusterFailureAsync(NodeConfig config, NodeExitCode code, string cause)
     {
         (status ??= new StandaloneStatus(config.Name)).SetFailure(code, cause);
         try
         {
             if (config.HasRole(NodeRoles.Api) || config.HasRole(NodeRoles.Scheduler))
-                alerts ??= await StartAlertsAsync(config, status);
+                alertsHost ??= await StartAlertsAsync(config, status);
             if (config.HasRole(NodeRoles.Api) && !config.LacksCertificate)
-                web ??= await TryListenAsync(config, status);
+                webApp ??= await TryListenAsync(config, status);
         }
         catch (Exception e)
         {
@@ -47,15 +47,15 @@ internal sealed class StandaloneHost(Reloader reloader, Lazy<OutageState> outage
     /// <summary>Stops the host. The next report starts it again.</summary>
     public async ValueTask DisposeAsync()
     {
-        reloads?.Dispose();
-        if (web is not null)
-            await web.DisposeAsync();
-        if (alerts is not null)
-            await alerts.StopAsync();
-        alerts?.Dispose();
-        reloads = null;
-        web = null;
-        alerts = null;
+        reloadSubscription?.Dispose();
+        if (webApp is not null)
+            await webApp.DisposeAsync();
+        if (alertsHost is not null)
+            await alertsHost.StopAsync();
+        alertsHost?.Dispose();
+        reloadSubscription = null;
+        webApp = null;
+        alertsHost = null;
     }
 
     private async Task<IHost> StartAlertsAsync(NodeConfig config, StandaloneStatus probe)
@@ -67,10 +67,10 @@ internal sealed class StandaloneHost(Reloader reloader, Lazy<OutageState> outage
             .AddSingleton(TimeProvider.System)
             .AddSingleton(config.ActorSettings)
             .AddSingleton<IOutageProbe>(probe)
-            .AddOutageAlerts(config, outages);
+            .AddOutageAlerts(config, outageState);
         var host = builder.Build();
         var settings = host.Services.GetRequiredService<Reloadable<AlertSettings>>();
-        reloads = reloader.ProcessConfig.Subscribe(current => settings.Set(current.Alerts));
+        reloadSubscription = reloader.ProcessConfig.Subscribe(current => settings.Set(current.Alerts));
         await host.StartAsync();
         return host;
     }
@@ -93,7 +93,9 @@ internal sealed class StandaloneHost(Reloader reloader, Lazy<OutageState> outage
         try
         {
             app = builder.Build();
-            var tokens = config.Access.Required ? new OfflineTokens(config.DataDir, TimeProvider.System) : null;
+            var tokens = config.Access.IsAuthenticationRequired
+                ? new OfflineTokens(config.DataDir, TimeProvider.System)
+                : null;
             app.UseStandaloneApi(NodeHost.CreateApiSettings(config), status, tokens);
             await app.StartAsync();
             return app;

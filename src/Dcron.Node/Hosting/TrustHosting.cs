@@ -24,7 +24,7 @@ internal static class TrustHosting
             return app;
         // Lazy, because the actors that the service uses have not started yet.
         var service = new Lazy<JoinService>(() => ActivatorUtilities.CreateInstance<JoinService>(app.Services, folder));
-        app.Use((http, next) => service.Value.AnswerAsync(http, next));
+        app.Use((http, next) => service.Value.HandleRequestAsync(http, next));
         return app;
     }
 }

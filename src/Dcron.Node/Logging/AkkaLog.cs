@@ -15,7 +15,7 @@ namespace Dcron.Node.Logging;
 internal sealed class AkkaLog : UntypedActor, IRequiresMessageQueue<ILoggerMessageQueueSemantics>
 {
     private readonly ILogger log = Context.System.Settings.Setup.Get<Target>().Value.Log;
-    private readonly StoreOutageLog outages = new();
+    private readonly StoreOutageLog storeOutageLog = new();
 
     protected override void OnReceive(object message)
     {
@@ -35,19 +35,19 @@ internal sealed class AkkaLog : UntypedActor, IRequiresMessageQueue<ILoggerMessa
 
     private void Initialize()
     {
-        Context.System.Settings.Setup.Get<Target>().Value.Logger = Self;
+        Context.System.Settings.Setup.Get<Target>().Value.LoggerActor = Self;
         Sender.Tell(new LoggerInitialized());
     }
 
     private void Write(LogEvent line)
     {
-        var level = LevelOf(line);
+        var level = GetLogLevel(line);
         if (!this.log.IsEnabled(level))
             return;
-        var log = this.log.ForContext(Constants.SourceContextPropertyName, SourceOf(line));
+        var log = this.log.ForContext(Constants.SourceContextPropertyName, GetSourceContext(line));
         if (line.LogLevel() == LogLevel.ErrorLevel && StoreOutageLog.FindOutage(line.Cause) is { } outage)
         {
-            if (outages.Summarize(outage, line.Timestamp) is { } summary)
+            if (storeOutageLog.GetThrottledMessage(outage, line.Timestamp) is { } summary)
                 log.Error("{Sentence:l}", summary);
             level = LogEventLevel.Debug;
         }
@@ -57,10 +57,10 @@ internal sealed class AkkaLog : UntypedActor, IRequiresMessageQueue<ILoggerMessa
     }
 
     // Remoting identifies itself by a string instead of a class.
-    private static string? SourceOf(LogEvent line) =>
+    private static string? GetSourceContext(LogEvent line) =>
         line.LogSource.StartsWith("remoting", StringComparison.Ordinal) ? "Akka.Remote" : line.LogClass.FullName;
 
-    private static LogEventLevel LevelOf(LogEvent line) =>
+    private static LogEventLevel GetLogLevel(LogEvent line) =>
         IsBrokenConnection(line.Cause)
             ? LogEventLevel.Debug
             : line.LogLevel() switch
@@ -83,6 +83,6 @@ internal sealed class AkkaLog : UntypedActor, IRequiresMessageQueue<ILoggerMessa
         public ILogger Log { get; } = log;
 
         /// <summary>Null until Akka has started the logger.</summary>
-        public IActorRef? Logger { get; set; }
+        public IActorRef? LoggerActor { get; set; }
     }
 }

@@ -29,9 +29,9 @@ internal static class AkkaLogHosting
                         .GetRequiredService<Reloadable<NodeConfig>>()
                         .Subscribe(config =>
                         {
-                            if (target.Logger is not { } logger)
+                            if (target.LoggerActor is not { } logger)
                                 return;
-                            if (LogLevels.LevelOf(config) == LogEventLevel.Debug)
+                            if (LogLevels.GetConfiguredLevel(config) == LogEventLevel.Debug)
                                 system.EventStream.Subscribe(logger, typeof(Akka.Event.Debug));
                             else
                                 system.EventStream.Unsubscribe(logger, typeof(Akka.Event.Debug));

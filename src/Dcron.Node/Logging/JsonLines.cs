@@ -16,7 +16,7 @@ internal sealed class JsonLines : ITextFormatter
     private static readonly HashSet<string> OmittedProperties = ["Sentence"];
 
     private readonly MessageTemplateTextFormatter messageFormatter = new("{Message:lj}");
-    private readonly JsonValueFormatter values = new();
+    private readonly JsonValueFormatter valueFormatter = new();
 
     public void Format(LogEvent logEvent, TextWriter output)
     {
@@ -29,7 +29,7 @@ internal sealed class JsonLines : ITextFormatter
         this.messageFormatter.Format(logEvent, message);
         JsonValueFormatter.WriteQuotedJsonString(message.ToString(), output);
         if (logEvent.Exception is { } exception)
-            WriteText("@x", exception.ToString(), output);
+            WriteStringProperty("@x", exception.ToString(), output);
         foreach (var (name, value) in logEvent.Properties)
         {
             if (OmittedProperties.Contains(name))
@@ -37,13 +37,13 @@ internal sealed class JsonLines : ITextFormatter
             output.Write(',');
             JsonValueFormatter.WriteQuotedJsonString(name, output);
             output.Write(':');
-            values.Format(value, output);
+            valueFormatter.Format(value, output);
         }
 
         output.WriteLine('}');
     }
 
-    private static void WriteText(string name, string text, TextWriter output)
+    private static void WriteStringProperty(string name, string text, TextWriter output)
     {
         output.Write($",\"{name}\":");
         JsonValueFormatter.WriteQuotedJsonString(text, output);

@@ -7,7 +7,7 @@ namespace Dcron.Node.Logging;
 /// <summary>The minimum levels that follow from <c>dcron.log.level</c>. A reload changes them.</summary>
 internal sealed class LogLevels
 {
-    public LogLevels(NodeConfig config) => Set(LevelOf(config));
+    public LogLevels(NodeConfig config) => Set(GetConfiguredLevel(config));
 
     public LoggingLevelSwitch Application { get; } = new();
 
@@ -20,7 +20,7 @@ internal sealed class LogLevels
     /// <summary>The cluster reports a dead node once; remoting would report each attempt to reach it.</summary>
     public LoggingLevelSwitch Remoting { get; } = new();
 
-    public static LogEventLevel LevelOf(NodeConfig config) =>
+    public static LogEventLevel GetConfiguredLevel(NodeConfig config) =>
         config.LogLevel switch
         {
             "debug" => LogEventLevel.Debug,

@@ -34,10 +34,13 @@ internal static class NodeLog
             log.WriteTo.Sink(export);
         if (ofService)
             return WriteToFiles(log, config).CreateLogger();
-        if (config.LogFormat == "auto" && JournalLines.IsConnected(JournalLines.StandardOutput))
-            return log.WriteTo.Console(new JournalLines()).CreateLogger();
+        if (
+            config.LogFormat == "auto"
+            && SystemdJournalFormatter.IsConnectedToJournal(SystemdJournalFormatter.StdoutDescriptor)
+        )
+            return log.WriteTo.Console(new SystemdJournalFormatter()).CreateLogger();
         return (
-            IsText(config.LogFormat)
+            UsesTextFormat(config.LogFormat)
                 ? log.WriteTo.Console(outputTemplate: TextTemplate)
                 : log.WriteTo.Console(new JsonLines())
         ).CreateLogger();
@@ -77,5 +80,6 @@ internal static class NodeLog
             .WriteTo.Console(LogEventLevel.Fatal, "{Message:lj}{NewLine}", standardErrorFromLevel: LogEventLevel.Fatal);
     }
 
-    private static bool IsText(string format) => format == "text" || (format == "auto" && !Console.IsOutputRedirected);
+    private static bool UsesTextFormat(string format) =>
+        format == "text" || (format == "auto" && !Console.IsOutputRedirected);
 }

@@ -10,10 +10,10 @@ namespace Dcron.Node.Logging;
 /// </summary>
 internal sealed class StoreOutageLog
 {
-    private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan MinLogInterval = TimeSpan.FromMinutes(1);
 
-    private DateTime? loggedAt;
-    private int suppressed;
+    private DateTime? lastLoggedAt;
+    private int suppressedErrorCount;
 
     /// <summary>
     /// Returns the exception that indicates a store outage, or null for any other fault, which needs its stack trace.
@@ -29,18 +29,20 @@ internal sealed class StoreOutageLog
             _ => FindOutage(fault.InnerException),
         };
 
-    public string? Summarize(Exception outage, DateTime at)
+    public string? GetThrottledMessage(Exception outage, DateTime at)
     {
-        if (loggedAt is { } last && (at - last).Duration() < Interval)
+        if (lastLoggedAt is { } last && (at - last).Duration() < MinLogInterval)
         {
-            suppressed++;
+            suppressedErrorCount++;
             return null;
         }
 
         var repeats =
-            suppressed > 0 ? $" {suppressed} similar errors since the last report are logged at level debug." : "";
-        loggedAt = at;
-        suppressed = 0;
+            suppressedErrorCount > 0
+                ? $" {suppressedErrorCount} similar errors since the last report are logged at level debug."
+                : "";
+        lastLoggedAt = at;
+        suppressedErrorCount = 0;
         return $"The store is unavailable; requests are retried: {outage.Message.TrimEnd('.')}.{repeats}";
     }
 }

@@ -10,24 +10,26 @@ namespace Dcron.Node.Setup;
 /// </summary>
 internal static class AdminTokenVerb
 {
-    public static async Task RunAsync(SetupCall call, TextWriter notes)
+    public static async Task RunAsync(SetupArguments call, TextWriter notes)
     {
-        var config = NodeConfig.Load(call.Files, call.Options, call.Environment);
+        var config = NodeConfig.Load(call.ConfigFilePaths, call.SettingOverrides, call.Environment);
         if (!config.HasRole(NodeRoles.Scheduler))
             throw new StartException(
-                NodeExitCode.Configuration,
+                NodeExitCode.ConfigurationError,
                 $"{config.Name} does not have the scheduler role. Run this command on a scheduler node."
             );
-        if (config is { Trust: null, Access.Required: false })
+        if (config is { Trust: null, Access.IsAuthenticationRequired: false })
         {
             throw new StartException(
-                NodeExitCode.Configuration,
+                NodeExitCode.ConfigurationError,
                 $"No node with authentication enabled is set up in {config.DataDir}. Pass the --data-dir or --config that the node is started with."
             );
         }
 
         PrivateFile.CreateFolder(config.DataDir);
-        await call.Out.WriteLineAsync(AdminTokenFile.Write(config.DataDir, config.Trust?.Fingerprint));
+        await call.Out.WriteLineAsync(
+            AdminTokenFile.CreateTokenAndWriteHash(config.DataDir, config.Trust?.Fingerprint)
+        );
         await notes.WriteLineAsync(
             $"This token is shown only once. It becomes valid when first used on {config.Name}, or when that node next starts."
         );

@@ -12,14 +12,14 @@ namespace Dcron.Node.Setup;
 /// </summary>
 internal static class CertifyVerb
 {
-    private const string AuthorityFile = "authority.pem",
-        RootFile = "ca.pem";
+    private const string AuthorityKeyFile = "authority.pem",
+        RootCertificateFile = "ca.pem";
     private const int MaxNameLength = 64;
-    private const UnixFileMode ReadByAll =
+    private const UnixFileMode WorldReadableMode =
         UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
 
     // The longest lifetime that all browsers accept.
-    private static readonly TimeSpan Lifetime = TimeSpan.FromDays(820);
+    private static readonly TimeSpan CertificateLifetime = TimeSpan.FromDays(820);
 
     public static Command Create(TimeProvider clock)
     {
@@ -65,7 +65,7 @@ internal static class CertifyVerb
                 when (e is StartException or TrustException or IOException or UnauthorizedAccessException)
             {
                 console.Error.WriteLine($"dcrond certify: {e.Message}");
-                return (int)((e as StartException)?.Code ?? NodeExitCode.Store);
+                return (int)((e as StartException)?.Code ?? NodeExitCode.StoreUnavailable);
             }
         });
         return command;
@@ -74,8 +74,8 @@ internal static class CertifyVerb
     private static void Run(string folder, string[] nodes, string[] more, DateTimeOffset now, TextWriter output)
     {
         ValidateArguments(folder, nodes, more);
-        var authorityFile = Path.Combine(folder, AuthorityFile);
-        var rootFile = Path.Combine(folder, RootFile);
+        var authorityFile = Path.Combine(folder, AuthorityKeyFile);
+        var rootFile = Path.Combine(folder, RootCertificateFile);
         // Never replace an existing CA: running nodes would reject a new CA's certificates.
         var isNew = !File.Exists(authorityFile) && !File.Exists(rootFile);
         var authority = isNew
@@ -88,11 +88,11 @@ internal static class CertifyVerb
         PrivateFile.CreateFolder(folder);
         if (isNew)
             PrivateFile.Write(authorityFile, authority.ToPem());
-        WriteForContainers(folder, rootFile, Pem.Export([authority.Certificate]));
+        WriteContainerReadableFile(folder, rootFile, Pem.Export([authority.Certificate]));
         foreach (var (file, text) in issued)
         {
-            WriteForContainers(folder, file, text);
-            output.WriteLine($"{file} is valid until {now + Lifetime:yyyy-MM-dd}.");
+            WriteContainerReadableFile(folder, file, text);
+            output.WriteLine($"{file} is valid until {now + CertificateLifetime:yyyy-MM-dd}.");
         }
 
         if (isNew)
@@ -107,7 +107,13 @@ internal static class CertifyVerb
                 ? TrustException.ReadFile(file, Pem.ReadPrivateKey)
                 : CertificateAuthority.NewKey();
             var identity = new NodeIdentity(ExternalCertificates.ClusterId, node.Split('.')[0], []);
-            using var certificate = authority.Issue(new PublicKey(key), identity, [node, .. more], now, Lifetime);
+            using var certificate = authority.Issue(
+                new PublicKey(key),
+                identity,
+                [node, .. more],
+                now,
+                CertificateLifetime
+            );
             return Pem.ExportWithKey(certificate, key);
         }
     }
@@ -116,25 +122,25 @@ internal static class CertifyVerb
     {
         if (folder is "")
             throw Invalid("FOLDER is empty; specify a directory, such as certificates");
-        if (Array.Find(nodes, node => !IsNode(node)) is { } name)
+        if (Array.Find(nodes, node => !IsValidHostOrPattern(node)) is { } name)
             throw Invalid($"'{name}' is neither a host name, such as cron-1.example.org, nor of the form worker-*");
-        if (Array.Find(more, host => !NodeAddress.IsHost(host)) is { } address)
+        if (Array.Find(more, host => !NodeAddress.IsValidHost(host)) is { } address)
             throw Invalid($"'{address}' is not a valid host name or IP address for a single machine");
 
         var files = nodes
             .Select(GetFileName)
-            .Concat([AuthorityFile, RootFile])
+            .Concat([AuthorityKeyFile, RootCertificateFile])
             .GroupBy(file => file, StringComparer.OrdinalIgnoreCase);
         if (files.FirstOrDefault(same => same.Skip(1).Any()) is { } duplicate)
             throw Invalid($"{duplicate.Key} would be written twice; choose another name");
 
-        static StartException Invalid(string reason) => new(NodeExitCode.Usage, $"{reason}. Nothing was written.");
+        static StartException Invalid(string reason) => new(NodeExitCode.UsageError, $"{reason}. Nothing was written.");
     }
 
-    private static bool IsNode(string node)
+    private static bool IsValidHostOrPattern(string node)
     {
         var host = node is [.. var stem, '-', '*'] && !stem.Contains('.') ? stem : node;
-        var isDnsName = NodeAddress.IsHost(host) && Uri.CheckHostName(host) == UriHostNameType.Dns;
+        var isDnsName = NodeAddress.IsValidHost(host) && Uri.CheckHostName(host) == UriHostNameType.Dns;
         return isDnsName && node.Split('.')[0].Length <= MaxNameLength;
     }
 
@@ -142,7 +148,7 @@ internal static class CertifyVerb
 
     // A container mounts the file without its directory and runs as another user. So the file is world-readable if the
     // directory is private.
-    private static void WriteForContainers(string folder, string file, string text)
+    private static void WriteContainerReadableFile(string folder, string file, string text)
     {
         PrivateFile.Write(file, text);
         if (
@@ -150,6 +156,6 @@ internal static class CertifyVerb
             && (File.GetUnixFileMode(folder) & (UnixFileMode.GroupExecute | UnixFileMode.OtherExecute))
                 == UnixFileMode.None
         )
-            File.SetUnixFileMode(file, ReadByAll);
+            File.SetUnixFileMode(file, WorldReadableMode);
     }
 }

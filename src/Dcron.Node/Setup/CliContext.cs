@@ -17,8 +17,9 @@ internal static class CliContext
     /// be shown.</returns>
     public static string Add(IDictionary environment, NodeConfig config, string cluster, string token)
     {
-        var isHere = NodeAddress.IsAny(config.Http.Address) && config.HttpsFiles is null;
-        var endpoint = "https://" + (isHere ? NodeAddress.Format("127.0.0.1", config.Http.Port) : config.HttpsAddress);
+        var isHere = NodeAddress.IsWildcardAddress(config.HttpEndpoint.Address) && config.HttpsCertificateFiles is null;
+        var endpoint =
+            "https://" + (isHere ? NodeAddress.Format("127.0.0.1", config.HttpEndpoint.Port) : config.HttpsAddress);
         var otherwise = $"To use it with dcron, set DCRON_TOKEN to the token and DCRON_ENDPOINT={endpoint}";
         if (FindConfigDirectory(environment) is not { } folder)
             return otherwise;
@@ -31,7 +32,7 @@ internal static class CliContext
             contexts[cluster] = new JsonObject { ["endpoint"] = endpoint, ["token"] = token };
             root["current"] = cluster;
             Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-            PrivateFile.Write(path, root.ToJsonString(JoinProtocol.Json) + "\n");
+            PrivateFile.Write(path, root.ToJsonString(JoinProtocol.JsonOptions) + "\n");
             return $"The dcron CLI now uses it for this user (context {cluster}{before}). Elsewhere, set DCRON_TOKEN.";
         }
         catch (Exception e)

@@ -20,14 +20,14 @@ namespace Dcron.Node.Setup;
 internal static class InitVerb
 {
     /// <param name="store">The value of <c>--store</c>, or null to use the settings.</param>
-    public static async Task RunAsync(SetupCall call, string? store, CancellationToken cancel)
+    public static async Task RunAsync(SetupArguments call, string? store, CancellationToken cancel)
     {
         var draft = new NodeDraft(call);
-        if (draft.FindNode() is { } there)
+        if (draft.FindExistingCredentials() is { } there)
         {
             await call.Out.WriteLineAsync(
                 $"""
-                {draft.DataDir} already belongs to node {Chains.NameOf(
+                {draft.DataDir} already belongs to node {CertificateChains.GetSubjectName(
                     there.Certificate
                 )} of the cluster {there.Cluster.Id}; nothing was changed.
                   Start it:                 {draft.StartCommand}
@@ -37,25 +37,25 @@ internal static class InitVerb
             return;
         }
 
-        var bindsElsewhere = draft.Has(NodeAddress.BoundKey);
+        var bindsElsewhere = draft.HasSetting(NodeAddress.BindHostnameKey);
         draft.SetAddresses(Dns.GetHostName());
         if (!bindsElsewhere)
-            await CheckAddressAsync(draft.Hosts[0], cancel);
+            await EnsureLocalAddressAsync(draft.CertificateHosts[0], cancel);
         ChooseRoles(draft);
-        ChooseStore(draft, store, call.Files.Length > 0);
+        ChooseStore(draft, store, call.ConfigFilePaths.Length > 0);
         var config = draft.BuildConfig();
         if (!config.UsesMembershipTable)
             ChooseSeeds(draft, config);
-        NodePorts.Check(config);
-        var grant = config.Etcd?.Managed is null ? null : StoreSetup.CreateInitialGrant();
+        NodePorts.EnsureBindable(config);
+        var grant = config.Etcd?.ManagedSettings is null ? null : StoreSetup.CreateInitialGrant();
         if (grant is not null)
-            await StoreSetup.CheckAsync(config.Storage, grant);
-        else if (config.Journal is not { IsSqlite: true })
+            await StoreSetup.EnsureMemberCanRunAsync(config.Storage, grant);
+        else if (config.JournalSqlStore is not { IsSqlite: true })
             await StoreCheck.CheckAccessAsync(config.Storage, cancel);
         CreateCluster(call, draft, config, grant);
     }
 
-    private static void CreateCluster(SetupCall call, NodeDraft draft, NodeConfig config, string? grant)
+    private static void CreateCluster(SetupArguments call, NodeDraft draft, NodeConfig config, string? grant)
     {
         var now = call.Clock.GetUtcNow();
         var authority = CertificateAuthority.Create(TrustFolder.AuthorityName, now);
@@ -74,9 +74,9 @@ internal static class InitVerb
         using var certificate = authority.Issue(
             new PublicKey(key),
             identity,
-            draft.Hosts,
+            draft.CertificateHosts,
             now,
-            config.Hocon.GetTimeSpan(TrustSettings.LifetimeKey)
+            config.Hocon.GetTimeSpan(TrustSettings.CertificateLifetimeKey)
         );
         var storeMessage = draft.Commit(
             config,
@@ -84,19 +84,19 @@ internal static class InitVerb
             key,
             grant
         );
-        var token = AdminTokenFile.Write(draft.DataDir, authority.Fingerprint);
+        var token = AdminTokenFile.CreateTokenAndWriteHash(draft.DataDir, authority.Fingerprint);
 
         call.Out.WriteLine(
             $"{config.Name} is the first node of the cluster {cluster.Id}. Its settings and keys are in {draft.DataDir}."
         );
         if (storeMessage is not null)
             call.Out.WriteLine(storeMessage);
-        if (config.Journal is { IsSqlite: true } && !call.StartsNode)
+        if (config.JournalSqlStore is { IsSqlite: true } && !call.CallerStartsNode)
             call.Out.WriteLine(
                 "The store is SQLite: other nodes can run jobs and serve HTTP, but only this one can be a scheduler. Use --store etcd for failover."
             );
         else if (
-            config.Journal is not { IsSqlite: true }
+            config.JournalSqlStore is not { IsSqlite: true }
             && storeMessage is null
             && new SqliteFolder(draft.DataDir).UnmigratedJournalWarning is { } left
         )
@@ -110,7 +110,7 @@ internal static class InitVerb
             {CliContext.Add(call.Environment, config, cluster.Id, token)}
             """
         );
-        if (call.StartsNode)
+        if (call.CallerStartsNode)
             return;
         call.Out.WriteLine(
             $"""
@@ -129,7 +129,7 @@ internal static class InitVerb
             return;
         if (!roles.Contains(NodeRoles.Scheduler))
             throw new StartException(
-                NodeExitCode.Configuration,
+                NodeExitCode.ConfigurationError,
                 "The first node must have the scheduler role. Run init on a scheduler node, then join this node to it."
             );
         // Other nodes join through the API.
@@ -139,7 +139,7 @@ internal static class InitVerb
     // Only the first seed bootstraps a cluster, and no other node can start until this one has admitted it.
     private static void ChooseSeeds(NodeDraft draft, NodeConfig config)
     {
-        var isAlone = config.Seeds.IsEmpty || config.Journal is { IsSqlite: true };
+        var isAlone = config.Seeds.IsEmpty || config.JournalSqlStore is { IsSqlite: true };
         if (isAlone)
             draft.Set("dcron.cluster.alone", "on");
         var seeds = isAlone ? [] : config.Seeds.Prepend(config.RemotingAddress).Distinct();
@@ -149,43 +149,46 @@ internal static class InitVerb
 
     private static void ChooseStore(NodeDraft draft, string? store, bool hasFiles)
     {
-        var ownEtcd = draft.Has("akka.persistence.etcd.endpoints");
+        var ownEtcd = draft.HasSetting("akka.persistence.etcd.endpoints");
         // Configuration files select their own store. Without files, infer it from the store address, which would
         // otherwise be ignored.
         store ??=
             hasFiles ? null
             : ownEtcd ? "etcd"
-            : draft.Has("dcron.postgresql.connection-string") ? "postgresql"
+            : draft.HasSetting("dcron.postgresql.connection-string") ? "postgresql"
             : null;
         if (store == "etcd" && !ownEtcd)
             draft.Set(ManagedEtcdKeys.RunKey, "on");
         else if (store is "etcd" or "postgresql")
             draft.Merge([
                 .. HoconFile
-                    .Load(Path.Combine(HoconFile.ShippedFolder, $"{store}.conf"))
-                    .Where(setting => !draft.Has(setting.Path)),
+                    .Load(Path.Combine(HoconFile.BundledConfigDirectory, $"{store}.conf"))
+                    .Where(setting => !draft.HasSetting(setting.Path)),
             ]);
-        else if (store == "sqlite" && draft.BuildConfig().Journal is not { IsSqlite: true })
+        else if (store == "sqlite" && draft.BuildConfig().JournalSqlStore is not { IsSqlite: true })
             throw new StartException(
-                NodeExitCode.Configuration,
+                NodeExitCode.ConfigurationError,
                 "--store sqlite conflicts with the store in the settings. Remove one of the two."
             );
     }
 
-    public static async Task CheckAddressAsync(string host, CancellationToken cancel)
+    public static async Task EnsureLocalAddressAsync(string host, CancellationToken cancel)
     {
         const string remedy =
             "Use --address to specify the address at which other nodes reach it. "
-            + $"If that address is forwarded to this machine (NAT, a container), add --set {NodeAddress.BoundKey}=0.0.0.0.";
+            + $"If that address is forwarded to this machine (NAT, a container), add --set {NodeAddress.BindHostnameKey}=0.0.0.0.";
         try
         {
             if (!(await Dns.GetHostAddressesAsync(host, cancel)).Any(NodeDraft.IsLocalAddress))
-                throw new StartException(NodeExitCode.Port, $"{host} is not an address of this machine. {remedy}");
+                throw new StartException(
+                    NodeExitCode.PortUnavailable,
+                    $"{host} is not an address of this machine. {remedy}"
+                );
         }
         catch (SocketException e)
         {
             throw new StartException(
-                NodeExitCode.Port,
+                NodeExitCode.PortUnavailable,
                 $"{host} is not an address of this machine: the name cannot be resolved. {remedy}",
                 e
             );

@@ -22,7 +22,7 @@ internal static class JoinVerb
     private static readonly TimeSpan MaxClockSkew = TimeSpan.FromMinutes(5);
 
     public static async Task RunAsync(
-        SetupCall call,
+        SetupArguments call,
         string address,
         string text,
         bool replace,
@@ -31,7 +31,7 @@ internal static class JoinVerb
     {
         var (token, fingerprint) = ParseInvitation(text);
         var draft = new NodeDraft(call);
-        if (draft.FindNode() is { } there)
+        if (draft.FindExistingCredentials() is { } there)
         {
             ReportExistingNode(there, draft, fingerprint, call.Out);
             return;
@@ -40,7 +40,13 @@ internal static class JoinVerb
         // Ignore the validity dates, so that a wrong clock is reported as clock skew.
         using var signer = new SignerClient(
             ParseAddress(address),
-            shown => Chains.ValidateByFingerprint(shown, fingerprint, [NodeRoles.Scheduler, NodeRoles.Api], now: null),
+            shown =>
+                CertificateChains.ValidateByFingerprint(
+                    shown,
+                    fingerprint,
+                    [NodeRoles.Scheduler, NodeRoles.Api],
+                    now: null
+                ),
             RequestTimeout
         );
         var keyFile = Path.Combine(draft.DataDir, KeyFile);
@@ -52,9 +58,9 @@ internal static class JoinVerb
             new OfferRequest(token, NodeKeys.ExportPublicKey(key)),
             cancel
         );
-        CheckClock(call.Clock.GetUtcNow(), offer.Clock);
+        CheckClockSkew(call.Clock.GetUtcNow(), offer.Clock);
         draft.SetAddresses(signer.LocalAddress!.ToString());
-        var config = await PrepareAsync(draft, offer);
+        var config = await BuildConfigFromOfferAsync(draft, offer);
 
         using var callBack = new ReachabilityCheck(
             new IPEndPoint(PortCheck.ResolveRemotingAddress(config.RemotingHost), config.RemotingPort)
@@ -62,7 +68,7 @@ internal static class JoinVerb
         var request = new JoinRequest(
             token,
             NodeDraft.ToTrustedNode(config, key),
-            draft.Hosts,
+            draft.CertificateHosts,
             replace,
             callBack.Nonce,
             NodeKeys.Sign(key, token)
@@ -70,38 +76,41 @@ internal static class JoinVerb
         var answer = await SaveKeyAndRequestAsync(key, keyFile, () =>
             signer.PostAsync<JoinAnswer>(JoinProtocol.JoinPath, request, cancel)
         );
-        draft.Merge(HoconFile.Read(answer.Settings, $"the settings of {address}"));
+        draft.Merge(HoconFile.ParseText(answer.Settings, $"the settings of {address}"));
         config = draft.BuildConfig();
         if (answer.StoreGrant is { } grant)
-            await StoreSetup.CheckAsync(config.Storage, grant);
+            await StoreSetup.EnsureMemberCanRunAsync(config.Storage, grant);
         var storeMessage = draft.Commit(config, answer.Issued, key, answer.StoreGrant);
         File.Delete(keyFile);
         ReportJoined(call.Out, draft, config, answer.Issued.Cluster, storeMessage);
     }
 
-    private static async Task<NodeConfig> PrepareAsync(NodeDraft draft, Offer offer)
+    private static async Task<NodeConfig> BuildConfigFromOfferAsync(NodeDraft draft, Offer offer)
     {
         var roles = draft.Roles ?? offer.Roles;
-        if (roles.Contains(NodeRoles.Scheduler) && offer.LocalKeys.FirstOrDefault(key => !draft.Has(key)) is { } local)
+        if (
+            roles.Contains(NodeRoles.Scheduler)
+            && offer.LocalKeys.FirstOrDefault(key => !draft.HasSetting(key)) is { } local
+        )
         {
             throw new StartException(
-                NodeExitCode.Configuration,
+                NodeExitCode.ConfigurationError,
                 "The inviting node connects to the store over loopback or a Unix socket, which would be a different "
                     + $"store on this machine. Specify how to reach the same store with --set {local}=... The invitation is still valid."
             );
         }
 
         draft.Set(TrustSettings.RolesKey, roles);
-        if (draft.Has("dcron.cluster.alone"))
+        if (draft.HasSetting("dcron.cluster.alone"))
             draft.Set("dcron.cluster.alone", "off");
         var runsEtcd = offer.RunsEtcd && roles.Contains(NodeRoles.Scheduler);
         if (runsEtcd)
             draft.Set(ManagedEtcdKeys.RunKey, "on");
         var config = draft.BuildConfig();
-        NodePorts.Check(config);
+        NodePorts.EnsureBindable(config);
         // Check without the store grant, which is secret and arrives only with the certificate.
         if (runsEtcd)
-            await StoreSetup.CheckAsync(config.Storage, joins: true, offer.EtcdVersion);
+            await StoreSetup.EnsureMemberCanRunAsync(config.Storage, joins: true, offer.EtcdVersion);
         return config;
     }
 
@@ -138,11 +147,11 @@ internal static class JoinVerb
     private static (string Token, string Fingerprint) ParseInvitation(string text)
     {
         if (!Token.TryParse(text, out var token, out var problem))
-            throw new StartException(NodeExitCode.Usage, problem);
-        return token is { Kind: Token.Join, Fingerprint: { } fingerprint }
+            throw new StartException(NodeExitCode.UsageError, problem);
+        return token is { Kind: Token.JoinKind, Fingerprint: { } fingerprint }
             ? (token.Text, fingerprint)
             : throw new StartException(
-                NodeExitCode.Usage,
+                NodeExitCode.UsageError,
                 "This token is not an invitation: invitations start with dcron_join_. Create one with 'dcron node invite'."
             );
     }
@@ -155,12 +164,12 @@ internal static class JoinVerb
         return NodeAddress.Parse(bare) is not null
             ? bare
             : throw new StartException(
-                NodeExitCode.Usage,
+                NodeExitCode.UsageError,
                 $"'{text}' is not a valid node address, such as host1:8080. Use the command that 'dcron node invite' prints."
             );
     }
 
-    private static void CheckClock(DateTimeOffset own, DateTimeOffset theirs)
+    private static void CheckClockSkew(DateTimeOffset own, DateTimeOffset theirs)
     {
         var apart = (own - theirs).Duration();
         if (apart <= MaxClockSkew)
@@ -181,10 +190,10 @@ internal static class JoinVerb
         TextWriter output
     )
     {
-        var name = Chains.NameOf(there.Certificate);
-        if (there.RevokedAt(there.Certificate) is { } at)
+        var name = CertificateChains.GetSubjectName(there.Certificate);
+        if (there.GetRevocationTime(there.Certificate) is { } at)
             throw new StartException(NodeExitCode.Refused, TrustFolder.FormatRevokedMessage(name, at) + ".");
-        if (Chains.ValidateByFingerprint(there.Certificate, fingerprint, [], now: null) is not null)
+        if (CertificateChains.ValidateByFingerprint(there.Certificate, fingerprint, [], now: null) is not null)
         {
             throw new StartException(
                 NodeExitCode.Refused,

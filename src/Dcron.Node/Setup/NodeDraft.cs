@@ -12,10 +12,10 @@ using Dcron.Storage.Managed;
 namespace Dcron.Node.Setup;
 
 /// <summary>The arguments of <c>init</c>, <c>join</c> and <c>admin-token</c>.</summary>
-/// <param name="Options">Settings in <c>path=value</c> form.</param>
-internal sealed record SetupCall(
-    string[] Files,
-    string[] Options,
+/// <param name="SettingOverrides">Settings in <c>path=value</c> form.</param>
+internal sealed record SetupArguments(
+    string[] ConfigFilePaths,
+    string[] SettingOverrides,
     string[] Addresses,
     IDictionary Environment,
     TextWriter Out,
@@ -23,42 +23,42 @@ internal sealed record SetupCall(
 )
 {
     /// <summary>If true, no next steps are printed.</summary>
-    public bool StartsNode { get; init; }
+    public bool CallerStartsNode { get; init; }
 }
 
 /// <summary>The settings of a node that is being set up. Nothing is written before <see cref="Commit"/>.</summary>
 internal sealed class NodeDraft
 {
-    private const string Origin = "setup";
-    private const string InsecureKey = "dcron.security.allow-insecure";
+    private const string SetupOrigin = "setup";
+    private const string AllowInsecureKey = "dcron.security.allow-insecure";
     private const string OrphansKey = "dcron.executor.orphans";
 
     // New nodes override the defaults of these keys, so keep a file's value even if it equals the default.
-    private static readonly string[] KeysOverriddenForNewNodes = [OrphansKey, InheritedVariables.Key];
+    private static readonly string[] KeysOverriddenForNewNodes = [OrphansKey, InheritedVariables.SettingKey];
 
-    private readonly SetupCall call;
+    private readonly SetupArguments setupArguments;
     private readonly Settings settings = new();
     private readonly List<Setting> overlays;
 
     /// <exception cref="ConfigException">A file or an option cannot be read.</exception>
-    public NodeDraft(SetupCall call)
+    public NodeDraft(SetupArguments call)
     {
-        this.call = call;
-        var ofFiles = new Settings(ConfigLayers.Load(call.Files));
-        overlays = NodeConfig.ReadOverlays(call.Options, call.Environment);
+        this.setupArguments = call;
+        var ofFiles = new Settings(ConfigLayers.Load(call.ConfigFilePaths));
+        overlays = NodeConfig.ReadOverlays(call.SettingOverrides, call.Environment);
         Merge(
             ConfigLayers
-                .GetNonDefault(ofFiles)
-                .Where(setting => setting.Path != InsecureKey)
+                .GetNonDefaultSettings(ofFiles)
+                .Where(setting => setting.Path != AllowInsecureKey)
                 .Concat(ofFiles.All.Where(setting => KeysOverriddenForNewNodes.Contains(setting.Path)))
         );
-        DataDir = ConfigLayers.DataDirOf(settings.All);
+        DataDir = ConfigLayers.ResolveDataDir(settings.All);
     }
 
     public string DataDir { get; }
 
     /// <summary>The first is the advertised address.</summary>
-    public ImmutableArray<string> Hosts { get; private set; } = [];
+    public ImmutableArray<string> CertificateHosts { get; private set; } = [];
 
     /// <summary>Null if no roles are configured.</summary>
     public ImmutableArray<string>? Roles => settings.Find(TrustSettings.RolesKey)?.List;
@@ -85,29 +85,30 @@ internal sealed class NodeDraft
         }
     }
 
-    public NodeCredentials? FindNode()
+    public NodeCredentials? FindExistingCredentials()
     {
         if (NodeFile.ExistsIn(DataDir))
-            return TrustFolder.Read(TrustFiles.FolderIn(DataDir));
-        if (TrustSettings.IsOn(settings))
+            return TrustFolder.Read(TrustFiles.GetTrustDirectory(DataDir));
+        if (TrustSettings.IsCertificateConfigured(settings))
             throw new StartException(
-                NodeExitCode.Configuration,
+                NodeExitCode.ConfigurationError,
                 "These settings belong to a node that already has a certificate (dcron.trust). Start it without running init or join."
             );
         var file = NodeFile.GetPath(DataDir);
-        return !File.Exists(file) || call.Files.Select(Path.GetFullPath).Contains(file)
+        return !File.Exists(file) || setupArguments.ConfigFilePaths.Select(Path.GetFullPath).Contains(file)
             ? null
             : throw new StartException(
-                NodeExitCode.Configuration,
+                NodeExitCode.ConfigurationError,
                 $"{file} exists but was not written by init or join. Pass it with --config to keep its settings, or move it elsewhere."
             );
     }
 
-    public bool Has(string key) => settings.Find(key) is not null;
+    public bool HasSetting(string key) => settings.Find(key) is not null;
 
-    public void Set(string key, string text) => settings.Set(key, text, Origin);
+    public void Set(string key, string text) => settings.Set(key, text, SetupOrigin);
 
-    public void Set(string key, IEnumerable<string> list) => settings.Set(new Setting(key, null, [.. list], Origin));
+    public void Set(string key, IEnumerable<string> list) =>
+        settings.Set(new Setting(key, null, [.. list], SetupOrigin));
 
     /// <summary>Adds settings that override the files but not the environment or the options.</summary>
     public void Merge(IEnumerable<Setting> more) => settings.Set(more.Concat(overlays));
@@ -117,40 +118,48 @@ internal sealed class NodeDraft
     public void SetAddresses(string fallbackHost)
     {
         string[] named =
-            call.Addresses.Length > 0
-                ? call.Addresses
-                : [NodeAddress.GetAdvertisedHost(settings) is var set && NodeAddress.IsHost(set) ? set : fallbackHost];
-        Hosts =
+            setupArguments.Addresses.Length > 0
+                ? setupArguments.Addresses
+                :
+                [
+                    NodeAddress.GetAdvertisedHost(settings) is var set && NodeAddress.IsValidHost(set)
+                        ? set
+                        : fallbackHost,
+                ];
+        CertificateHosts =
         [
             .. named
                 .Concat(settings.Find(TrustSettings.AddressesKey)?.List ?? [])
                 .Select(host => host.Trim('[', ']').ToLowerInvariant())
                 .Distinct(),
         ];
-        if (Hosts.FirstOrDefault(host => !NodeAddress.IsHost(host)) is { } wrong)
+        if (CertificateHosts.FirstOrDefault(host => !NodeAddress.IsValidHost(host)) is { } wrong)
         {
             throw new StartException(
-                NodeExitCode.Usage,
+                NodeExitCode.UsageError,
                 $"'{wrong}' is not a valid address for a single machine. Pass --address a host name or an IP address "
-                    + $"without a port. Set ports with --set dcron.http.port=... and --set {NodeAddress.Remoting}.port=..."
+                    + $"without a port. Set ports with --set dcron.http.port=... and --set {NodeAddress.RemotingSection}.port=..."
             );
         }
 
         var address =
-            Hosts[0] == "localhost" ? IPAddress.Loopback
-            : IPAddress.TryParse(Hosts[0], out var parsed) ? parsed
+            CertificateHosts[0] == "localhost" ? IPAddress.Loopback
+            : IPAddress.TryParse(CertificateHosts[0], out var parsed) ? parsed
             : null;
         var all = address?.AddressFamily == AddressFamily.InterNetworkV6 ? IPAddress.IPv6Any : IPAddress.Any;
         // A host name may resolve to loopback locally and to a network address elsewhere, so bind all interfaces for
         // it.
-        if (!Has(NodeAddress.BoundKey))
-            Set(NodeAddress.BoundKey, (address is not null && IsLocalAddress(address) ? address : all).ToString());
-        if (!Has("dcron.http.host"))
+        if (!HasSetting(NodeAddress.BindHostnameKey))
+            Set(
+                NodeAddress.BindHostnameKey,
+                (address is not null && IsLocalAddress(address) ? address : all).ToString()
+            );
+        if (!HasSetting("dcron.http.host"))
             Set("dcron.http.host", (address is not null && IPAddress.IsLoopback(address) ? address : all).ToString());
-        if (NodeAddress.GetAdvertisedHost(settings) != Hosts[0])
-            Set(NodeAddress.PublicKey, Hosts[0]);
-        if (Hosts.Length > 1)
-            Set(TrustSettings.AddressesKey, Hosts.Skip(1));
+        if (NodeAddress.GetAdvertisedHost(settings) != CertificateHosts[0])
+            Set(NodeAddress.PublicHostnameKey, CertificateHosts[0]);
+        if (CertificateHosts.Length > 1)
+            Set(TrustSettings.AddressesKey, CertificateHosts.Skip(1));
     }
 
     /// <summary>Builds the node's configuration, without its certificate and seeds.</summary>
@@ -158,14 +167,14 @@ internal sealed class NodeDraft
     public NodeConfig BuildConfig()
     {
         var config = NodeConfig.FromSettings(
-            [.. settings.All, new Setting("dcron.cluster.alone", "on", null, Origin)],
+            [.. settings.All, new Setting("dcron.cluster.alone", "on", null, SetupOrigin)],
             isDraft: true
         );
         return config.RemotingPort != 0 && !config.HttpsAddress.EndsWith(":0", StringComparison.Ordinal)
             ? config
             : throw new StartException(
-                NodeExitCode.Configuration,
-                $"Other nodes need fixed ports to reach this one: dcron.http.port and {NodeAddress.Remoting}.port cannot be 0."
+                NodeExitCode.ConfigurationError,
+                $"Other nodes need fixed ports to reach this one: dcron.http.port and {NodeAddress.RemotingSection}.port cannot be 0."
             );
     }
 
@@ -179,25 +188,25 @@ internal sealed class NodeDraft
     /// <returns>A message about the store, or null if there is none.</returns>
     public string? Commit(NodeConfig config, IssuedCertificate issued, ECDsa key, string? storeGrant)
     {
-        var folder = TrustFiles.FolderIn(DataDir);
+        var folder = TrustFiles.GetTrustDirectory(DataDir);
         var file = NodeFile.GetPath(DataDir);
-        var aside = $".before-{call.Clock.GetUtcNow():yyyyMMdd-HHmmss-fff}";
-        if (!Has(InheritedVariables.Key) && !HasRunBefore())
-            Set(InheritedVariables.Key, InheritedVariables.Minimal);
+        var aside = $".before-{setupArguments.Clock.GetUtcNow():yyyyMMdd-HHmmss-fff}";
+        if (!HasSetting(InheritedVariables.SettingKey) && !HasRunBefore())
+            Set(InheritedVariables.SettingKey, InheritedVariables.MinimalPatterns);
         if (
-            !Has(CrontabKeys.FlavorKey)
+            !HasSetting(CrontabKeys.FlavorKey)
             && !HasRunBefore()
             && SystemCron.Detect().Flavor is var cron
             && cron != CronFlavor.Debian
         )
             Set(CrontabKeys.FlavorKey, cron.Name);
-        if (!Has(OrphansKey) && config.HasRole(NodeRoles.Executor) && !OperatingSystem.IsWindows())
+        if (!HasSetting(OrphansKey) && config.HasRole(NodeRoles.Executor) && !OperatingSystem.IsWindows())
             Set(OrphansKey, "adopt");
         PrivateFile.CreateFolder(DataDir);
         if (Directory.Exists(folder))
         {
             Directory.Move(folder, folder + aside);
-            call.Out.WriteLine(
+            setupArguments.Out.WriteLine(
                 $"Moved the existing {folder} to {folder + aside}. To restore that cluster instead, see 'dcrond store recover --help'."
             );
         }
@@ -205,7 +214,7 @@ internal sealed class NodeDraft
         if (File.Exists(file))
             File.Copy(file, file + aside);
         TrustFolder.Write(folder, issued, key);
-        var storeMessage = storeGrant is null ? null : StoreSetup.Write(config.Storage, storeGrant);
+        var storeMessage = storeGrant is null ? null : StoreSetup.SaveGrant(config.Storage, storeGrant);
         WriteSettings(config, issued.Cluster.Id);
         return storeMessage;
     }
@@ -214,9 +223,9 @@ internal sealed class NodeDraft
     public void WriteSettings(NodeConfig config, string clusterId)
     {
         Set(ConfigLayers.DataDirKey, DataDir);
-        Set(TrustSettings.NameKey, config.Name);
+        Set(TrustSettings.NodeNameKey, config.Name);
         Set(TrustSettings.RolesKey, config.Roles);
-        Set(TrustSettings.ClusterKey, clusterId);
+        Set(TrustSettings.ClusterIdKey, clusterId);
         NodeFile.Write(DataDir, settings);
     }
 
@@ -231,10 +240,10 @@ internal sealed class NodeDraft
         if (
             !config.HasRole(NodeRoles.Scheduler)
             || !config.HasRole(NodeRoles.Executor)
-            || Has("dcron.executor.allow.users")
+            || HasSetting("dcron.executor.allow.users")
         )
             return;
-        call.Out.WriteLine(
+        setupArguments.Out.WriteLine(
             $"Jobs that run here as {Environment.UserName} can read the cluster's keys; use dcron.executor.allow.users to forbid such jobs."
         );
     }

@@ -18,17 +18,17 @@ internal static class NodeFileRestore
     /// </summary>
     /// <exception cref="StartException">The data directory is not a scheduler node's, or the address is not
     /// local.</exception>
-    public static async Task RunAsync(SetupCall call, CancellationToken cancel)
+    public static async Task RunAsync(SetupArguments call, CancellationToken cancel)
     {
         var draft = new NodeDraft(call);
-        var trust = TrustFiles.FolderIn(draft.DataDir);
+        var trust = TrustFiles.GetTrustDirectory(draft.DataDir);
         var hasFile = File.Exists(NodeFile.GetPath(draft.DataDir));
-        if (call.Addresses.Length == 0 && (hasFile || draft.Has(ManagedEtcdKeys.RunKey)))
+        if (call.Addresses.Length == 0 && (hasFile || draft.HasSetting(ManagedEtcdKeys.RunKey)))
             return;
         if (!Directory.Exists(trust))
         {
             throw new StartException(
-                NodeExitCode.Configuration,
+                NodeExitCode.ConfigurationError,
                 $"{draft.DataDir} has no 'trust' directory. Check --data-dir, or copy 'trust' and 'node.conf' "
                     + "of a scheduler node there from your backup. If they are lost, run 'dcrond init --store etcd' first; all other nodes must then join again."
             );
@@ -40,19 +40,19 @@ internal static class NodeFileRestore
             || !node.Roles.Contains(NodeRoles.Scheduler)
         )
             throw new StartException(
-                NodeExitCode.Configuration,
+                NodeExitCode.ConfigurationError,
                 $"{trust} does not belong to a current scheduler node. Use the backup of another node."
             );
         var previous = NodeAddress.Parse(node.Remoting)!;
         if (hasFile)
-            draft.Merge(WithoutAddress(ConfigLayers.Load([NodeFile.GetPath(draft.DataDir)])));
+            draft.Merge(RemoveAddressSettings(ConfigLayers.Load([NodeFile.GetPath(draft.DataDir)])));
         else
-            draft.Merge(DeriveSettings(node).Where(setting => !draft.Has(setting.Path)).ToList());
+            draft.Merge(DeriveSettings(node).Where(setting => !draft.HasSetting(setting.Path)).ToList());
 
-        var bindsElsewhere = draft.Has(NodeAddress.BoundKey);
+        var bindsElsewhere = draft.HasSetting(NodeAddress.BindHostnameKey);
         draft.SetAddresses(previous.Host);
         if (!bindsElsewhere)
-            await InitVerb.CheckAddressAsync(draft.Hosts[0], cancel);
+            await InitVerb.EnsureLocalAddressAsync(draft.CertificateHosts[0], cancel);
         var config = draft.BuildConfig();
         // Throws before anything is written if the node does not use the managed etcd.
         ManagedEtcdSettings.From(config.Storage);
@@ -64,16 +64,17 @@ internal static class NodeFileRestore
         draft.WriteSettings(config, own.Cluster.Id);
         await call.Out.WriteLineAsync(
             hasFile
-                ? $"Changed the address in {NodeFile.GetPath(draft.DataDir)} to {draft.Hosts[0]}."
+                ? $"Changed the address in {NodeFile.GetPath(draft.DataDir)} to {draft.CertificateHosts[0]}."
                 : $"Rebuilt {NodeFile.GetPath(draft.DataDir)} from {trust}. Add any other settings that {node.Name} had, such as tags, limits and alerts."
         );
     }
 
-    private static IEnumerable<Setting> WithoutAddress(List<Setting> saved)
+    private static IEnumerable<Setting> RemoveAddressSettings(List<Setting> saved)
     {
-        var bound = saved.Find(setting => setting.Path == NodeAddress.BoundKey)?.Text;
+        var bound = saved.Find(setting => setting.Path == NodeAddress.BindHostnameKey)?.Text;
         return saved.Where(setting =>
-            setting.Path is not (NodeAddress.BoundKey or NodeAddress.PublicKey or TrustSettings.ClusterKey)
+            setting.Path
+                is not (NodeAddress.BindHostnameKey or NodeAddress.PublicHostnameKey or TrustSettings.ClusterIdKey)
             && !(setting.Path == HttpHostKey && setting.Text == bound)
         );
     }
@@ -81,11 +82,11 @@ internal static class NodeFileRestore
     private static IEnumerable<Setting> DeriveSettings(TrustedNode node)
     {
         const string origin = "the node's certificate";
-        yield return new Setting(TrustSettings.NameKey, node.Name, null, origin);
+        yield return new Setting(TrustSettings.NodeNameKey, node.Name, null, origin);
         yield return new Setting(TrustSettings.RolesKey, null, node.Roles, origin);
         yield return new Setting(ManagedEtcdKeys.RunKey, "on", null, origin);
         yield return new Setting(
-            $"{NodeAddress.Remoting}.port",
+            $"{NodeAddress.RemotingSection}.port",
             $"{NodeAddress.Parse(node.Remoting)!.Port}",
             null,
             origin

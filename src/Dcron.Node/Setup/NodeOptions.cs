@@ -7,7 +7,7 @@ namespace Dcron.Node.Setup;
 /// <summary>The options that pass node settings to <c>dcrond</c> and its subcommands.</summary>
 internal sealed class NodeOptions
 {
-    public Option<string[]> Config { get; } =
+    public Option<string[]> ConfigOption { get; } =
         new("--config", "-c")
         {
             Description =
@@ -15,25 +15,28 @@ internal sealed class NodeOptions
             HelpName = "FILE",
         };
 
-    public Option<string[]> Set { get; } =
+    public Option<string[]> SetOption { get; } =
         new("--set", "-s")
         {
             Description = "Set one setting; may be repeated. Overrides files and environment variables",
             HelpName = "path=value",
         };
 
-    public Option<string?> DataDir { get; } =
+    public Option<string?> DataDirOption { get; } =
         new("--data-dir")
         {
             Description = "Data directory (dcron.data-dir). Default: ./data; the systemd unit uses /var/lib/dcron",
             HelpName = "FOLDER",
         };
 
-    public static string[] AsSetting(string key, string? value) =>
+    public static string[] ToSetArguments(string key, string? value) =>
         value is null ? [] : [$"{key}={HoconPath.QuoteText(value)}"];
 
-    public string[] GetConfigFiles(ParseResult parsed) => parsed.GetValue(Config) ?? [];
+    public string[] GetConfigFiles(ParseResult parsed) => parsed.GetValue(ConfigOption) ?? [];
 
     public string[] GetSettings(ParseResult parsed) =>
-        [.. parsed.GetValue(Set) ?? [], .. AsSetting(ConfigLayers.DataDirKey, parsed.GetValue(DataDir))];
+        [
+            .. parsed.GetValue(SetOption) ?? [],
+            .. ToSetArguments(ConfigLayers.DataDirKey, parsed.GetValue(DataDirOption)),
+        ];
 }

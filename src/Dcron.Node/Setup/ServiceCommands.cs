@@ -12,21 +12,21 @@ namespace Dcron.Node.Setup;
 /// <summary><c>dcrond service</c> and its subcommands.</summary>
 internal sealed class ServiceCommands(NodeOptions options, TimeProvider clock)
 {
-    private const int AccessDenied = 5,
-        NoSuchService = 1060;
+    private const int Win32ErrorAccessDenied = 5,
+        Win32ErrorNoSuchService = 1060;
 
-    private readonly Option<string> name = new("--service-name")
+    private readonly Option<string> serviceNameOption = new("--service-name")
     {
         Description = "Service name, for running several nodes on one Windows machine",
         HelpName = "NAME",
-        DefaultValueFactory = _ => Supervision.DefaultName,
+        DefaultValueFactory = _ => Supervision.DefaultServiceName,
     };
 
-    private readonly Option<bool> replaceCron = new("--replace-cron")
+    private readonly Option<bool> replaceCronOption = new("--replace-cron")
     {
         Description = "Linux: run this machine's crontabs, and turn cron off",
     };
-    private readonly Option<bool> yes = new("--yes", "-y")
+    private readonly Option<bool> skipConfirmationOption = new("--yes", "-y")
     {
         Description = "Linux: make the listed changes without asking",
     };
@@ -37,11 +37,11 @@ internal sealed class ServiceCommands(NodeOptions options, TimeProvider clock)
             CreateSubcommand(
                 "install",
                 "Install a service that starts dcrond at boot. On Linux, also set up and start its node",
-                options.DataDir,
-                options.Config,
-                options.Set,
-                replaceCron,
-                yes
+                options.DataDirOption,
+                options.ConfigOption,
+                options.SetOption,
+                replaceCronOption,
+                skipConfirmationOption
             ),
             CreateSubcommand("start", "Windows: start the service and wait until its ports and store are open"),
             CreateSubcommand("stop", "Windows: stop the service and wait until the node has drained"),
@@ -49,13 +49,13 @@ internal sealed class ServiceCommands(NodeOptions options, TimeProvider clock)
             CreateSubcommand(
                 "uninstall",
                 "Stop and remove the service, and restore a replaced cron; the data is kept",
-                yes
+                skipConfirmationOption
             ),
         };
 
     private Command CreateSubcommand(string verb, string description, params Option[] more)
     {
-        var command = new Command(verb, description) { name };
+        var command = new Command(verb, description) { serviceNameOption };
         foreach (var option in more)
             command.Add(option);
         command.SetAction(
@@ -70,12 +70,12 @@ internal sealed class ServiceCommands(NodeOptions options, TimeProvider clock)
                         await RunOnLinuxAsync(verb, parsed, cancel);
                     else
                         throw new StartException(
-                            NodeExitCode.Usage,
+                            NodeExitCode.UsageError,
                             "This command is available only on Windows. Use systemctl or launchctl instead."
                         );
                     return (int)NodeExitCode.Ok;
                 }
-                catch (Exception e) when (Explain(e, parsed.GetRequiredValue(name)) is { } known)
+                catch (Exception e) when (ToStartException(e, parsed.GetRequiredValue(serviceNameOption)) is { } known)
                 {
                     await parsed.InvocationConfiguration.Error.WriteLineAsync(
                         $"dcrond service {verb}: {known.Message}"
@@ -92,17 +92,17 @@ internal sealed class ServiceCommands(NodeOptions options, TimeProvider clock)
     {
         if (!Directory.Exists("/run/systemd/system"))
             throw new StartException(
-                NodeExitCode.Usage,
+                NodeExitCode.UsageError,
                 "This machine does not run systemd. Run 'dcrond init', and start dcrond with your service manager."
             );
         if (!Environment.IsPrivilegedProcess)
             throw new StartException(NodeExitCode.Refused, "Only root can change services. Run the command with sudo.");
         if (
-            parsed.GetValue(name) != Supervision.DefaultName
-            || parsed.GetValue(options.DataDir) is not (null or ServiceUnit.DataDir)
+            parsed.GetValue(serviceNameOption) != Supervision.DefaultServiceName
+            || parsed.GetValue(options.DataDirOption) is not (null or ServiceUnit.DataDir)
         )
             throw new StartException(
-                NodeExitCode.Usage,
+                NodeExitCode.UsageError,
                 $"On Linux, the service is always named dcrond, and its data is in {ServiceUnit.DataDir}."
             );
 
@@ -113,14 +113,17 @@ internal sealed class ServiceCommands(NodeOptions options, TimeProvider clock)
             verb == "install"
                 ? await service.PlanInstallAsync(
                     AppContext.BaseDirectory,
-                    parsed.GetValue(replaceCron),
-                    PlanSetup(parsed, machine)
+                    parsed.GetValue(replaceCronOption),
+                    PlanNodeSetup(parsed, machine)
                 )
                 : service.PlanUninstall();
         await plan.ShowAsync(output);
-        if (!parsed.GetValue(yes) && (Console.IsInputRedirected || Terminal.Ask("Continue? (y/n) ") != true))
+        if (
+            !parsed.GetValue(skipConfirmationOption)
+            && (Console.IsInputRedirected || Terminal.AskYesNo("Continue? (y/n) ") != true)
+        )
             throw new StartException(
-                NodeExitCode.Usage,
+                NodeExitCode.UsageError,
                 "Nothing was changed. To make these changes without a question, add --yes."
             );
         await plan.ApplyAsync(output, cancel);
@@ -128,16 +131,16 @@ internal sealed class ServiceCommands(NodeOptions options, TimeProvider clock)
 
     /// <summary>Returns null if <c>init</c> or <c>join</c> has already set up the node.</summary>
     [SupportedOSPlatform("linux")]
-    private ServiceChange? PlanSetup(ParseResult parsed, SystemdMachine machine)
+    private ServiceChange? PlanNodeSetup(ParseResult parsed, SystemdMachine machine)
     {
         const string dataDir = ServiceUnit.DataDir,
             shared = "/etc/dcron/node.conf";
         if (NodeFile.ExistsIn(dataDir))
         {
-            return options.GetConfigFiles(parsed) is [] && (parsed.GetValue(options.Set) is null or [])
+            return options.GetConfigFiles(parsed) is [] && (parsed.GetValue(options.SetOption) is null or [])
                 ? null
                 : throw new StartException(
-                    NodeExitCode.Usage,
+                    NodeExitCode.UsageError,
                     $"A node is already set up, so --config and --set would have no effect. Put the settings into {NodeFile.GetPath(dataDir)}."
                 );
         }
@@ -146,18 +149,18 @@ internal sealed class ServiceCommands(NodeOptions options, TimeProvider clock)
         string[] settings =
         [
             .. options.GetSettings(parsed),
-            .. NodeOptions.AsSetting(ConfigLayers.DataDirKey, dataDir),
+            .. NodeOptions.ToSetArguments(ConfigLayers.DataDirKey, dataDir),
         ];
-        var call = new SetupCall(
+        var call = new SetupArguments(
             files,
             settings,
             ["127.0.0.1"],
-            machine.RootEnvironment,
+            machine.RootUserEnvironment,
             parsed.InvocationConfiguration.Output,
             clock
         )
         {
-            StartsNode = true,
+            CallerStartsNode = true,
         };
         return new ServiceChange(
             $"Set up a node in {dataDir} that listens on localhost and requires a token, and give root's dcron that token",
@@ -168,18 +171,18 @@ internal sealed class ServiceCommands(NodeOptions options, TimeProvider clock)
     [SupportedOSPlatform("windows")]
     private async Task<string> RunOnWindowsAsync(string verb, ParseResult parsed, CancellationToken cancel)
     {
-        if (parsed.GetValue(replaceCron))
+        if (parsed.GetValue(replaceCronOption))
             throw new StartException(
-                NodeExitCode.Usage,
+                NodeExitCode.UsageError,
                 "--replace-cron needs Linux. Use 'dcron crontab import' instead."
             );
-        var serviceName = parsed.GetRequiredValue(name);
+        var serviceName = parsed.GetRequiredValue(serviceNameOption);
         if (
             serviceName.Length is 0 or > 80
             || !serviceName.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.')
         )
             throw new StartException(
-                NodeExitCode.Usage,
+                NodeExitCode.UsageError,
                 $"'{serviceName}' is not a valid service name. Use up to 80 letters, digits, '-', '_' and '.'."
             );
         using var service = new ServiceControl(serviceName, clock);
@@ -194,7 +197,7 @@ internal sealed class ServiceCommands(NodeOptions options, TimeProvider clock)
             "start" => await service.StartAsync(cancel),
             "stop" => await service.StopAsync(cancel),
             "uninstall" => await service.UninstallAsync(cancel),
-            _ => service.Status(),
+            _ => service.GetStatusMessage(),
         };
     }
 
@@ -212,7 +215,7 @@ internal sealed class ServiceCommands(NodeOptions options, TimeProvider clock)
         if (files is [] && !NodeFile.ExistsIn(config.DataDir))
         {
             throw new StartException(
-                NodeExitCode.Configuration,
+                NodeExitCode.ConfigurationError,
                 $"No node is set up in {config.DataDir}. Run 'dcrond init' or 'dcrond join' first. "
                     + "For an unauthenticated node, which lets every user of this machine run commands as SYSTEM, pass --config single.conf."
             );
@@ -228,26 +231,27 @@ internal sealed class ServiceCommands(NodeOptions options, TimeProvider clock)
             The service {serviceName} is installed. It runs as SYSTEM, starts at boot and restarts after a failure.
               Log:           {NodeLog.GetLogDirectory(config)}
               Start it now:  dcrond service start{(
-                serviceName == Supervision.DefaultName ? "" : $" --service-name {serviceName}"
+                serviceName == Supervision.DefaultServiceName ? "" : $" --service-name {serviceName}"
             )}
             """;
     }
 
-    private static StartException? Explain(Exception e, string service) =>
+    private static StartException? ToStartException(Exception e, string service) =>
         e switch
         {
-            _ when !OperatingSystem.IsWindows() || e is StartException or ConfigException => SetupCommands.Explain(e),
-            InvalidOperationException { InnerException: Win32Exception cause } => Explain(cause, service),
-            Win32Exception { NativeErrorCode: AccessDenied } => new(
+            _ when !OperatingSystem.IsWindows() || e is StartException or ConfigException =>
+                SetupCommands.ToStartException(e),
+            InvalidOperationException { InnerException: Win32Exception cause } => ToStartException(cause, service),
+            Win32Exception { NativeErrorCode: Win32ErrorAccessDenied } => new(
                 NodeExitCode.Refused,
                 "Access is denied. Open the terminal with 'Run as administrator'."
             ),
-            Win32Exception { NativeErrorCode: NoSuchService } => new(
+            Win32Exception { NativeErrorCode: Win32ErrorNoSuchService } => new(
                 NodeExitCode.Unreachable,
                 $"The service {service} does not exist. Install it with 'dcrond service install'."
             ),
             Win32Exception => new(
-                NodeExitCode.Internal,
+                NodeExitCode.InternalError,
                 $"Windows reported an error for the service {service}: {e.Message}"
             ),
             OperationCanceledException => new(

@@ -11,14 +11,18 @@ internal sealed record ServiceChange(string Description, Func<CancellationToken,
 }
 
 /// <summary>The changes that a command previews and then applies.</summary>
-internal sealed record ServicePlan(IReadOnlyList<ServiceChange> Changes, string Caveat, string Result)
+internal sealed record ServicePlan(
+    IReadOnlyList<ServiceChange> Changes,
+    string ConfirmationNotice,
+    string SuccessMessage
+)
 {
     public async Task ShowAsync(TextWriter output)
     {
         await output.WriteLineAsync("This will:");
         foreach (var (index, change) in Changes.Index())
             await output.WriteLineAsync($"  {index + 1}. {change.Description}");
-        await output.WriteLineAsync(Caveat);
+        await output.WriteLineAsync(ConfirmationNotice);
     }
 
     /// <exception cref="StartException">A change failed. Earlier changes are not rolled back.</exception>
@@ -33,12 +37,12 @@ internal sealed record ServicePlan(IReadOnlyList<ServiceChange> Changes, string 
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {
                 throw new StartException(
-                    NodeExitCode.Internal,
+                    NodeExitCode.InternalError,
                     $"Step {index + 1} failed, and no later step was made: {e.Message.TrimEnd('.')}. Fix that and repeat the command."
                 );
             }
         }
 
-        await output.WriteLineAsync($"\n{Result}");
+        await output.WriteLineAsync($"\n{SuccessMessage}");
     }
 }

@@ -2,17 +2,17 @@ namespace Dcron.Node.Setup;
 
 /// <summary>What <c>service install</c> records in the unit file's [X-Dcron] section, which systemd ignores, so that
 /// <c>uninstall</c> can undo it.</summary>
-/// <param name="Stopped">The masked units that were running.</param>
-internal sealed record ServiceUnit(bool ReplacesCron, string[] Masked, string[] Stopped)
+/// <param name="StoppedCronUnits">The masked units that were running.</param>
+internal sealed record ServiceUnit(bool ReplacesCron, string[] MaskedCronUnits, string[] StoppedCronUnits)
 {
     public const string DataDir = "/var/lib/dcron";
 
-    private const string Section = "[X-Dcron]";
+    private const string DcronSectionHeader = "[X-Dcron]";
 
     /// <summary>Returns null if the file does not exist or was not written by <c>service install</c>.</summary>
     public static ServiceUnit? Read(string path)
     {
-        var own = File.Exists(path) ? File.ReadLines(path).SkipWhile(line => line != Section).ToList() : [];
+        var own = File.Exists(path) ? File.ReadLines(path).SkipWhile(line => line != DcronSectionHeader).ToList() : [];
         var values = own.Select(line => line.Split('=', 2)).ToLookup(pair => pair[0], pair => pair[^1]);
         return own is []
             ? null
@@ -33,14 +33,14 @@ internal sealed record ServiceUnit(bool ReplacesCron, string[] Masked, string[] 
         {
             yield return "\n[Service]";
             yield return "Environment=DCRON__CRONTABS__SYSTEM=/etc/crontab,/etc/cron.d";
-            yield return $"Environment=DCRON__CRONTABS__SPOOL={cron.Spool}";
+            yield return $"Environment=DCRON__CRONTABS__SPOOL={cron.SpoolDirectory}";
             yield return $"Environment=DCRON__CRONTABS__FLAVOR={cron.Flavor.Name}";
         }
 
-        yield return $"\n{Section}\nReplacesCron={(ReplacesCron ? "yes" : "no")}";
-        foreach (var unit in Masked)
+        yield return $"\n{DcronSectionHeader}\nReplacesCron={(ReplacesCron ? "yes" : "no")}";
+        foreach (var unit in MaskedCronUnits)
             yield return $"Masked={unit}";
-        foreach (var unit in Stopped)
+        foreach (var unit in StoppedCronUnits)
             yield return $"Stopped={unit}";
     }
 }

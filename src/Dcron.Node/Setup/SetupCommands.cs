@@ -10,20 +10,20 @@ namespace Dcron.Node.Setup;
 /// <summary>The <c>dcrond</c> subcommands that set up a node.</summary>
 internal sealed class SetupCommands(NodeOptions options, IDictionary environment, TimeProvider clock)
 {
-    private readonly Option<string[]> addresses = new("--address")
+    private readonly Option<string[]> addressOption = new("--address")
     {
         Description =
             "Host name or IP address at which other nodes reach this one; repeat it to add names to the certificate",
         HelpName = "HOST",
     };
 
-    private readonly Option<string?> name = new("--name")
+    private readonly Option<string?> nodeNameOption = new("--name")
     {
         Description = "Node name (dcron.node.name). Default: the host name",
         HelpName = "NAME",
     };
 
-    public Command Init()
+    public Command CreateInitCommand()
     {
         var store = new Option<string?>("--store")
         {
@@ -35,14 +35,14 @@ internal sealed class SetupCommands(NodeOptions options, IDictionary environment
             "Set up the first node of a cluster: certificate authority (CA), certificate, settings and an administrator token"
         )
         {
-            addresses,
-            name,
+            addressOption,
+            nodeNameOption,
             store,
         };
         return WithAction(command, (call, parsed, cancel) => InitVerb.RunAsync(call, parsed.GetValue(store), cancel));
     }
 
-    public Command Join()
+    public Command CreateJoinCommand()
     {
         var address = new Argument<string>("ADDRESS") { Description = "Address of a cluster node, as host:port" };
         var token = new Argument<string>("TOKEN") { Description = "Invitation token" };
@@ -57,8 +57,8 @@ internal sealed class SetupCommands(NodeOptions options, IDictionary environment
         {
             address,
             token,
-            addresses,
-            name,
+            addressOption,
+            nodeNameOption,
             replace,
         };
         return WithAction(command, (call, parsed, cancel) =>
@@ -72,7 +72,7 @@ internal sealed class SetupCommands(NodeOptions options, IDictionary environment
         );
     }
 
-    public Command AdminToken() =>
+    public Command CreateAdminTokenCommand() =>
         WithAction(
             new Command(
                 "admin-token",
@@ -81,9 +81,9 @@ internal sealed class SetupCommands(NodeOptions options, IDictionary environment
             (call, parsed, _) => AdminTokenVerb.RunAsync(call, parsed.InvocationConfiguration.Error)
         );
 
-    private Command WithAction(Command command, Func<SetupCall, ParseResult, CancellationToken, Task> act)
+    private Command WithAction(Command command, Func<SetupArguments, ParseResult, CancellationToken, Task> act)
     {
-        foreach (var option in (Option[])[options.DataDir, options.Config, options.Set])
+        foreach (var option in (Option[])[options.DataDirOption, options.ConfigOption, options.SetOption])
             command.Add(option);
         command.SetAction(
             async (parsed, cancel) =>
@@ -91,15 +91,15 @@ internal sealed class SetupCommands(NodeOptions options, IDictionary environment
                 string[] settings =
                 [
                     .. options.GetSettings(parsed),
-                    .. NodeOptions.AsSetting(TrustSettings.NameKey, parsed.GetValue(name)),
+                    .. NodeOptions.ToSetArguments(TrustSettings.NodeNameKey, parsed.GetValue(nodeNameOption)),
                 ];
                 var console = parsed.InvocationConfiguration;
                 try
                 {
-                    var call = new SetupCall(
+                    var call = new SetupArguments(
                         options.GetConfigFiles(parsed),
                         settings,
-                        parsed.GetValue(addresses) ?? [],
+                        parsed.GetValue(addressOption) ?? [],
                         environment,
                         console.Output,
                         clock
@@ -107,7 +107,7 @@ internal sealed class SetupCommands(NodeOptions options, IDictionary environment
                     await act(call, parsed, cancel);
                     return (int)NodeExitCode.Ok;
                 }
-                catch (Exception e) when (Explain(e) is { } known)
+                catch (Exception e) when (ToStartException(e) is { } known)
                 {
                     await console.Error.WriteLineAsync($"dcrond {command.Name}: {known.Message}");
                     return (int)known.Code;
@@ -117,26 +117,26 @@ internal sealed class SetupCommands(NodeOptions options, IDictionary environment
         return command;
     }
 
-    public static StartException? Explain(Exception e) =>
+    public static StartException? ToStartException(Exception e) =>
         e switch
         {
             StartException start => start,
             ConfigException wrong => new(
-                NodeExitCode.Configuration,
+                NodeExitCode.ConfigurationError,
                 $"invalid configuration:\n  {string.Join("\n  ", wrong.Problems)}"
             ),
             TrustException => new(
-                NodeExitCode.Store,
+                NodeExitCode.StoreUnavailable,
                 $"{e.Message}. Nothing was changed. To start over, specify an empty directory with --data-dir."
             ),
             IOException or UnauthorizedAccessException => new(
-                NodeExitCode.Store,
+                NodeExitCode.StoreUnavailable,
                 $"Cannot write to the data directory: {e.Message.TrimEnd('.')}. Use --data-dir to specify one that this user can write to."
             ),
             OperationCanceledException => new(
                 NodeExitCode.Interrupted,
                 "interrupted. It is safe to run the same command again."
             ),
-            _ => PortCheck.Explain(e),
+            _ => PortCheck.ToBindFailureException(e),
         };
 }

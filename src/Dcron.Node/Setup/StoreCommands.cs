@@ -14,18 +14,21 @@ namespace Dcron.Node.Setup;
 /// <summary><c>dcrond store</c>: store operations that run on the node's machine and need no API.</summary>
 internal sealed class StoreCommands(NodeOptions options, IDictionary environment, TimeProvider clock)
 {
-    private readonly Option<string> snapshot = new("--snapshot")
+    private readonly Option<string> snapshotOption = new("--snapshot")
     {
         Description = "Recover from this snapshot instead of the member's data",
         HelpName = "FILE",
     };
-    private readonly Option<bool> yes = new("--yes") { Description = "Do not ask for confirmation" };
-    private readonly Option<bool> paused = new("--paused") { Description = "Pause all jobs before any of them runs" };
-    private readonly Option<bool> catchUp = new("--catch-up")
+    private readonly Option<bool> skipConfirmationOption = new("--yes") { Description = "Do not ask for confirmation" };
+    private readonly Option<bool> pausedOption = new("--paused")
+    {
+        Description = "Pause all jobs before any of them runs",
+    };
+    private readonly Option<bool> catchUpOption = new("--catch-up")
     {
         Description = "Apply the misfire policy to missed due times, even if they already ran",
     };
-    private readonly Option<string[]> address = new("--address")
+    private readonly Option<string[]> addressOption = new("--address")
     {
         Description = "This machine's address, if it differs from the node's",
         HelpName = "HOST",
@@ -36,10 +39,10 @@ internal sealed class StoreCommands(NodeOptions options, IDictionary environment
         {
             WithAction(
                 new("copy", "Copy a stopped node's data from SQLite to the store in its settings"),
-                (config, parsed, cancel) => new StoreCopy(config.Storage, Out(parsed)).RunAsync(cancel)
+                (config, parsed, cancel) => new StoreCopy(config.Storage, GetOutputWriter(parsed)).RunAsync(cancel)
             ),
             WithAction(new("status", "Show the members of the managed etcd cluster"), (config, parsed, cancel) =>
-                StatusAsync(ManagedEtcdSettings.From(config.Storage), Out(parsed), cancel)
+                PrintEtcdStatusAsync(ManagedEtcdSettings.From(config.Storage), GetOutputWriter(parsed), cancel)
             ),
             WithAction(
                 new(
@@ -47,25 +50,24 @@ internal sealed class StoreCommands(NodeOptions options, IDictionary environment
                     "Make this stopped node the only etcd member. On a new machine, first copy 'trust' and 'node.conf' into the data directory"
                 )
                 {
-                    snapshot,
-                    address,
-                    paused,
-                    catchUp,
-                    yes,
+                    snapshotOption,
+                    addressOption,
+                    pausedOption,
+                    catchUpOption,
+                    skipConfirmationOption,
                 },
                 (config, parsed, cancel) =>
-                    new Recovery(config.Storage, Out(parsed), clock) { Options = GetRestoreOptions(parsed) }.RunAsync(
-                        parsed.GetValue(snapshot),
-                        question => Confirm(parsed, question),
-                        cancel
-                    ),
+                    new Recovery(config.Storage, GetOutputWriter(parsed), clock)
+                    {
+                        Options = GetRestoreOptions(parsed),
+                    }.RunAsync(parsed.GetValue(snapshotOption), question => Confirm(parsed, question), cancel),
                 RestoreNodeFileAsync
             ),
             WithAction(
                 new("mark-restored", "Record that this stopped node's store was restored with the database's own tools")
                 {
-                    paused,
-                    catchUp,
+                    pausedOption,
+                    catchUpOption,
                 },
                 MarkRestoredAsync
             ),
@@ -79,7 +81,7 @@ internal sealed class StoreCommands(NodeOptions options, IDictionary environment
                     "Replace the store's CA to lock out anyone who has its current keys, such as a revoked scheduler node"
                 )
                 {
-                    yes,
+                    skipConfirmationOption,
                 },
                 (config, parsed, _) => ReplaceAuthorityAsync(ManagedEtcdSettings.From(config.Storage).Folder, parsed)
             ),
@@ -92,7 +94,7 @@ internal sealed class StoreCommands(NodeOptions options, IDictionary environment
         Func<ParseResult, CancellationToken, Task>? prepare = null
     )
     {
-        foreach (var option in (Option[])[options.DataDir, options.Config, options.Set])
+        foreach (var option in (Option[])[options.DataDirOption, options.ConfigOption, options.SetOption])
             command.Add(option);
         command.SetAction(
             async (parsed, cancel) =>
@@ -108,7 +110,7 @@ internal sealed class StoreCommands(NodeOptions options, IDictionary environment
                     );
                     return (int)NodeExitCode.Ok;
                 }
-                catch (Exception e) when (Explain(e) is { } failure)
+                catch (Exception e) when (ToStartException(e) is { } failure)
                 {
                     parsed.InvocationConfiguration.Error.WriteLine($"dcrond: {failure.Message}");
                     return (int)failure.Code;
@@ -118,15 +120,15 @@ internal sealed class StoreCommands(NodeOptions options, IDictionary environment
         return command;
     }
 
-    private static StartException? Explain(Exception fault) =>
+    private static StartException? ToStartException(Exception fault) =>
         fault switch
         {
             ConfigException e => new(
-                NodeExitCode.Configuration,
+                NodeExitCode.ConfigurationError,
                 $"invalid configuration:\n  {string.Join("\n  ", e.Problems)}"
             ),
             TrustException => new(
-                NodeExitCode.Configuration,
+                NodeExitCode.ConfigurationError,
                 $"{fault.Message}. Copy the whole 'trust' directory from a single backup."
             ),
             OperationCanceledException => new(
@@ -134,27 +136,27 @@ internal sealed class StoreCommands(NodeOptions options, IDictionary environment
                 "Interrupted. Nothing was lost: run the command again."
             ),
             IOException or UnauthorizedAccessException => new(
-                NodeExitCode.Store,
+                NodeExitCode.StoreUnavailable,
                 $"{fault.Message} Run this as the node's user, and check for free disk space."
             ),
             _ => fault as StartException,
         };
 
-    private static TextWriter Out(ParseResult parsed) => parsed.InvocationConfiguration.Output;
+    private static TextWriter GetOutputWriter(ParseResult parsed) => parsed.InvocationConfiguration.Output;
 
     private RestoreOptions GetRestoreOptions(ParseResult parsed) =>
-        new(parsed.GetValue(catchUp), parsed.GetValue(paused));
+        new(parsed.GetValue(catchUpOption), parsed.GetValue(pausedOption));
 
     private Task RestoreNodeFileAsync(ParseResult parsed, CancellationToken cancel) =>
-        parsed.GetValue(snapshot) is null && parsed.GetValue(address) is null or []
+        parsed.GetValue(snapshotOption) is null && parsed.GetValue(addressOption) is null or []
             ? Task.CompletedTask
             : NodeFileRestore.RunAsync(
-                new SetupCall(
+                new SetupArguments(
                     options.GetConfigFiles(parsed),
                     options.GetSettings(parsed),
-                    parsed.GetValue(address) ?? [],
+                    parsed.GetValue(addressOption) ?? [],
                     environment,
-                    Out(parsed),
+                    GetOutputWriter(parsed),
                     clock
                 ),
                 cancel
@@ -163,8 +165,8 @@ internal sealed class StoreCommands(NodeOptions options, IDictionary environment
     private Task MarkRestoredAsync(NodeConfig config, ParseResult parsed, CancellationToken cancel)
     {
         var restore = GetRestoreOptions(parsed);
-        restore.Record(config.Storage, clock.GetUtcNow());
-        return Out(parsed)
+        restore.WriteRollbackNotice(config.Storage, clock.GetUtcNow());
+        return GetOutputWriter(parsed)
             .WriteLineAsync(
                 $"{restore.Description}\nStart {config.Name} before the other scheduler nodes.".AsMemory(),
                 cancel
@@ -172,27 +174,31 @@ internal sealed class StoreCommands(NodeOptions options, IDictionary environment
     }
 
     private Task ResetHistoryAsync(NodeConfig config, ParseResult parsed, CancellationToken cancel) =>
-        Out(parsed)
+        GetOutputWriter(parsed)
             .WriteLineAsync(
-                $"Moved the history to {SqliteFolder.SetHistoryAside(config.Storage, clock.GetUtcNow())}. Start the node to begin an empty one.".AsMemory(),
+                $"Moved the history to {SqliteFolder.ArchiveHistoryFile(config.Storage, clock.GetUtcNow())}. Start the node to begin an empty one.".AsMemory(),
                 cancel
             );
 
     private bool Confirm(ParseResult parsed, string question)
     {
-        Out(parsed).WriteLine(question);
-        if (parsed.GetValue(yes))
+        GetOutputWriter(parsed).WriteLine(question);
+        if (parsed.GetValue(skipConfirmationOption))
             return true;
-        Out(parsed).Write("Continue? Type 'yes': ");
+        GetOutputWriter(parsed).Write("Continue? Type 'yes': ");
         return Console.ReadLine()?.Trim() == "yes";
     }
 
-    private static async Task StatusAsync(ManagedEtcdSettings settings, TextWriter output, CancellationToken cancel)
+    private static async Task PrintEtcdStatusAsync(
+        ManagedEtcdSettings settings,
+        TextWriter output,
+        CancellationToken cancel
+    )
     {
         settings.Folder.EnsureInitialized();
-        if (!File.Exists(settings.Folder.Certificate))
-            throw new StartException(NodeExitCode.Store, "This node has never run. Start dcrond first.");
-        using var admin = new EtcdAdmin(settings, EtcdAdmin.CommandTimeout);
+        if (!File.Exists(settings.Folder.MemberCertificateFile))
+            throw new StartException(NodeExitCode.StoreUnavailable, "This node has never run. Start dcrond first.");
+        using var admin = new EtcdAdmin(settings, EtcdAdmin.CliCommandTimeout);
         var members = await admin.ListMembersAsync(cancel);
         if (members is not null)
             output.WriteLine(StoreReport.FromMembers(members).Text);
@@ -205,21 +211,27 @@ internal sealed class StoreCommands(NodeOptions options, IDictionary environment
         );
         if (members is null)
             throw new StartException(
-                NodeExitCode.Store,
-                StoreReport.NoQuorum(settings.Known.Last).WithWarning(admin.CertificateError).Text
+                NodeExitCode.StoreUnavailable,
+                StoreReport
+                    .NoQuorum(settings.KnownEtcdMembers.LastSavedMembership)
+                    .WithWarning(admin.CertificateError)
+                    .Text
             );
     }
 
     private async Task ReplaceAuthorityAsync(StoreFolder folder, ParseResult parsed)
     {
-        using var held = folder.Lock();
+        using var held = folder.AcquireLock();
         if (!Confirm(parsed, "The other scheduler nodes will reject this one until they also have the new CA."))
-            throw new StartException(NodeExitCode.Usage, "Nothing was changed. To continue, type 'yes' or add --yes.");
+            throw new StartException(
+                NodeExitCode.UsageError,
+                "Nothing was changed. To continue, type 'yes' or add --yes."
+            );
         await EtcdProcess.StopOrphanAsync(folder);
-        StoreFolder.Write(folder.Authority, StoreCertificates.NewAuthority(clock.GetUtcNow()));
-        Out(parsed)
+        StoreFolder.WriteFileAtomically(folder.CaFile, StoreCertificates.CreateCaPem(clock.GetUtcNow()));
+        GetOutputWriter(parsed)
             .WriteLine(
-                $"Stop the other scheduler nodes, copy {folder.Authority} over theirs (it is secret), then start all nodes."
+                $"Stop the other scheduler nodes, copy {folder.CaFile} over theirs (it is secret), then start all nodes."
             );
     }
 }

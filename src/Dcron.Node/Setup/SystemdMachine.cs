@@ -7,28 +7,28 @@ namespace Dcron.Node.Setup;
 
 /// <summary>The files and programs of a machine with systemd. Tests replace both.</summary>
 [SupportedOSPlatform("linux")]
-internal class SystemdMachine(TimeProvider clock, string root = "/")
+internal class SystemdMachine(TimeProvider clock, string fileSystemRoot = "/")
 {
-    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
-    public string Root => root;
+    public string FileSystemRoot => fileSystemRoot;
 
     /// <summary>
     /// A minimal environment for root, without the home directory and settings of the user who ran sudo.
     /// </summary>
-    public Dictionary<string, string> RootEnvironment { get; } =
+    public Dictionary<string, string> RootUserEnvironment { get; } =
         new() { ["PATH"] = "/usr/sbin:/usr/bin:/sbin:/bin", ["HOME"] = Account.Find("root")?.Home ?? "/root" };
 
-    public string TokenFile => Path.Join(RootEnvironment["HOME"], ".config/dcron/contexts.json");
+    public string TokenFile => Path.Join(RootUserEnvironment["HOME"], ".config/dcron/contexts.json");
 
     private bool HasToken => File.Exists(ResolvePath(TokenFile));
 
-    public string ResolvePath(string absolute) => Path.Join(root, absolute.TrimStart('/'));
+    public string ResolvePath(string absolute) => Path.Join(fileSystemRoot, absolute.TrimStart('/'));
 
     /// <summary>Succeeds even if the unit does not exist.</summary>
-    public async Task<ILookup<string, string>> ShowAsync(string unit)
+    public async Task<ILookup<string, string>> GetUnitPropertiesAsync(string unit)
     {
-        var shown = await RunAsync(
+        var shown = await RunCommandAsync(
             ["systemctl", "show", "--property=Id,LoadState,ActiveState,FragmentPath", unit],
             CancellationToken.None
         );
@@ -36,15 +36,15 @@ internal class SystemdMachine(TimeProvider clock, string root = "/")
     }
 
     /// <summary>Avoids a minute boundary, because neither daemon runs jobs due during the handover.</summary>
-    public async Task WaitForHandoverAsync(CancellationToken cancel)
+    public async Task WaitForSafeCronHandoverTimeAsync(CancellationToken cancel)
     {
         while (clock.GetUtcNow().Second is < 3 or > 50)
-            await Task.Delay(Second, clock, cancel);
+            await Task.Delay(PollInterval, clock, cancel);
     }
 
     /// <returns>The command's standard output.</returns>
     /// <exception cref="IOException">The command did not start, or failed.</exception>
-    public virtual async Task<string> RunAsync(string[] command, CancellationToken cancel)
+    public virtual async Task<string> RunCommandAsync(string[] command, CancellationToken cancel)
     {
         var start = new ProcessStartInfo(command[0], command[1..])
         {
@@ -53,7 +53,7 @@ internal class SystemdMachine(TimeProvider clock, string root = "/")
             RedirectStandardError = true,
         };
         start.Environment.Clear();
-        foreach (var (name, value) in RootEnvironment)
+        foreach (var (name, value) in RootUserEnvironment)
             start.Environment[name] = value;
         try
         {
@@ -89,18 +89,18 @@ internal class SystemdMachine(TimeProvider clock, string root = "/")
             }
             catch (IOException) when (triesLeft > 0)
             {
-                await Task.Delay(Second, clock, cancel);
+                await Task.Delay(PollInterval, clock, cancel);
             }
         }
     }
 
     /// <summary>The jobs appear seconds after cron stops. Times out silently, as there may be none.</summary>
-    public async Task WaitForLinesAsync(string cli, CancellationToken cancel)
+    public async Task WaitForCrontabJobsAsync(string cli, CancellationToken cancel)
     {
         for (var triesLeft = 10; HasToken && triesLeft > 0 && await ListJobsAsync(cli, cancel) is ""; triesLeft--)
-            await Task.Delay(Second, clock, cancel);
+            await Task.Delay(PollInterval, clock, cancel);
     }
 
     private Task<string> ListJobsAsync(string cli, CancellationToken cancel) =>
-        RunAsync([ResolvePath(cli), "job", "list", "--output", "name", "--timeout", "5s"], cancel);
+        RunCommandAsync([ResolvePath(cli), "job", "list", "--output", "name", "--timeout", "5s"], cancel);
 }

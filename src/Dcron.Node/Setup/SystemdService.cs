@@ -10,13 +10,13 @@ namespace Dcron.Node.Setup;
 [SupportedOSPlatform("linux")]
 internal sealed class SystemdService(SystemdMachine machine)
 {
-    private const string Name = "dcrond.service",
-        UnitFile = "/etc/systemd/system/" + Name;
-    private const string Programs = "/opt/dcron",
-        Current = Programs + "/dcrond",
-        Bin = "/usr/local/bin";
+    private const string UnitName = "dcrond.service",
+        UnitFile = "/etc/systemd/system/" + UnitName;
+    private const string InstallDirectory = "/opt/dcron",
+        CurrentVersionLink = InstallDirectory + "/dcrond",
+        BinDirectory = "/usr/local/bin";
 
-    private const UnixFileMode PublicMode = (UnixFileMode)0b111_101_101;
+    private const UnixFileMode WorldReadableMode = (UnixFileMode)0b111_101_101;
 
     private static readonly string[] CronUnits = ["cron.service", "crond.service", "cronie.service"];
 
@@ -29,21 +29,25 @@ internal sealed class SystemdService(SystemdMachine machine)
         var installed = ServiceUnit.Read(machine.ResolvePath(UnitFile));
         if (
             installed is null
-            && (await machine.ShowAsync(Name))["FragmentPath"].FirstOrDefault() is { Length: > 0 } other
+            && (await machine.GetUnitPropertiesAsync(UnitName))["FragmentPath"].FirstOrDefault()
+                is { Length: > 0 } other
         )
-            throw Refusal(
+            throw CreateConfigurationError(
                 $"{other} already defines the service, from a package or a manual installation. Remove that first."
             );
         var shipped = ReadShippedUnit(archive);
         var unit = installed ?? new ServiceUnit(ReplacesCron: false, [], []);
         if (replacesCron)
-            unit = await WithCronUnitsAsync(unit);
-        var links = GetLinks(unit);
-        if (links.Keys.FirstOrDefault(link => Path.Exists(machine.ResolvePath(link)) && !IsOwnLink(link)) is { } taken)
-            throw Refusal($"{taken} already exists. Move it away first.");
+            unit = await AddCronUnitsToMaskAsync(unit);
+        var links = GetSymlinkTargets(unit);
+        if (
+            links.Keys.FirstOrDefault(link => Path.Exists(machine.ResolvePath(link)) && !IsDcronSymlink(link)) is
+            { } taken
+        )
+            throw CreateConfigurationError($"{taken} already exists. Move it away first.");
 
-        var cron = SystemCron.Detect(machine.Root);
-        var version = $"{Current}-{Release.Version}";
+        var cron = SystemCron.Detect(machine.FileSystemRoot);
+        var version = $"{CurrentVersionLink}-{Release.Version}";
         List<ServiceChange> changes = setup is null ? [] : [setup];
         changes.Add(
             ServiceChange.FromAction($"Write {UnitFile}", () =>
@@ -55,39 +59,42 @@ internal sealed class SystemdService(SystemdMachine machine)
                 $"Copy the programs to {version}, and create the links {string.Join(", ", links.Keys)}",
                 () =>
                 {
-                    CopyOnce(archive, machine.ResolvePath(version));
+                    CopyArchiveIfMissing(archive, machine.ResolvePath(version));
                     foreach (var (link, target) in links)
                         ReplaceLink(link, target);
                 }
             )
         );
-        if (unit.ReplacesCron && !Directory.Exists(machine.ResolvePath(cron.Spool)))
+        if (unit.ReplacesCron && !Directory.Exists(machine.ResolvePath(cron.SpoolDirectory)))
             changes.Add(
-                ServiceChange.FromAction($"Create {cron.Spool}", () =>
-                    PrivateFile.CreateFolder(machine.ResolvePath(cron.Spool))
+                ServiceChange.FromAction($"Create {cron.SpoolDirectory}", () =>
+                    PrivateFile.CreateFolder(machine.ResolvePath(cron.SpoolDirectory))
                 )
             );
 
         var work = unit.ReplacesCron
-            ? $", which runs /etc/crontab, /etc/cron.d and {cron.Spool} as {cron.Flavor.Title} does"
+            ? $", which runs /etc/crontab, /etc/cron.d and {cron.SpoolDirectory} as {cron.Flavor.Title} does"
             : "";
         changes.Add(
-            new ServiceChange($"Enable and {(installed is null ? "start" : "restart")} {Name}{work}", async cancel =>
-            {
-                await SystemctlAsync(cancel, ["daemon-reload"], ["enable", Name], ["restart", Name]);
-                await machine.WaitForApiAsync($"{Current}/dcron", cancel);
-            })
+            new ServiceChange(
+                $"Enable and {(installed is null ? "start" : "restart")} {UnitName}{work}",
+                async cancel =>
+                {
+                    await RunSystemctlAsync(cancel, ["daemon-reload"], ["enable", UnitName], ["restart", UnitName]);
+                    await machine.WaitForApiAsync($"{CurrentVersionLink}/dcron", cancel);
+                }
+            )
         );
         // Last, so that cron keeps running if the node fails. Until then, cron's lock keeps the node from running the
         // same lines.
         changes.AddRange(
-            unit.Masked.Select(name => new ServiceChange(
+            unit.MaskedCronUnits.Select(name => new ServiceChange(
                 $"Stop and mask {name}; its running jobs continue",
                 async cancel =>
                 {
-                    await machine.WaitForHandoverAsync(cancel);
-                    await SystemctlAsync(cancel, ["mask", "--now", name]);
-                    await machine.WaitForLinesAsync($"{Current}/dcron", cancel);
+                    await machine.WaitForSafeCronHandoverTimeAsync(cancel);
+                    await RunSystemctlAsync(cancel, ["mask", "--now", name]);
+                    await machine.WaitForCrontabJobsAsync($"{CurrentVersionLink}/dcron", cancel);
                 }
             ))
         );
@@ -104,32 +111,32 @@ internal sealed class SystemdService(SystemdMachine machine)
     public ServicePlan PlanUninstall()
     {
         var unit = ServiceUnit.Read(machine.ResolvePath(UnitFile))
-            ?? throw Refusal(
+            ?? throw CreateConfigurationError(
                 "'dcrond service install' has installed no service here. If you installed the deb, remove it with apt."
             );
-        var links = GetLinks(unit).Keys.Where(IsOwnLink).ToList();
+        var links = GetSymlinkTargets(unit).Keys.Where(IsDcronSymlink).ToList();
         List<ServiceChange> changes =
         [
-            new($"Stop and disable {Name}; jobs that outlast dcron.node.drain-timeout are killed", async cancel =>
+            new($"Stop and disable {UnitName}; jobs that outlast dcron.node.drain-timeout are killed", async cancel =>
             {
-                if (unit.Stopped is not [])
-                    await machine.WaitForHandoverAsync(cancel);
-                await SystemctlAsync(cancel, ["daemon-reload"], ["disable", "--now", Name]);
+                if (unit.StoppedCronUnits is not [])
+                    await machine.WaitForSafeCronHandoverTimeAsync(cancel);
+                await RunSystemctlAsync(cancel, ["daemon-reload"], ["disable", "--now", UnitName]);
             }),
-            .. unit.Masked.Select(name =>
-                unit.Stopped.Contains(name)
+            .. unit.MaskedCronUnits.Select(name =>
+                unit.StoppedCronUnits.Contains(name)
                     ? new ServiceChange($"Unmask and start {name}", cancel =>
-                        SystemctlAsync(cancel, ["unmask", name], ["start", name])
+                        RunSystemctlAsync(cancel, ["unmask", name], ["start", name])
                     )
                     : new ServiceChange($"Unmask {name}, which was not running before", cancel =>
-                        SystemctlAsync(cancel, ["unmask", name])
+                        RunSystemctlAsync(cancel, ["unmask", name])
                     )
             ),
-            new($"Delete {string.Join(", ", [UnitFile, .. links, $"{Current}-*"])}", async cancel =>
+            new($"Delete {string.Join(", ", [UnitFile, .. links, $"{CurrentVersionLink}-*"])}", async cancel =>
             {
                 foreach (var path in links.Append(UnitFile))
                     File.Delete(machine.ResolvePath(path));
-                await SystemctlAsync(cancel, ["daemon-reload"]);
+                await RunSystemctlAsync(cancel, ["daemon-reload"]);
                 DeletePrograms();
             }),
         ];
@@ -146,35 +153,38 @@ internal sealed class SystemdService(SystemdMachine machine)
         );
     }
 
-    private static StartException Refusal(string message) => new(NodeExitCode.Configuration, message);
+    private static StartException CreateConfigurationError(string message) =>
+        new(NodeExitCode.ConfigurationError, message);
 
-    private static Dictionary<string, string> GetLinks(ServiceUnit unit)
+    private static Dictionary<string, string> GetSymlinkTargets(ServiceUnit unit)
     {
         var links = new Dictionary<string, string>
         {
             // A node and its shims load libraries for as long as they run, so an upgrade only moves this link.
-            [Current] = $"{Current}-{Release.Version}",
-            [$"{Bin}/dcron"] = $"{Current}/dcron",
-            [$"{Bin}/dcrond"] = $"{Current}/dcrond",
+            [CurrentVersionLink] = $"{CurrentVersionLink}-{Release.Version}",
+            [$"{BinDirectory}/dcron"] = $"{CurrentVersionLink}/dcron",
+            [$"{BinDirectory}/dcrond"] = $"{CurrentVersionLink}/dcrond",
         };
         if (unit.ReplacesCron)
-            links[$"{Bin}/crontab"] = $"{Current}/dcrond";
+            links[$"{BinDirectory}/crontab"] = $"{CurrentVersionLink}/dcrond";
         return links;
     }
 
     private static string[] ReadShippedUnit(string archive)
     {
-        if (!File.Exists(Path.Join(archive, Name)))
-            throw Refusal($"{archive} has no {Name}. Run this command from an unpacked Linux archive of Dcron.");
+        if (!File.Exists(Path.Join(archive, UnitName)))
+            throw CreateConfigurationError(
+                $"{archive} has no {UnitName}. Run this command from an unpacked Linux archive of Dcron."
+            );
         if (!File.GetUnixFileMode(Path.Join(archive, "dcrond")).HasFlag(UnixFileMode.OtherExecute))
-            throw Refusal(
+            throw CreateConfigurationError(
                 $"Other users cannot run the programs in {archive}. Unpack the archive again, with umask 022."
             );
-        return File.ReadAllLines(Path.Join(archive, Name));
+        return File.ReadAllLines(Path.Join(archive, UnitName));
     }
 
     // The copy is owned by root, unlike an archive in a home directory.
-    private static void CopyOnce(string archive, string target)
+    private static void CopyArchiveIfMissing(string archive, string target)
     {
         if (Directory.Exists(target))
             return;
@@ -196,39 +206,41 @@ internal sealed class SystemdService(SystemdMachine machine)
                 Copy(directory, Path.Join(to, directory.Name));
         }
 
-        static UnixFileMode RestrictedMode(FileSystemInfo entry) => entry.UnixFileMode & PublicMode;
+        static UnixFileMode RestrictedMode(FileSystemInfo entry) => entry.UnixFileMode & WorldReadableMode;
     }
 
     // Sets the mode explicitly, so that root's umask has no effect.
     private static void CreatePublicDirectory(string directory)
     {
         if (!Directory.Exists(directory))
-            Directory.CreateDirectory(directory).UnixFileMode = PublicMode;
+            Directory.CreateDirectory(directory).UnixFileMode = WorldReadableMode;
     }
 
-    private async Task<ServiceUnit> WithCronUnitsAsync(ServiceUnit unit)
+    private async Task<ServiceUnit> AddCronUnitsToMaskAsync(ServiceUnit unit)
     {
         foreach (var name in CronUnits)
         {
-            var shown = await machine.ShowAsync(name);
+            var shown = await machine.GetUnitPropertiesAsync(name);
             // The name may be an alias, so use the unit's ID.
             if (
                 shown["Id"].FirstOrDefault() is not { } id
                 || !shown["LoadState"].Contains("loaded")
-                || unit.Masked.Contains(id)
+                || unit.MaskedCronUnits.Contains(id)
             )
                 continue;
             if (
                 shown["FragmentPath"].FirstOrDefault(path => path.StartsWith("/etc/", StringComparison.Ordinal)) is
                 { } own
             )
-                throw Refusal(
+                throw CreateConfigurationError(
                     $"systemd cannot mask {id}, because {own} exists. Move that file away, and run 'systemctl daemon-reload'."
                 );
             unit = unit with
             {
-                Masked = [.. unit.Masked, id],
-                Stopped = shown["ActiveState"].Contains("active") ? [.. unit.Stopped, id] : unit.Stopped,
+                MaskedCronUnits = [.. unit.MaskedCronUnits, id],
+                StoppedCronUnits = shown["ActiveState"].Contains("active")
+                    ? [.. unit.StoppedCronUnits, id]
+                    : unit.StoppedCronUnits,
             };
         }
 
@@ -238,8 +250,9 @@ internal sealed class SystemdService(SystemdMachine machine)
         };
     }
 
-    private bool IsOwnLink(string link) =>
-        new FileInfo(machine.ResolvePath(link)).LinkTarget?.StartsWith(Current, StringComparison.Ordinal) == true;
+    private bool IsDcronSymlink(string link) =>
+        new FileInfo(machine.ResolvePath(link)).LinkTarget?.StartsWith(CurrentVersionLink, StringComparison.Ordinal)
+        == true;
 
     private void ReplaceLink(string link, string target)
     {
@@ -251,7 +264,7 @@ internal sealed class SystemdService(SystemdMachine machine)
 
     private void DeletePrograms()
     {
-        var programs = new DirectoryInfo(machine.ResolvePath(Programs));
+        var programs = new DirectoryInfo(machine.ResolvePath(InstallDirectory));
         if (!programs.Exists)
             return;
         foreach (var version in programs.GetDirectories("dcrond-*"))
@@ -260,9 +273,9 @@ internal sealed class SystemdService(SystemdMachine machine)
             programs.Delete();
     }
 
-    private async Task SystemctlAsync(CancellationToken cancel, params string[][] calls)
+    private async Task RunSystemctlAsync(CancellationToken cancel, params string[][] calls)
     {
         foreach (var arguments in calls)
-            await machine.RunAsync(["systemctl", .. arguments], cancel);
+            await machine.RunCommandAsync(["systemctl", .. arguments], cancel);
     }
 }

@@ -53,8 +53,8 @@ internal sealed record CrontabArguments
         return (parsed.Operation, files) switch
         {
             (null, [var file, ..]) => parsed with { File = file },
-            (null, _) when args.Length > 0 => throw UsageError("file name must be specified for replace"),
-            (_, [_, ..]) => throw UsageError("no arguments permitted after this option"),
+            (null, _) when args.Length > 0 => throw CreateUsageError("file name must be specified for replace"),
+            (_, [_, ..]) => throw CreateUsageError("no arguments permitted after this option"),
             ('h', _) => throw new CrontabException(Usage),
             _ => parsed,
         };
@@ -76,15 +76,15 @@ internal sealed record CrontabArguments
                     {
                         Operation = letters[i],
                     }
-                    : throw UsageError("only one operation permitted"),
-                'u' => throw UsageError("unrecognized option", "crontab: option requires an argument -- 'u'\n"),
-                var other => throw UsageError("unrecognized option", $"crontab: invalid option -- '{other}'\n"),
+                    : throw CreateUsageError("only one operation permitted"),
+                'u' => throw CreateUsageError("unrecognized option", "crontab: option requires an argument -- 'u'\n"),
+                var other => throw CreateUsageError("unrecognized option", $"crontab: invalid option -- '{other}'\n"),
             };
         }
 
         return parsed;
     }
 
-    private static CrontabException UsageError(string problem, string before = "") =>
+    private static CrontabException CreateUsageError(string problem, string before = "") =>
         new($"{before}crontab: usage error: {problem}\n{Usage}");
 }

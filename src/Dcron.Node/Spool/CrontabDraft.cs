@@ -11,26 +11,29 @@ internal sealed class CrontabDraft
 {
     private static readonly string[] DefaultEditors = ["/usr/bin/sensible-editor", "/usr/bin/editor"];
 
-    private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("crontab.");
+    private readonly DirectoryInfo tempDirectory = Directory.CreateTempSubdirectory("crontab.");
 
     public CrontabDraft(byte[] content)
     {
         File.WriteAllBytes(Path, content);
-        File.SetUnixFileMode(Path, SpoolFolder.OwnerOnly);
+        File.SetUnixFileMode(Path, SpoolFolder.OwnerOnlyFileMode);
     }
 
-    public string Path => System.IO.Path.Combine(folder.FullName, "crontab");
+    public string Path => System.IO.Path.Combine(tempDirectory.FullName, "crontab");
 
-    public string Notice => $"crontab: edits left in {Path}";
+    public string SavedEditsMessage => $"crontab: edits left in {Path}";
 
     public byte[] Read() =>
         CrontabContent.Read(Path)
         ?? throw new CrontabException($"crontab: the editor removed {Path}. The crontab is unchanged.");
 
     /// <summary>Returns an error message, or null if the editor succeeded.</summary>
-    public string? Edit()
+    public string? RunEditor()
     {
-        var editor = Variable("VISUAL") ?? Variable("EDITOR") ?? DefaultEditors.FirstOrDefault(File.Exists) ?? "vi";
+        var editor = GetEnvironmentValue("VISUAL")
+            ?? GetEnvironmentValue("EDITOR")
+            ?? DefaultEditors.FirstOrDefault(File.Exists)
+            ?? "vi";
         var status = CommandCalls.RunInForeground(
             $"cd /tmp; {editor} '{Path.Replace("'", @"'\''", StringComparison.Ordinal)}'"
         );
@@ -46,8 +49,8 @@ internal sealed class CrontabDraft
         return $"crontab: \"{editor}\" killed; signal {signal} ({(hasCore ? "" : "no ")}core dumped)";
     }
 
-    public void Delete() => folder.Delete(recursive: true);
+    public void Delete() => tempDirectory.Delete(recursive: true);
 
-    private static string? Variable(string name) =>
+    private static string? GetEnvironmentValue(string name) =>
         Environment.GetEnvironmentVariable(name) is [_, ..] value ? value : null;
 }

@@ -8,9 +8,14 @@ namespace Dcron.Node.Spool;
 /// <c>dcrond</c> invoked as <c>crontab</c>. Its messages and exit codes match Debian's cron, because tools parse them.
 /// </summary>
 [SupportedOSPlatform("linux")]
-internal sealed class CrontabProgram(CrontabArguments arguments, Account caller, Account owner, SpoolAccess spool)
+internal sealed class CrontabProgram(
+    CrontabArguments arguments,
+    Account caller,
+    Account owner,
+    SpoolAccess sendSpoolRequest
+)
 {
-    private static ReadOnlySpan<byte> Template =>
+    private static ReadOnlySpan<byte> NewCrontabTemplate =>
         """
         # One job per line. For example, every day at 03:30:
         # 30 3 * * * /usr/local/bin/backup
@@ -21,7 +26,7 @@ internal sealed class CrontabProgram(CrontabArguments arguments, Account caller,
 
     /// <summary>Reads the process name from the kernel, because the runtime resolves the symbolic link.</summary>
     public static bool IsInvokedAsCrontab() =>
-        LibC.ReadProc("/proc/self/comm", stackalloc byte[16]).SequenceEqual("crontab\n"u8);
+        LibC.ReadProcFile("/proc/self/comm", stackalloc byte[16]).SequenceEqual("crontab\n"u8);
 
     public static async Task<int> RunAsync(string[] args)
     {
@@ -39,22 +44,22 @@ internal sealed class CrontabProgram(CrontabArguments arguments, Account caller,
                 throw new CrontabException("must be privileged to use -u");
             SpoolAccess spool =
                 caller.Uid == 0
-                    ? request => Task.FromResult(OpenSpool(SystemCron.Detect()).Perform(owner, request))
+                    ? request => Task.FromResult(OpenSpool(SystemCron.Detect()).HandleRequest(owner, request))
                     : new SpoolClient(SpoolServer.SocketPath, TimeProvider.System).SendAsync;
-            await new CrontabProgram(arguments, caller, owner, spool).PerformAsync();
+            await new CrontabProgram(arguments, caller, owner, spool).RunOperationAsync();
             return 0;
         }
         catch (Exception e) when (e is CrontabException or IOException or UnauthorizedAccessException)
         {
-            Terminal.Report(e.Message);
+            Terminal.WriteErrorLine(e.Message);
             return (e as CrontabException)?.ExitCode ?? 1;
         }
     }
 
     private static SpoolFolder OpenSpool(SystemCron cron) =>
-        new(TimeProvider.System, cron.Spool) { WritesHeader = cron.Flavor.HidesSpoolHeader };
+        new(TimeProvider.System, cron.SpoolDirectory) { WritesHeader = cron.Flavor.HidesSpoolHeader };
 
-    private Task PerformAsync() =>
+    private Task RunOperationAsync() =>
         arguments.Operation switch
         {
             'l' => ListAsync(),
@@ -65,50 +70,50 @@ internal sealed class CrontabProgram(CrontabArguments arguments, Account caller,
 
     private async Task ListAsync()
     {
-        var file = GetContentOrThrow(await spool(new(SpoolCode.Read)));
+        var file = GetContentOrThrow(await sendSpoolRequest(new(SpoolCode.Read)));
         if (Environment.GetEnvironmentVariable("CRONTAB_NOHEADER") is not ['n' or 'N', ..])
             file = CrontabContent.WithoutHeader(file);
 
         // Backspace and CR could hide a job on a terminal. Latin-1 preserves all other bytes.
         var shown = new StringBuilder(Encoding.Latin1.GetString(file)).Replace("\b", @"\b").Replace("\r", @"\r");
-        CommandCalls.Write(Terminal.Output, Encoding.Latin1.GetBytes(shown.ToString()));
+        CommandCalls.Write(Terminal.StandardOutput, Encoding.Latin1.GetBytes(shown.ToString()));
     }
 
     private async Task RemoveAsync()
     {
         if (arguments.AsksBeforeRemoving)
         {
-            GetContentOrThrow(await spool(new(SpoolCode.Read)));
-            var answer = Terminal.Ask($"crontab: really delete {owner.Name}'s crontab? (y/n) ");
+            GetContentOrThrow(await sendSpoolRequest(new(SpoolCode.Read)));
+            var answer = Terminal.AskYesNo($"crontab: really delete {owner.Name}'s crontab? (y/n) ");
             while (answer is null)
-                answer = Terminal.Ask("Please enter Y or N: ", Terminal.Error);
+                answer = Terminal.AskYesNo("Please enter Y or N: ", Terminal.StandardError);
             if (answer == false)
                 return;
         }
 
-        GetContentOrThrow(await spool(new(SpoolCode.Remove)));
+        GetContentOrThrow(await sendSpoolRequest(new(SpoolCode.Remove)));
     }
 
     private async Task ReplaceAsync()
     {
         // Check before reading the input: in "(crontab -l; echo ...) | crontab -", the input is incomplete if the node
         // was down at the start.
-        var access = await spool(new(SpoolCode.Check));
+        var access = await sendSpoolRequest(new(SpoolCode.Check));
         if (access.Code == SpoolCode.NotAllowed)
-            throw Failure(access);
+            throw CreateException(access);
 
         var file = arguments.File;
-        var content = file == "-" ? CrontabContent.Read(Terminal.Input) : ReadFile(file);
-        if (CrontabContent.WhyInvalid(content, file, owner, Terminal.Report) is { } problem)
+        var content = file == "-" ? CrontabContent.Read(Terminal.StandardInput) : ReadFile(file);
+        if (CrontabContent.WhyInvalid(content, file, owner, Terminal.WriteErrorLine) is { } problem)
             throw new CrontabException(problem);
         var reply = access.Code == SpoolCode.Ok || arguments.IsDryRun ? await InstallAsync(content) : access;
         if (reply.Code == SpoolCode.Ok)
             return;
-        var failure = Failure(reply);
+        var failure = CreateException(reply);
         if (file != "-")
             throw failure;
-        Terminal.Report(failure.Message);
-        throw new CrontabException(new CrontabDraft(content).Notice, failure.ExitCode);
+        Terminal.WriteErrorLine(failure.Message);
+        throw new CrontabException(new CrontabDraft(content).SavedEditsMessage, failure.ExitCode);
     }
 
     private static byte[] ReadFile(string file) =>
@@ -118,66 +123,69 @@ internal sealed class CrontabProgram(CrontabArguments arguments, Account caller,
 
     private async Task EditAsync()
     {
-        var current = await spool(new(SpoolCode.Read));
+        var current = await sendSpoolRequest(new(SpoolCode.Read));
         if (current.Code == SpoolCode.NoCrontab)
-            Terminal.Report($"no crontab for {owner.Name} - using an empty one");
+            Terminal.WriteErrorLine($"no crontab for {owner.Name} - using an empty one");
         var original =
             current.Code == SpoolCode.NoCrontab
-                ? Template.ToArray()
+                ? NewCrontabTemplate.ToArray()
                 : CrontabContent.WithoutHeader(GetContentOrThrow(current));
         var draft = new CrontabDraft(original);
         do
         {
-            var editorFailure = draft.Edit();
+            var editorFailure = draft.RunEditor();
             var edited = draft.Read();
             if (edited.AsSpan().SequenceEqual(original))
             {
                 draft.Delete();
                 if (editorFailure is not null)
                     throw new CrontabException(editorFailure);
-                Terminal.Report("No modification made");
+                Terminal.WriteErrorLine("No modification made");
                 return;
             }
 
             if (editorFailure is not null)
-                throw new CrontabException($"{editorFailure}\n{draft.Notice}");
-            Terminal.Report("crontab: installing new crontab");
-            if (CrontabContent.WhyInvalid(edited, draft.Path, owner, Terminal.Report) is not { } problem)
+                throw new CrontabException($"{editorFailure}\n{draft.SavedEditsMessage}");
+            Terminal.WriteErrorLine("crontab: installing new crontab");
+            if (CrontabContent.WhyInvalid(edited, draft.Path, owner, Terminal.WriteErrorLine) is not { } problem)
             {
-                if (await InstallAsync(edited) is { Code: not SpoolCode.Ok } reply && Failure(reply) is var failure)
-                    throw new CrontabException($"{failure.Message}\n{draft.Notice}", failure.ExitCode);
+                if (
+                    await InstallAsync(edited) is { Code: not SpoolCode.Ok } reply
+                    && CreateException(reply) is var failure
+                )
+                    throw new CrontabException($"{failure.Message}\n{draft.SavedEditsMessage}", failure.ExitCode);
                 draft.Delete();
                 return;
             }
 
-            Terminal.Report(problem);
-        } while (WantsRetry());
+            Terminal.WriteErrorLine(problem);
+        } while (AskWhetherToRetry());
 
-        Terminal.Report(draft.Notice);
+        Terminal.WriteErrorLine(draft.SavedEditsMessage);
     }
 
-    private static bool WantsRetry()
+    private static bool AskWhetherToRetry()
     {
         while (true)
         {
-            if (Terminal.Ask("Do you want to retry the same edit? (y/n) ") is { } answer)
+            if (Terminal.AskYesNo("Do you want to retry the same edit? (y/n) ") is { } answer)
                 return answer;
-            Terminal.Report("Enter Y or N");
+            Terminal.WriteErrorLine("Enter Y or N");
         }
     }
 
     private async Task<SpoolMessage> InstallAsync(byte[] content)
     {
         if (!arguments.IsDryRun)
-            return await spool(new(SpoolCode.Replace, content));
-        Terminal.Report("The syntax of the crontab file was successfully checked.");
+            return await sendSpoolRequest(new(SpoolCode.Replace, content));
+        Terminal.WriteErrorLine("The syntax of the crontab file was successfully checked.");
         return new(SpoolCode.Ok);
     }
 
     private byte[] GetContentOrThrow(SpoolMessage reply) =>
-        reply.Code == SpoolCode.Ok ? reply.Content : throw Failure(reply);
+        reply.Code == SpoolCode.Ok ? reply.Content : throw CreateException(reply);
 
-    private CrontabException Failure(SpoolMessage reply) =>
+    private CrontabException CreateException(SpoolMessage reply) =>
         reply.Code switch
         {
             SpoolCode.NoCrontab => new($"no crontab for {owner.Name}"),

@@ -3,15 +3,15 @@ using System.Net.Sockets;
 namespace Dcron.Node.Spool;
 
 /// <summary>Sends an ordinary user's requests to the node.</summary>
-internal sealed class SpoolClient(string path, TimeProvider clock)
+internal sealed class SpoolClient(string socketPath, TimeProvider clock)
 {
-    private static readonly TimeSpan RestartWait = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan NodeRestartTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
 
     public async Task<SpoolMessage> SendAsync(SpoolMessage request)
     {
         var start = clock.GetTimestamp();
-        using var timeout = new CancellationTokenSource(SpoolServer.Timeout * 2, clock);
+        using var timeout = new CancellationTokenSource(SpoolServer.ConnectionTimeout * 2, clock);
         try
         {
             while (true)
@@ -22,10 +22,13 @@ internal sealed class SpoolClient(string path, TimeProvider clock)
 
                 // Only reads wait for a stopped node. Many scripts treat a failed read as an empty crontab, so a write
                 // must fail rather than wait and overwrite it.
-                if (reply is null && (request.Code != SpoolCode.Read || clock.GetElapsedTime(start) >= RestartWait))
+                if (
+                    reply is null
+                    && (request.Code != SpoolCode.Read || clock.GetElapsedTime(start) >= NodeRestartTimeout)
+                )
                     return new(
                         SpoolCode.Unavailable,
-                        $"cannot reach dcrond at {path}. Your crontab is unchanged. Ask root to run: service dcrond start"
+                        $"cannot reach dcrond at {socketPath}. Your crontab is unchanged. Ask root to run: service dcrond start"
                     );
                 await Task.Delay(RetryDelay, clock, timeout.Token);
             }
@@ -34,7 +37,7 @@ internal sealed class SpoolClient(string path, TimeProvider clock)
         {
             return new(
                 SpoolCode.Unavailable,
-                $"dcrond did not answer at {path}. Check your crontab with 'crontab -l', then try again."
+                $"dcrond did not answer at {socketPath}. Check your crontab with 'crontab -l', then try again."
             );
         }
     }
@@ -45,7 +48,7 @@ internal sealed class SpoolClient(string path, TimeProvider clock)
         using var socket = SpoolServer.NewSocket();
         try
         {
-            await socket.ConnectAsync(new UnixDomainSocketEndPoint(path), cancel);
+            await socket.ConnectAsync(new UnixDomainSocketEndPoint(socketPath), cancel);
         }
         catch (SocketException e)
         {

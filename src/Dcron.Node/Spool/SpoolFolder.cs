@@ -6,24 +6,24 @@ namespace Dcron.Node.Spool;
 /// <summary>
 /// The users' crontabs and the rules for changing them. Used by the node, and by root's <c>crontab</c> command.
 /// </summary>
-/// <param name="rules">The directory that contains <c>cron.allow</c> and <c>cron.deny</c>.</param>
+/// <param name="accessRulesDirectory">The directory that contains <c>cron.allow</c> and <c>cron.deny</c>.</param>
 [SupportedOSPlatform("linux")]
-internal sealed class SpoolFolder(TimeProvider clock, string folder, string rules = "/etc")
+internal sealed class SpoolFolder(TimeProvider clock, string folder, string accessRulesDirectory = "/etc")
 {
-    public const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+    public const UnixFileMode OwnerOnlyFileMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
-    /// <inheritdoc cref="CronFlavor.AllowsAllByDefault"/>
+    /// <inheritdoc cref="CronFlavor.AllowsAllUsersByDefault"/>
     public bool AllowsAllByDefault { get; init; } = true;
 
     /// <inheritdoc cref="CronFlavor.HidesSpoolHeader"/>
     public bool WritesHeader { get; init; } = true;
 
     /// <summary>Performs blocking file I/O.</summary>
-    public SpoolMessage Perform(Account owner, SpoolMessage request)
+    public SpoolMessage HandleRequest(Account owner, SpoolMessage request)
     {
         try
         {
-            if (owner.Name is [] or ['.', ..] || owner.Name.Contains('/') || !IsAllowed(owner.Name))
+            if (owner.Name is [] or ['.', ..] || owner.Name.Contains('/') || !IsUserAllowed(owner.Name))
                 return new(SpoolCode.NotAllowed);
             var path = Path.Combine(folder, owner.Name);
             return request.Code switch
@@ -47,7 +47,7 @@ internal sealed class SpoolFolder(TimeProvider clock, string folder, string rule
         }
     }
 
-    private bool IsAllowed(string user)
+    private bool IsUserAllowed(string user)
     {
         if (user == "root")
             return true;
@@ -59,7 +59,7 @@ internal sealed class SpoolFolder(TimeProvider clock, string folder, string rule
     // Returns null if the file does not exist. An unreadable file throws, which denies all users.
     private bool? IsListedIn(string name, string user)
     {
-        using var file = CommandCalls.OpenUnlocked(Path.Combine(rules, name));
+        using var file = CommandCalls.OpenUnlocked(Path.Combine(accessRulesDirectory, name));
         if (file is null)
             return null;
         using var reader = new StreamReader(new FileStream(file, FileAccess.Read));
@@ -97,16 +97,16 @@ internal sealed class SpoolFolder(TimeProvider clock, string folder, string rule
             {
                 Mode = FileMode.CreateNew,
                 Access = FileAccess.Write,
-                UnixCreateMode = OwnerOnly,
+                UnixCreateMode = OwnerOnlyFileMode,
             };
             using var file = new FileStream(temporary, options);
-            File.SetUnixFileMode(file.SafeFileHandle, OwnerOnly);
+            File.SetUnixFileMode(file.SafeFileHandle, OwnerOnlyFileMode);
             if (
                 Account.NodeIsRoot
                 && LibC.fchown(
                     (int)file.SafeFileHandle.DangerousGetHandle(),
                     owner.Uid,
-                    CommandCalls.FindGroup("crontab") ?? 0
+                    CommandCalls.FindGroupId("crontab") ?? 0
                 ) != 0
             )
                 throw new IOException(

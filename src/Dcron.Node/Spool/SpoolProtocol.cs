@@ -31,7 +31,7 @@ internal delegate Task<SpoolMessage> SpoolAccess(SpoolMessage request);
 /// </summary>
 internal sealed record SpoolMessage(SpoolCode Code, byte[] Content)
 {
-    private const int HeadLength = 5;
+    private const int HeaderBytes = 5;
 
     public SpoolMessage(SpoolCode code, string text = "")
         : this(code, Encoding.UTF8.GetBytes(text)) { }
@@ -41,7 +41,7 @@ internal sealed record SpoolMessage(SpoolCode Code, byte[] Content)
     /// <exception cref="IOException">The message is truncated or too large.</exception>
     public static async Task<SpoolMessage> ReadAsync(Stream stream, CancellationToken cancel)
     {
-        var head = new byte[HeadLength];
+        var head = new byte[HeaderBytes];
         await stream.ReadExactlyAsync(head, cancel);
         var length = BinaryPrimitives.ReadUInt32BigEndian(head.AsSpan(1));
         if (length > CrontabContent.MaxFileBytes)

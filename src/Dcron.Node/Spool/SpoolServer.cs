@@ -13,22 +13,22 @@ internal sealed class SpoolServer : IAsyncDisposable
     public const string SocketPath = "/run/dcron-crontab.sock";
 
     /// <summary>Prevents one user from exhausting the connections or the CPU. Extra clients must retry.</summary>
-    public const int MaxPerUser = 2;
+    public const int MaxConnectionsPerUser = 2;
 
     private const int MaxConnections = 64;
 
     /// <summary>
     /// Timeout for a whole connection. The command is not connected while it waits for an editor or for input.
     /// </summary>
-    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
+    public static readonly TimeSpan ConnectionTimeout = TimeSpan.FromSeconds(30);
 
-    private readonly CancellationTokenSource stop = new();
-    private readonly List<uint> callers = [];
+    private readonly CancellationTokenSource stopSource = new();
+    private readonly List<uint> connectedUserIds = [];
     private readonly Socket listener;
-    private readonly Func<Account, SpoolMessage, SpoolMessage> perform;
+    private readonly Func<Account, SpoolMessage, SpoolMessage> handleRequest;
     private readonly ILogger log;
     private readonly TimeProvider clock;
-    private readonly Task accepting;
+    private readonly Task acceptLoopTask;
 
     private SpoolServer(
         Socket listener,
@@ -38,10 +38,10 @@ internal sealed class SpoolServer : IAsyncDisposable
     )
     {
         this.listener = listener;
-        this.perform = perform;
+        this.handleRequest = perform;
         this.log = log;
         this.clock = clock;
-        accepting = Task.Run(AcceptAsync, CancellationToken.None);
+        acceptLoopTask = Task.Run(AcceptAsync, CancellationToken.None);
     }
 
     /// <returns>Null if the node does not watch cron's own spool, or if it cannot listen (which is logged).</returns>
@@ -49,11 +49,11 @@ internal sealed class SpoolServer : IAsyncDisposable
     {
         if (!OperatingSystem.IsLinux() || settings.SpoolDirectory is not { } spool)
             return null;
-        if (spool != CronFlavor.Debian.Spool && spool != settings.Flavor.Spool)
+        if (spool != CronFlavor.Debian.SpoolDirectory && spool != settings.Flavor.SpoolDirectory)
             return null;
         var folder = new SpoolFolder(clock, spool)
         {
-            AllowsAllByDefault = settings.Flavor.AllowsAllByDefault,
+            AllowsAllByDefault = settings.Flavor.AllowsAllUsersByDefault,
             WritesHeader = settings.Flavor.HidesSpoolHeader,
         };
         return Start(SocketPath, folder, log, clock);
@@ -65,15 +65,18 @@ internal sealed class SpoolServer : IAsyncDisposable
         Socket? listener = null;
         try
         {
-            if (IsServed(path))
+            if (IsSocketInUse(path))
                 throw new IOException("another node is listening there");
             File.Delete(path);
             listener = NewSocket();
             listener.Bind(new UnixDomainSocketEndPoint(path));
-            File.SetUnixFileMode(path, SpoolFolder.OwnerOnly | UnixFileMode.GroupWrite | UnixFileMode.OtherWrite);
+            File.SetUnixFileMode(
+                path,
+                SpoolFolder.OwnerOnlyFileMode | UnixFileMode.GroupWrite | UnixFileMode.OtherWrite
+            );
             listener.Listen();
             log.Information("Listening for the crontab command on {Socket}", path);
-            return new SpoolServer(listener, spool.Perform, log, clock);
+            return new SpoolServer(listener, spool.HandleRequest, log, clock);
         }
         catch (Exception e) when (e is IOException or SocketException or UnauthorizedAccessException)
         {
@@ -94,12 +97,12 @@ internal sealed class SpoolServer : IAsyncDisposable
     /// </summary>
     public async ValueTask DisposeAsync()
     {
-        await stop.CancelAsync();
-        await accepting;
+        await stopSource.CancelAsync();
+        await acceptLoopTask;
         listener.Dispose();
     }
 
-    private static bool IsServed(string path)
+    private static bool IsSocketInUse(string path)
     {
         using var probe = NewSocket();
         probe.Blocking = false;
@@ -116,16 +119,16 @@ internal sealed class SpoolServer : IAsyncDisposable
 
     private async Task AcceptAsync()
     {
-        while (!stop.IsCancellationRequested)
+        while (!stopSource.IsCancellationRequested)
         {
             try
             {
-                _ = ServeAsync(await listener.AcceptAsync(stop.Token));
+                _ = ServeAsync(await listener.AcceptAsync(stopSource.Token));
             }
             catch (Exception e) when (e is SocketException or OperationCanceledException)
             {
                 // The node is stopping, or out of file descriptors.
-                await Task.Delay(TimeSpan.FromSeconds(1), clock, stop.Token)
+                await Task.Delay(TimeSpan.FromSeconds(1), clock, stopSource.Token)
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
@@ -137,11 +140,11 @@ internal sealed class SpoolServer : IAsyncDisposable
         uint? admitted = null;
         try
         {
-            using var timeout = new CancellationTokenSource(Timeout, clock);
-            using var cancel = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stop.Token);
-            admitted = Admit(PeerCredentials.GetUserId(socket));
+            using var timeout = new CancellationTokenSource(ConnectionTimeout, clock);
+            using var cancel = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stopSource.Token);
+            admitted = TryReserveConnectionSlot(PeerCredentials.GetUserId(socket));
             var reply = admitted is { } uid
-                ? await AnswerAsync(stream, uid, cancel.Token)
+                ? await HandleRequestAsync(stream, uid, cancel.Token)
                 : new SpoolMessage(SpoolCode.Busy);
             await reply.WriteAsync(stream, cancel.Token);
         }
@@ -155,36 +158,39 @@ internal sealed class SpoolServer : IAsyncDisposable
         }
         finally
         {
-            lock (callers)
+            lock (connectedUserIds)
             {
                 if (admitted is { } uid)
-                    callers.Remove(uid);
+                    connectedUserIds.Remove(uid);
             }
         }
     }
 
-    private uint? Admit(uint uid)
+    private uint? TryReserveConnectionSlot(uint uid)
     {
-        lock (callers)
+        lock (connectedUserIds)
         {
-            if (callers.Count >= MaxConnections || callers.Count(other => other == uid) >= MaxPerUser)
+            if (
+                connectedUserIds.Count >= MaxConnections
+                || connectedUserIds.Count(other => other == uid) >= MaxConnectionsPerUser
+            )
                 return null;
-            callers.Add(uid);
+            connectedUserIds.Add(uid);
             return uid;
         }
     }
 
-    private async Task<SpoolMessage> AnswerAsync(Stream stream, uint uid, CancellationToken cancel)
+    private async Task<SpoolMessage> HandleRequestAsync(Stream stream, uint uid, CancellationToken cancel)
     {
         if (await RunOnDedicatedThreadAsync(() => Account.Find(uid)) is not { } caller)
             return new(SpoolCode.Unavailable, $"the node finds no account with user id {uid}.");
-        var greeting = await RunOnDedicatedThreadAsync(() => perform(caller, new(SpoolCode.Check)));
+        var greeting = await RunOnDedicatedThreadAsync(() => handleRequest(caller, new(SpoolCode.Check)));
         if (greeting.Code != SpoolCode.Ok)
             return greeting;
         await greeting.WriteAsync(stream, cancel);
 
         var request = await SpoolMessage.ReadAsync(stream, cancel);
-        var reply = await RunOnDedicatedThreadAsync(() => perform(caller, request));
+        var reply = await RunOnDedicatedThreadAsync(() => handleRequest(caller, request));
         if (reply.Code == SpoolCode.Ok && request.Code is SpoolCode.Replace or SpoolCode.Remove)
             log.Information(
                 "User {User} {Change} their crontab",

@@ -9,22 +9,22 @@ namespace Dcron.Node.Spool;
 /// </summary>
 internal static class Terminal
 {
-    public const int Input = 0,
-        Output = 1,
-        Error = 2;
+    public const int StandardInput = 0,
+        StandardOutput = 1,
+        StandardError = 2;
 
     public static void Write(int stream, string text) => CommandCalls.Write(stream, Encoding.UTF8.GetBytes(text));
 
-    public static void Report(string line) => Write(Error, line + "\n");
+    public static void WriteErrorLine(string line) => Write(StandardError, line + "\n");
 
     /// <summary>Reads exactly one line, because the editor shares the input. End of input means no.</summary>
     /// <returns>Null if the answer is neither yes nor no.</returns>
-    public static bool? Ask(string question, int stream = Output)
+    public static bool? AskYesNo(string question, int stream = StandardOutput)
     {
         Write(stream, question);
         Span<byte> next = stackalloc byte[1];
         char? first = null;
-        while (CommandCalls.Read(Input, next) > 0)
+        while (CommandCalls.Read(StandardInput, next) > 0)
         {
             first ??= (char)next[0];
             if (next[0] == '\n')

@@ -11,7 +11,7 @@ internal sealed class CertificateMeter : IDisposable
     public CertificateMeter(NodeTrust trust, TimeProvider clock) =>
         meter.CreateObservableGauge(
             "dcron.certificate.remaining",
-            () => (Chains.ValidUntil(trust.Certificate) - clock.GetUtcNow()).TotalSeconds,
+            () => (CertificateChains.ValidUntil(trust.Certificate) - clock.GetUtcNow()).TotalSeconds,
             "s",
             "Time until the node's certificate expires."
         );

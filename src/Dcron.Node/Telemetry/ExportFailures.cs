@@ -33,7 +33,7 @@ internal sealed class ExportFailures(ILogger log, TimeProvider clock) : EventLis
             lastWarningAt = clock.GetTimestamp();
         }
 
-        var reason = Redaction.HideInText(
+        var reason = Redaction.RedactText(
             string.Format(CultureInfo.InvariantCulture, message, values.ToArray()).Split('\n')[0]
         );
         log.Warning(

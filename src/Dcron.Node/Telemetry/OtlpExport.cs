@@ -19,7 +19,7 @@ internal sealed class OtlpExport(NodeConfig config, TelemetrySettings settings) 
 {
     private static readonly TimeSpan FinalFlushTimeout = TimeSpan.FromSeconds(3);
 
-    private static readonly Dictionary<string, string?> Defaults = new()
+    private static readonly Dictionary<string, string?> DefaultOtelVariables = new()
     {
         // Cron jobs start in bursts, and the library's default of 2048 spans holds only 300 executions.
         ["OTEL_BSP_MAX_QUEUE_SIZE"] = "32768",
@@ -29,16 +29,16 @@ internal sealed class OtlpExport(NodeConfig config, TelemetrySettings settings) 
         ["OTEL_DOTNET_EXPERIMENTAL_OTLP_RETRY"] = "in_memory",
     };
 
-    private readonly List<ServiceProvider> signals = [];
-    private ExportFailures? failures;
+    private readonly List<ServiceProvider> signalProviders = [];
+    private ExportFailures? failureListener;
 
     /// <summary>The Serilog sink that exports the node's log.</summary>
     public OtlpLog LogSink { get; } = new();
 
     public void Start(ILogger log)
     {
-        failures = new ExportFailures(log, TimeProvider.System);
-        LogSink.Loggers = StartExporter<ILoggerFactory>("logs", settings.Logs, log, (builder, aim) =>
+        failureListener = new ExportFailures(log, TimeProvider.System);
+        LogSink.LoggerFactory = StartExporter<ILoggerFactory>("logs", settings.Logs, log, (builder, aim) =>
             builder.WithLogging(logs => logs.AddOtlpExporter(aim), options => options.IncludeFormattedMessage = true)
         );
         StartExporter<MeterProvider>("metrics", settings.Metrics, log, (builder, aim) =>
@@ -47,7 +47,10 @@ internal sealed class OtlpExport(NodeConfig config, TelemetrySettings settings) 
         // Sampling happens before a span is created, so export every span.
         StartExporter<TracerProvider>("traces", settings.Traces, log, (builder, aim) =>
             builder.WithTracing(traces =>
-                traces.AddSource(ExecutionTraces.Name).SetSampler(new AlwaysOnSampler()).AddOtlpExporter(aim)
+                traces
+                    .AddSource(ExecutionTraces.ActivitySourceName)
+                    .SetSampler(new AlwaysOnSampler())
+                    .AddOtlpExporter(aim)
             )
         );
     }
@@ -55,9 +58,9 @@ internal sealed class OtlpExport(NodeConfig config, TelemetrySettings settings) 
     /// <summary>Flushes the remaining telemetry, with a short timeout.</summary>
     public async ValueTask DisposeAsync()
     {
-        failures?.Dispose();
-        LogSink.Loggers = null;
-        await Task.WhenAll(signals.Select(signal => Task.Run(signal.Dispose)))
+        failureListener?.Dispose();
+        LogSink.LoggerFactory = null;
+        await Task.WhenAll(signalProviders.Select(signal => Task.Run(signal.Dispose)))
             .WaitAsync(FinalFlushTimeout, TimeProvider.System)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
@@ -77,7 +80,7 @@ internal sealed class OtlpExport(NodeConfig config, TelemetrySettings settings) 
         var services = new ServiceCollection()
             .AddSingleton<IConfiguration>(
                 new ConfigurationBuilder()
-                    .AddInMemoryCollection(Defaults)
+                    .AddInMemoryCollection(DefaultOtelVariables)
                     .AddInMemoryCollection(target.Variables)
                     .Build()
             )
@@ -87,10 +90,10 @@ internal sealed class OtlpExport(NodeConfig config, TelemetrySettings settings) 
             options.Protocol = target.IsGrpc ? OtlpExportProtocol.Grpc : OtlpExportProtocol.HttpProtobuf;
             options.Endpoint = target.Endpoint;
         });
-        signals.Add(services.BuildServiceProvider());
+        signalProviders.Add(services.BuildServiceProvider());
         try
         {
-            var started = signals[^1].GetRequiredService<T>();
+            var started = signalProviders[^1].GetRequiredService<T>();
             log.Information(
                 "Exporting {Signal:l} to {Endpoint:l} over OTLP",
                 signal,

@@ -14,11 +14,11 @@ internal sealed class OtlpLog : ILogEventSink
     private readonly MessageTemplateTextFormatter messageFormatter = new("{Message:lj}", CultureInfo.InvariantCulture);
 
     /// <summary>Null if logs are not exported.</summary>
-    public ILoggerFactory? Loggers { get; set; }
+    public ILoggerFactory? LoggerFactory { get; set; }
 
     public void Emit(LogEvent logEvent)
     {
-        if (Loggers is not { } loggers)
+        if (LoggerFactory is not { } loggers)
             return;
         using var text = new StringWriter(CultureInfo.InvariantCulture);
         messageFormatter.Format(logEvent, text);
@@ -27,7 +27,7 @@ internal sealed class OtlpLog : ILogEventSink
             :
             [
                 new("exception.type", fault.GetType().FullName),
-                new("exception.stacktrace", Redaction.HideInText(fault.ToString())),
+                new("exception.stacktrace", Redaction.RedactText(fault.ToString())),
             ];
         var source =
             (logEvent.Properties.GetValueOrDefault(Constants.SourceContextPropertyName) as ScalarValue)?.Value as string
@@ -35,6 +35,6 @@ internal sealed class OtlpLog : ILogEventSink
         var level = Serilog.Extensions.Logging.LevelConvert.ToExtensionsLevel(logEvent.Level);
         loggers
             .CreateLogger(source)
-            .Log(level, default, attributes, exception: null, (_, _) => Redaction.HideInText(text.ToString()));
+            .Log(level, default, attributes, exception: null, (_, _) => Redaction.RedactText(text.ToString()));
     }
 }

@@ -40,7 +40,7 @@ internal sealed class ProbePort : IAsyncDisposable
         app = builder.Build();
         if (hasMetrics)
             app.UseOpenTelemetryPrometheusScrapingEndpoint();
-        app.Run(AnswerAsync);
+        app.Run(HandleRequestAsync);
     }
 
     /// <exception cref="StartException">The port cannot be opened.</exception>
@@ -70,7 +70,7 @@ internal sealed class ProbePort : IAsyncDisposable
 
     public ValueTask DisposeAsync() => app.DisposeAsync();
 
-    private Task AnswerAsync(HttpContext http)
+    private Task HandleRequestAsync(HttpContext http)
     {
         (http.Response.StatusCode, var text) = http.Request.Path.Value switch
         {

@@ -28,7 +28,8 @@ internal sealed class HttpsListener(
     private long lastCheckedAt;
     private string? lastWarning;
 
-    public static void Listen(KestrelServerOptions kestrel, NodeConfig config) => kestrel.Listen(config.Http, listen =>
+    public static void Listen(KestrelServerOptions kestrel, NodeConfig config) =>
+        kestrel.Listen(config.HttpEndpoint, listen =>
         {
             if (!config.ServesHttps)
                 return;
@@ -45,11 +46,11 @@ internal sealed class HttpsListener(
             var services = kestrel.ApplicationServices;
             var listener = new HttpsListener(
                 config.Trust,
-                config.HttpsFiles,
+                config.HttpsCertificateFiles,
                 TimeProvider.System,
                 services.GetRequiredService<ILogger<HttpsListener>>()
             );
-            listener.CertificateFor(serverName: "");
+            listener.SelectCertificate(serverName: "");
             var optionsFactory = services.GetRequiredService<IOptionsFactory<SslServerAuthenticationOptions>>();
             listen.UseHttps(
                 new TlsHandshakeCallbackOptions
@@ -58,7 +59,7 @@ internal sealed class HttpsListener(
                     OnConnection = connection =>
                     {
                         var options = optionsFactory.Create(Options.DefaultName);
-                        options.ServerCertificateContext = listener.CertificateFor(
+                        options.ServerCertificateContext = listener.SelectCertificate(
                             connection.ClientHelloInfo.ServerName
                         );
                         return ValueTask.FromResult(options);
@@ -67,10 +68,10 @@ internal sealed class HttpsListener(
             );
         });
 
-    public SslStreamCertificateContext CertificateFor(string serverName)
+    public SslStreamCertificateContext SelectCertificate(string serverName)
     {
         lock (gate)
-            return trust is not null && (files is null || serverName == JoinProtocol.ServerName)
+            return trust is not null && (files is null || serverName == JoinProtocol.TlsServerName)
                 ? GetNodeCertificate(trust.Current)
                 : GetFileCertificate(files!);
     }
@@ -99,8 +100,8 @@ internal sealed class HttpsListener(
                 lastWarning = null;
                 log.LogInformation(
                     "HTTPS is using the certificate in {File}, valid until {End:u}",
-                    named.Certificate,
-                    Chains.ValidUntil(certificate)
+                    named.CertificatePath,
+                    CertificateChains.ValidUntil(certificate)
                 );
             }
         }

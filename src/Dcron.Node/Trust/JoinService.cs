@@ -21,10 +21,10 @@ namespace Dcron.Node.Trust;
 /// invitation or a key.
 /// </summary>
 internal sealed class JoinService(
-    Reloadable<NodeConfig> current,
+    Reloadable<NodeConfig> reloadableConfig,
     TrustFolder folder,
     ITrustClient trustClient,
-    FailedAttempts failures,
+    AuthenticationFailures failedAttempts,
     TimeProvider clock,
     IAudit? audit = null
 )
@@ -35,24 +35,24 @@ internal sealed class JoinService(
     private static readonly TimeSpan BodyTimeout = TimeSpan.FromSeconds(10);
 
     // Includes reloaded settings, because a new scheduler node must get the current limits.
-    private NodeConfig Config => current.Value;
+    private NodeConfig Config => reloadableConfig.Value;
 
-    public Task AnswerAsync(HttpContext http, RequestDelegate next) =>
+    public Task HandleRequestAsync(HttpContext http, RequestDelegate next) =>
         (http.Request.Method, http.Request.Path.Value) switch
         {
-            ("POST", JoinProtocol.OfferPath) => AnswerAsync<OfferRequest, Offer>(http, request =>
-                OfferAsync(http, request)
+            ("POST", JoinProtocol.OfferPath) => HandleRequestAsync<OfferRequest, Offer>(http, request =>
+                CreateOfferAsync(http, request)
             ),
-            ("POST", JoinProtocol.JoinPath) => AnswerAsync<JoinRequest, JoinAnswer>(http, request =>
+            ("POST", JoinProtocol.JoinPath) => HandleRequestAsync<JoinRequest, JoinAnswer>(http, request =>
                 JoinAsync(http, request)
             ),
-            ("POST", JoinProtocol.RenewPath) => AnswerAsync<RenewRequest, IssuedCertificate>(http, request =>
-                Task.FromResult(Renew(request))
+            ("POST", JoinProtocol.RenewPath) => HandleRequestAsync<RenewRequest, IssuedCertificate>(http, request =>
+                Task.FromResult(RenewCertificate(request))
             ),
             _ => next(http),
         };
 
-    private async Task AnswerAsync<TRequest, TAnswer>(HttpContext http, Func<TRequest, Task<TAnswer>> answer)
+    private async Task HandleRequestAsync<TRequest, TAnswer>(HttpContext http, Func<TRequest, Task<TAnswer>> answer)
     {
         if (http.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } size)
             size.MaxRequestBodySize = MaxBodyBytes;
@@ -61,10 +61,10 @@ internal sealed class JoinService(
             using var timeout = new CancellationTokenSource(BodyTimeout, clock);
             var request = await JsonSerializer.DeserializeAsync<TRequest>(
                 http.Request.Body,
-                JoinProtocol.Json,
+                JoinProtocol.JsonOptions,
                 timeout.Token
             ) ?? throw new JsonException();
-            await http.Response.WriteAsJsonAsync(await answer(request), JoinProtocol.Json, http.RequestAborted);
+            await http.Response.WriteAsJsonAsync(await answer(request), JoinProtocol.JsonOptions, http.RequestAborted);
         }
         catch (Exception e) when (!http.RequestAborted.IsCancellationRequested && ToApiProblem(e) is { } problem)
         {
@@ -99,15 +99,15 @@ internal sealed class JoinService(
             _ => null,
         };
 
-    private async Task<Offer> OfferAsync(HttpContext http, OfferRequest request) =>
+    private async Task<Offer> CreateOfferAsync(HttpContext http, OfferRequest request) =>
         new(
             (await ValidateInvitationAsync(http, request.Token, request.Key)).Roles,
-            Config.Etcd?.Managed is not null,
+            Config.Etcd?.ManagedSettings is not null,
             clock.GetUtcNow(),
             SharedSettings.FindLocalStoreKeys(Config)
         )
         {
-            EtcdVersion = Config.Etcd?.Managed?.Known.Last.Version,
+            EtcdVersion = Config.Etcd?.ManagedSettings?.KnownEtcdMembers.LastSavedMembership.Version,
         };
 
     private async Task<JoinAnswer> JoinAsync(HttpContext http, JoinRequest request)
@@ -136,16 +136,19 @@ internal sealed class JoinService(
 
         // Consume the invitation before signing anything.
         var admit = () =>
-            trustClient.AskAsync(new TrustCommand.Admit(invitation.Id, invitation.Hash, node, request.Replace), cancel);
+            trustClient.SendCommandAsync(
+                new TrustCommand.Admit(invitation.Id, invitation.Hash, node, request.Replace),
+                cancel
+            );
         var entry = CreateAuditEntry(http, invitation.Id, $"node/{node.Name}") with
         {
             Detail = $"at {node.Remoting}, as {string.Join(", ", node.Roles)}",
         };
         var answer = await (
-            audit?.RecordAsync(
+            audit?.RunAuditedChangeAsync(
                 entry,
                 admit,
-                (e, a) => a.Refusal is { } why ? e.WithOutcome(AuditOutcome.Failed, why) : e.AsDone(),
+                (e, a) => a.Refusal is { } why ? e.WithOutcome(AuditOutcome.Failed, why) : e.WithDoneOutcome(),
                 cancel
             )
             ?? admit()
@@ -153,39 +156,39 @@ internal sealed class JoinService(
         if (answer.Refusal is { } refusal)
             throw new RefusalException(ProblemKind.ClusterRefused, refusal);
         folder.ApplyUpdate(answer.Book.Cluster);
-        var issued = folder.Issue(node.Key, request.Hosts, withKeys: true);
+        var issued = folder.IssueCertificate(node.Key, request.Hosts, withKeys: true);
         var grant = node.Roles.Contains(NodeRoles.Scheduler) ? StoreSetup.CreateJoinGrant(Config.Storage) : null;
-        return new JoinAnswer(issued, SharedSettings.For(node, Config, issued.Cluster).ToHocon(), grant);
+        return new JoinAnswer(issued, SharedSettings.SelectForNode(node, Config, issued.Cluster).ToHocon(), grant);
     }
 
     // Does not ask the scheduler, which may be unavailable after a full outage. If this node missed a revocation, peers
     // still reject the new certificate by its key.
-    private IssuedCertificate Renew(RenewRequest request)
+    private IssuedCertificate RenewCertificate(RenewRequest request)
     {
         CheckHosts(request.Hosts);
         if (folder.Trust.Current.Cluster.FindByKey(request.Key) is not { } node || !request.HasValidSignature())
             throw new RefusalException(ProblemKind.Forbidden, "The request is not signed by a node of this cluster.");
         if (node.RevokedAt is { } at)
             throw new RefusalException(ProblemKind.Forbidden, TrustFolder.FormatRevokedMessage(node.Name, at) + ".");
-        return folder.Issue(request.Key, request.Hosts);
+        return folder.IssueCertificate(request.Key, request.Hosts);
     }
 
     private async Task<Invitation> ValidateInvitationAsync(HttpContext http, string text, string key)
     {
-        if (failures.IsBlocked(http))
+        if (failedAttempts.IsBlocked(http))
             throw new RefusalException(
                 ProblemKind.TooManyRequests,
                 "Too many invalid tokens from this address. Try again in a minute."
             );
         if (Token.TryParse(text, out var token, out var problem))
         {
-            var book = (await trustClient.AskAsync(new TrustCommand.Show(), http.RequestAborted)).Book;
-            problem = book.WhyNotInvited(token.Id, token.Hash, key, clock.GetUtcNow());
+            var book = (await trustClient.SendCommandAsync(new TrustCommand.Show(), http.RequestAborted)).Book;
+            problem = book.WhyInvitationIsInvalid(token.Id, token.SecretHash, key, clock.GetUtcNow());
             if (problem is null)
                 return book.Invitations.First(invitation => invitation.Id == token.Id);
         }
 
-        failures.RecordFailure(http);
+        failedAttempts.RecordFailure(http);
         audit?.RecordEvent(CreateAuditEntry(http, token?.Id ?? "", "").WithOutcome(AuditOutcome.Denied, problem));
         throw new RefusalException(ProblemKind.Forbidden, problem);
     }
@@ -196,7 +199,7 @@ internal sealed class JoinService(
                 "invitation",
                 invitation,
                 invitation,
-                RequestAuthentication.AddressOf(http).ToString(),
+                RequestAuthentication.GetClientAddress(http).ToString(),
                 "join"
             ),
             "node.join",
@@ -222,7 +225,7 @@ internal sealed class JoinService(
 
     private static void CheckHosts(ImmutableArray<string> hosts)
     {
-        if (hosts.Length > MaxHosts || !hosts.All(NodeAddress.IsHost))
+        if (hosts.Length > MaxHosts || !hosts.All(NodeAddress.IsValidHost))
             throw new RefusalException(
                 ProblemKind.InvalidDocument,
                 $"A certificate can contain at most {MaxHosts} host names and IP addresses."

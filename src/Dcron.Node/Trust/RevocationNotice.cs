@@ -24,7 +24,7 @@ internal static class RevocationNotice
         if (config.TrustFiles is not TrustFolder folder)
             return null;
         using var timeoutSource = new CancellationTokenSource(timeout, TimeProvider.System);
-        return await folder.AskIfRevokedAsync(timeoutSource.Token);
+        return await folder.FetchRevocationMessageAsync(timeoutSource.Token);
     }
 
     /// <summary>
@@ -32,7 +32,7 @@ internal static class RevocationNotice
     /// retry joining forever while its adopted commands kept running.
     /// </summary>
     /// <returns>The revocation message, or null once the node has joined or is stopping.</returns>
-    public static async Task<string?> WatchJoinAsync(
+    public static async Task<string?> WatchForRevocationUntilJoinedAsync(
         NodeConfig config,
         ActorSystem system,
         Func<bool> hasJoined,
@@ -46,7 +46,7 @@ internal static class RevocationNotice
             await Task.Delay(pause, TimeProvider.System, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (stop.IsCancellationRequested || hasJoined())
                 return null;
-            if (await folder.AskIfRevokedAsync(stop) is not { } revoked)
+            if (await folder.FetchRevocationMessageAsync(stop) is not { } revoked)
                 continue;
             _ = NodeRemoval.ShutDownAsync(system);
             return revoked;

@@ -32,17 +32,17 @@ internal static class SharedSettings
         "dcron.dkron",
         "dcron.audit",
         ManagedEtcdKeys.RunKey,
-        TrustSettings.LifetimeKey,
+        TrustSettings.CertificateLifetimeKey,
     ];
 
-    public static Settings For(TrustedNode node, NodeConfig own, ClusterTrust cluster)
+    public static Settings SelectForNode(TrustedNode node, NodeConfig own, ClusterTrust cluster)
     {
         var schedules = node.Roles.Contains(NodeRoles.Scheduler);
         string[] sections = schedules ? [.. SectionsForAllNodes, .. SectionsForSchedulers] : SectionsForAllNodes;
         var shared = new Settings();
         shared.Set(
             ConfigLayers
-                .GetNonDefault(own.Given)
+                .GetNonDefaultSettings(own.RawSettings)
                 .ExceptBy(FindLocalStoreKeys(own), s => s.Path)
                 .Where(s => sections.Any(section => s.Path == section || HoconPath.IsUnder(s.Path, section)))
         );
@@ -56,11 +56,16 @@ internal static class SharedSettings
     /// Empty for a single-machine cluster.
     /// </summary>
     public static string[] FindLocalStoreKeys(NodeConfig own) =>
-        IsLocal(NodeAddress.Format(NodeAddress.GetAdvertisedHost(own.Given), own.RemotingPort))
+        IsLocal(NodeAddress.Format(NodeAddress.GetAdvertisedHost(own.RawSettings), own.RemotingPort))
             ? []
-            : [.. own.Given.All.Where(setting => GetServers(setting).Any(IsLocal)).Select(setting => setting.Path)];
+            :
+            [
+                .. own
+                    .RawSettings.All.Where(setting => GetStoreAddresses(setting).Any(IsLocal))
+                    .Select(setting => setting.Path),
+            ];
 
-    private static IEnumerable<string> GetServers(Setting setting)
+    private static IEnumerable<string> GetStoreAddresses(Setting setting)
     {
         if (setting.Path == "akka.persistence.etcd.endpoints")
             return setting.List ?? [];

@@ -28,15 +28,15 @@ internal sealed class TrustAgent(
     private long? lastWarningAt;
 
     // A linked executor has no Cluster extension, so its actor system is checked instead.
-    private bool HasEnded =>
+    private bool IsNodeTerminated =>
         system.TryGetExtension<Cluster>(out var cluster) ? cluster.IsTerminated : system.WhenTerminated.IsCompleted;
 
     /// <summary>Returns a message with the remedy if the node knows that it is revoked, otherwise null.</summary>
     public static string? GetRevocationMessage(NodeConfig config)
     {
-        if (config.Trust?.Current is not { } own || own.RevokedAt(own.Certificate) is not { } at)
+        if (config.Trust?.Current is not { } own || own.GetRevocationTime(own.Certificate) is not { } at)
             return null;
-        if (own.Cluster.HasAuthority())
+        if (own.Cluster.HasBuiltInAuthority())
             return TrustFolder.FormatRevokedMessage(config.Name, at) + ".";
         return $"The node {config.Name} was revoked at {at:u}. To rejoin, give it a new key and a certificate whose validity starts after that time.";
     }
@@ -45,15 +45,21 @@ internal sealed class TrustAgent(
     /// Renews a certificate that peers would reject, before the node opens its ports. Retries without a timeout.
     /// </summary>
     /// <exception cref="StartException">The problem is permanent, so retrying would not help.</exception>
-    public static async Task PrepareAsync(NodeConfig config, Serilog.ILogger log, CancellationToken stop)
+    public static async Task EnsureValidCertificateAsync(NodeConfig config, Serilog.ILogger log, CancellationToken stop)
     {
         if (config.TrustFiles is not { Trust: var trust } files)
             return;
         if (GetRevocationMessage(config) is { } revoked)
-            throw new StartException(NodeExitCode.Configuration, revoked);
+            throw new StartException(NodeExitCode.ConfigurationError, revoked);
         // Nodes with a shared certificate accept no incoming connections, so their host is not checked.
-        var host = trust.Identity.SharedPrefix() is null ? NodeAddress.GetAdvertisedHost(config.Given) : null;
-        for (var round = 0; trust.Check(trust.Certificate, host: host).Refusal is { } unfit; round++)
+        var host = trust.Identity.GetSharedNamePrefix() is null
+            ? NodeAddress.GetAdvertisedHost(config.RawSettings)
+            : null;
+        for (
+            var round = 0;
+            trust.VerifyPeerCertificate(trust.Certificate, host: host).RefusalReason is { } unfit;
+            round++
+        )
         {
             try
             {
@@ -63,10 +69,10 @@ internal sealed class TrustAgent(
                     throw new TrustException($"Other nodes would reject this node: {unfit}");
                 log.Information("Renewed this node's certificate because {Reason:l}", unfit);
             }
-            catch (Exception e) when (IsExpected(e))
+            catch (Exception e) when (IsExpectedException(e))
             {
                 if (files is not TrustFolder { CanSign: false })
-                    throw new StartException(NodeExitCode.Configuration, e.Message, e);
+                    throw new StartException(NodeExitCode.ConfigurationError, e.Message, e);
                 if (round % 10 == 0)
                     log.Warning("Waiting for a new certificate because {Reason:l}. {Problem:l}", unfit, e.Message);
             }
@@ -82,11 +88,11 @@ internal sealed class TrustAgent(
             if (refreshing.IsCompleted)
             {
                 await refreshing;
-                refreshing = RunAndLogFailureAsync(RefreshAsync, stoppingToken);
+                refreshing = RunAndLogFailureAsync(RefreshCredentialsAsync, stoppingToken);
             }
 
-            await RunAndLogFailureAsync(ReportAsync, stoppingToken);
-            if (HasEnded)
+            await RunAndLogFailureAsync(ReportCredentialsAsync, stoppingToken);
+            if (IsNodeTerminated)
                 return;
         }
 
@@ -97,29 +103,29 @@ internal sealed class TrustAgent(
             await NodeRemoval.ShutDownAsync(system);
     }
 
-    private async Task RefreshAsync(CancellationToken cancel)
+    private async Task RefreshCredentialsAsync(CancellationToken cancel)
     {
         if (await files.RefreshAsync(cancel))
             log.LogInformation(
                 "This node has a new certificate, valid until {End:u}",
-                Chains.ValidUntil(files.Trust.Certificate)
+                CertificateChains.ValidUntil(files.Trust.Certificate)
             );
-        if ((files as TrustFolder)?.CreateProposal() is { } proposal)
-            await trustClient.AskAsync(proposal, cancel);
+        if ((files as TrustFolder)?.CreateNextAuthorityProposal() is { } proposal)
+            await trustClient.SendCommandAsync(proposal, cancel);
     }
 
-    private async Task ReportAsync(CancellationToken cancel)
+    private async Task ReportCredentialsAsync(CancellationToken cancel)
     {
         var own = files.Trust.Current;
         var report = new TrustReport(
             config.Name,
             Pem.Export([own.Certificate, .. own.Intermediates]),
             own.Cluster.Version,
-            Chains.NameOf(own.Roots[^1]),
+            CertificateChains.GetSubjectName(own.Roots[^1]),
             config.RemotingAddress,
             config.HttpsAddress
         );
-        if (await trustClient.ReportAsync(report, cancel) is { } told)
+        if (await trustClient.SendReportAsync(report, cancel) is { } told)
             files.ApplyUpdate(told);
     }
 
@@ -132,13 +138,13 @@ internal sealed class TrustAgent(
         catch (Exception e) when (!cancel.IsCancellationRequested)
         {
             // No error here justifies stopping a node whose certificate is valid.
-            if (!HasEnded && (lastWarningAt is not { } last || clock.GetElapsedTime(last) > WarningInterval))
+            if (!IsNodeTerminated && (lastWarningAt is not { } last || clock.GetElapsedTime(last) > WarningInterval))
             {
                 lastWarningAt = clock.GetTimestamp();
                 log.LogWarning(
-                    IsExpected(e) ? null : e,
+                    IsExpectedException(e) ? null : e,
                     "Keeping the current certificate, valid until {End:u}, and will retry: {Problem}",
-                    Chains.ValidUntil(files.Trust.Certificate),
+                    CertificateChains.ValidUntil(files.Trust.Certificate),
                     e.Message
                 );
             }
@@ -147,7 +153,7 @@ internal sealed class TrustAgent(
         }
     }
 
-    public static bool IsExpected(Exception e) =>
+    public static bool IsExpectedException(Exception e) =>
         e
             is TrustException
                 or IOException

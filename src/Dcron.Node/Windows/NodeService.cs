@@ -20,12 +20,12 @@ internal sealed class NodeService(string[] arguments, Func<string[], Supervision
 
     private static readonly TimeSpan StopProgressInterval = TimeSpan.FromSeconds(5);
 
-    private readonly CancellationTokenSource stop = new();
-    private Task<int> node = Task.FromResult(0);
+    private readonly CancellationTokenSource stopSource = new();
+    private Task<int> nodeTask = Task.FromResult(0);
 
-    public int RunToEnd()
+    public int RunUntilStopped()
     {
-        ServiceName = Supervision.DefaultName;
+        ServiceName = Supervision.DefaultServiceName;
         CanShutdown = true;
         AutoLog = false;
         Run(this);
@@ -33,14 +33,14 @@ internal sealed class NodeService(string[] arguments, Func<string[], Supervision
     }
 
     protected override void OnStart(string[] args) =>
-        _ = StopWhenNodeExitsAsync(node = Task.Run(() => RunAsync(args.FirstOrDefault())));
+        _ = StopWhenNodeExitsAsync(nodeTask = Task.Run(() => RunAsync(args.FirstOrDefault())));
 
     protected override void OnStop()
     {
-        stop.Cancel();
-        while (!node.Wait(StopProgressInterval))
+        stopSource.Cancel();
+        while (!nodeTask.Wait(StopProgressInterval))
             RequestAdditionalTime(StopProgressInterval * 4);
-        ExitCode = node.Result;
+        ExitCode = nodeTask.Result;
     }
 
     protected override void OnShutdown() => Stop();
@@ -50,14 +50,14 @@ internal sealed class NodeService(string[] arguments, Func<string[], Supervision
         using var report = new StartReport(reportTo);
         var errors = new StringWriter();
         Console.SetError(errors);
-        var code = (int)NodeExitCode.Internal;
+        var code = (int)NodeExitCode.InternalError;
         try
         {
             var (folder, rest) = arguments is [FolderOption, var given, .. var others]
                 ? (given, others)
                 : (".", arguments);
             Environment.CurrentDirectory = folder;
-            code = await runNode(rest, new Supervision(() => report.Send(0, ""), stop.Token));
+            code = await runNode(rest, new Supervision(() => report.Send(0, ""), stopSource.Token));
         }
         catch (Exception e)
         {
@@ -76,9 +76,9 @@ internal sealed class NodeService(string[] arguments, Func<string[], Supervision
     private async Task StopWhenNodeExitsAsync(Task<int> ending)
     {
         var code = await ending;
-        if (stop.IsCancellationRequested)
+        if (stopSource.IsCancellationRequested)
             return;
-        if ((NodeExitCode)code is NodeExitCode.Ok or NodeExitCode.Usage or NodeExitCode.Configuration)
+        if ((NodeExitCode)code is NodeExitCode.Ok or NodeExitCode.UsageError or NodeExitCode.ConfigurationError)
             Stop();
         else
             Environment.Exit(code);

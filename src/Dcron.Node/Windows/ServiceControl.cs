@@ -24,7 +24,7 @@ internal sealed class ServiceControl(string name, TimeProvider clock) : IDisposa
                 .Any(other => other.ServiceName.Equals(name, StringComparison.OrdinalIgnoreCase))
         )
             throw new StartException(
-                NodeExitCode.Usage,
+                NodeExitCode.UsageError,
                 $"The service {name} already exists. To change its options, run 'dcrond service uninstall' first."
             );
         var line = $"\"{Path.Combine(AppContext.BaseDirectory, "dcrond.exe")}\" {WindowsArguments.Join(arguments)}";
@@ -43,9 +43,9 @@ internal sealed class ServiceControl(string name, TimeProvider clock) : IDisposa
 
     public async Task<string> StartAsync(CancellationToken cancel)
     {
-        if (await WaitUntilSettledAsync(cancel) == ServiceControllerStatus.Running)
+        if (await WaitWhileStatusPendingAsync(cancel) == ServiceControllerStatus.Running)
             return $"The service {name} is already running.";
-        await StartReport.AwaitAsync(id => service.Start([id]), cancel);
+        await StartReport.StartServiceAndWaitAsync(id => service.Start([id]), cancel);
         return $"The service {name} is running.";
     }
 
@@ -55,7 +55,7 @@ internal sealed class ServiceControl(string name, TimeProvider clock) : IDisposa
             notActive = 1062;
         try
         {
-            if (await WaitUntilSettledAsync(cancel) != ServiceControllerStatus.Stopped)
+            if (await WaitWhileStatusPendingAsync(cancel) != ServiceControllerStatus.Stopped)
                 service.Stop(stopDependentServices: false);
         }
         catch (InvalidOperationException e)
@@ -75,20 +75,21 @@ internal sealed class ServiceControl(string name, TimeProvider clock) : IDisposa
         return $"The service {name} was removed. Its data directory is unchanged.";
     }
 
-    public string Status() =>
+    public string GetStatusMessage() =>
         service.Status switch
         {
             ServiceControllerStatus.Running => $"The service {name} is running.",
-            ServiceControllerStatus.StartPending => throw NotRunning("starting"),
-            ServiceControllerStatus.StopPending => throw NotRunning("stopping"),
-            _ => throw NotRunning("stopped"),
+            ServiceControllerStatus.StartPending => throw CreateNotRunningException("starting"),
+            ServiceControllerStatus.StopPending => throw CreateNotRunningException("stopping"),
+            _ => throw CreateNotRunningException("stopped"),
         };
 
     public void Dispose() => service.Dispose();
 
-    private StartException NotRunning(string state) => new(NodeExitCode.Unreachable, $"The service {name} is {state}.");
+    private StartException CreateNotRunningException(string state) =>
+        new(NodeExitCode.Unreachable, $"The service {name} is {state}.");
 
-    private Task<ServiceControllerStatus> WaitUntilSettledAsync(CancellationToken cancel) =>
+    private Task<ServiceControllerStatus> WaitWhileStatusPendingAsync(CancellationToken cancel) =>
         WaitForStatusAsync(
             status => status is not (ServiceControllerStatus.StartPending or ServiceControllerStatus.StopPending),
             cancel

@@ -13,7 +13,7 @@ namespace Dcron.Node.Windows;
 [SupportedOSPlatform("windows")]
 internal sealed class StartReport : IDisposable
 {
-    private const string Prefix = "dcrond-start-";
+    private const string PipeNamePrefix = "dcrond-start-";
 
     private NamedPipeClientStream? pipe;
 
@@ -24,7 +24,7 @@ internal sealed class StartReport : IDisposable
             return;
         pipe = new NamedPipeClientStream(
             ".",
-            Prefix + known,
+            PipeNamePrefix + known,
             PipeDirection.Out,
             PipeOptions.None,
             TokenImpersonationLevel.Anonymous
@@ -35,7 +35,7 @@ internal sealed class StartReport : IDisposable
 
     /// <param name="start">Starts the service with this argument.</param>
     /// <exception cref="StartException">The node exited during startup.</exception>
-    public static async Task AwaitAsync(Action<string> start, CancellationToken cancel)
+    public static async Task StartServiceAndWaitAsync(Action<string> start, CancellationToken cancel)
     {
         var id = Guid.NewGuid().ToString();
         var rights = new PipeSecurity();
@@ -47,7 +47,7 @@ internal sealed class StartReport : IDisposable
             )
         );
         await using var pipe = NamedPipeServerStreamAcl.Create(
-            Prefix + id,
+            PipeNamePrefix + id,
             PipeDirection.In,
             1,
             PipeTransmissionMode.Byte,
@@ -62,7 +62,7 @@ internal sealed class StartReport : IDisposable
         using var received = new MemoryStream();
         await pipe.CopyToAsync(received, cancel);
         if (received.ToArray() is not [var code, .. var why])
-            throw new StartException(NodeExitCode.Internal, "The node exited during startup; see its log.");
+            throw new StartException(NodeExitCode.InternalError, "The node exited during startup; see its log.");
         if (code != 0)
             throw new StartException((NodeExitCode)code, Encoding.UTF8.GetString(why));
     }

@@ -6,33 +6,33 @@ public sealed record StopReason(Outcome Outcome, string Text);
 /// <summary>Stops one running attempt. The first reason wins. Thread-safe.</summary>
 public sealed class AttemptStop
 {
-    private readonly CancellationTokenSource requested = new();
-    private readonly CancellationTokenSource killed = new();
+    private readonly CancellationTokenSource stopSource = new();
+    private readonly CancellationTokenSource killSource = new();
     private StopReason? reason;
 
-    public CancellationToken Requested => requested.Token;
+    public CancellationToken StopToken => stopSource.Token;
 
-    /// <inheritdoc cref="Run.Kill"/>
-    public CancellationToken Killed => killed.Token;
+    /// <inheritdoc cref="Run.KillToken"/>
+    public CancellationToken KillToken => killSource.Token;
 
     public StopReason? Reason => Volatile.Read(ref reason);
 
-    public void Request(Outcome outcome, string why)
+    public void RequestStop(Outcome outcome, string why)
     {
         if (Interlocked.CompareExchange(ref reason, new StopReason(outcome, why), null) is null)
-            requested.Cancel();
+            stopSource.Cancel();
     }
 
-    public void TimeOut() => Request(Outcome.TimedOut, "it ran longer than its timeout");
+    public void StopForTimeout() => RequestStop(Outcome.TimedOut, "it ran longer than its timeout");
 
-    public void Kill() => killed.Cancel();
+    public void Kill() => killSource.Cancel();
 
     /// <summary>Attributes a failure to a preceding stop request. A success is unchanged, because the work had already
     /// finished.</summary>
     /// <remarks>A result with a timestamp was already classified by a shim. It is kept, because the stop may have
     /// arrived after the command ended, while the shim was mailing the output.</remarks>
     public RunEnd ApplyStopReason(RunEnd end) =>
-        Reason is { } stopped && end is { Outcome: Outcome.Failed, At: null }
+        Reason is { } stopped && end is { Outcome: Outcome.Failed, EndedAt: null }
             ? end with
             {
                 Outcome = stopped.Outcome,

@@ -35,7 +35,7 @@ public sealed record Run(
     /// Canceled when the node cannot wait any longer. Work that is stopping is then killed, regardless of its grace
     /// period.
     /// </summary>
-    public CancellationToken Kill { get; init; }
+    public CancellationToken KillToken { get; init; }
 
     /// <summary>Optional callback for the resource usage, called before the result is returned.</summary>
     public Action<ResourceUsage>? OnResourceUsage { get; init; }
@@ -46,13 +46,13 @@ public sealed record Run(
     /// <summary>
     /// Read when a stop is requested. A shim records the reason, since the node may be gone when the command ends.
     /// </summary>
-    public Func<StopReason?>? StopReason { get; init; }
+    public Func<StopReason?>? GetStopReason { get; init; }
 
     /// <summary>Null if the node's next process will not adopt the command.</summary>
     public Handover? Handover { get; init; }
 
     /// <summary>Null unless the work is a line of a watched crontab.</summary>
-    public CronLaunch? Cron { get; init; }
+    public CronLaunch? CronLaunch { get; init; }
 
     internal NodeRules Rules { get; init; } = NodeRules.Default;
 
@@ -75,11 +75,11 @@ public sealed record Run(
 public readonly record struct RunEnd(Outcome Outcome, int? ExitCode, string Reason)
 {
     /// <summary>When the work ended, or null if it has just ended.</summary>
-    public DateTimeOffset? At { get; init; }
+    public DateTimeOffset? EndedAt { get; init; }
 
     /// <summary>Results for the output files that a shim wrote, or null if no shim wrote any. A file has no entry if
     /// its shim died.</summary>
-    public IReadOnlyList<OutputFileResult>? Files { get; init; }
+    public IReadOnlyList<OutputFileResult>? OutputFileResults { get; init; }
 
     public static RunEnd Succeeded(int? exitCode = null) => new(Outcome.Succeeded, exitCode, "");
 

@@ -13,7 +13,7 @@ public static class JobFileReader
         try
         {
             var bytes = SmallFile.Read(file.Path, JobFile.MaxBytes, real =>
-                run.Rules.Allow.CheckFile(run.Attempt, file with { Path = real })
+                run.Rules.Policy.CheckFile(run.Attempt, file with { Path = real })
             );
             if (bytes.Length == 0)
                 throw new CannotSendException(

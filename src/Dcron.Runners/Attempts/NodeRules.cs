@@ -6,10 +6,10 @@ namespace Dcron.Runners.Attempts;
 
 /// <summary>The node-local policies that apply to every attempt.</summary>
 public sealed record NodeRules(
-    ExecutionPolicy Allow,
+    ExecutionPolicy Policy,
     SecretSources Secrets,
     AttemptLimits Limits,
-    InheritedVariables Inherited
+    InheritedVariables InheritedVariables
 )
 {
     public static NodeRules Default { get; } = Create(new RunnerOptions(), _ => null, _ => { });
@@ -21,7 +21,7 @@ public sealed record NodeRules(
         return new NodeRules(
             allow,
             secrets,
-            options.Limits.Open(options.Cgroup, warn),
+            options.Limits.WithCgroupsIfAvailable(options.ParentCgroup, warn),
             new InheritedVariables(options)
         );
     }

@@ -11,37 +11,37 @@ namespace Dcron.Runners.Connectors;
 /// </summary>
 public sealed class ConnectorFolder : AssemblyLoadContext
 {
-    public const string Key = "dcron.executor.connectors";
+    public const string SettingKey = "dcron.executor.connectors";
 
-    private const string Library = "Dcron.Connectors.dll",
-        Dependencies = "Dcron.Connectors.deps.json";
+    private const string LibraryFileName = "Dcron.Connectors.dll",
+        DepsFileName = "Dcron.Connectors.deps.json";
 
-    private static readonly AssemblyName Core = typeof(IConnector).Assembly.GetName();
+    private static readonly AssemblyName CoreAssemblyName = typeof(IConnector).Assembly.GetName();
 
     // Static: a rejoining node restarts its executor, and librdkafka cannot be unloaded.
-    private static readonly ConcurrentDictionary<string, IReadOnlyList<IConnector>> Loaded = [];
+    private static readonly ConcurrentDictionary<string, IReadOnlyList<IConnector>> ConnectorsByFolder = [];
 
     private readonly AssemblyDependencyResolver resolver;
 
     private ConnectorFolder(string library) => resolver = new AssemblyDependencyResolver(library);
 
-    internal static string Remedy =>
-        $"install dcron-connectors {Core.Version!.ToString(3)} for {RuntimeInformation.RuntimeIdentifier}";
+    internal static string InstallHint =>
+        $"install dcron-connectors {CoreAssemblyName.Version!.ToString(3)} for {RuntimeInformation.RuntimeIdentifier}";
 
-    /// <param name="setting">The value of <see cref="Key"/>.</param>
+    /// <param name="setting">The value of <see cref="SettingKey"/>.</param>
     /// <exception cref="ConnectorException">The directory does not contain a usable connector library.</exception>
-    public static IReadOnlyList<IConnector> Open(string setting)
+    public static IReadOnlyList<IConnector> GetOrLoadConnectors(string setting)
     {
         if (setting is "off" or "")
             return [];
         if (setting != "auto")
-            return Loaded.GetOrAdd(Path.GetFullPath(setting), LoadConnectors);
+            return ConnectorsByFolder.GetOrAdd(Path.GetFullPath(setting), LoadConnectors);
         var beside = Path.Combine(AppContext.BaseDirectory, "connectors");
-        return File.Exists(Path.Combine(beside, Library)) ? Open(beside) : [];
+        return File.Exists(Path.Combine(beside, LibraryFileName)) ? GetOrLoadConnectors(beside) : [];
     }
 
     protected override Assembly? Load(AssemblyName assemblyName) =>
-        assemblyName.Name != Core.Name && resolver.ResolveAssemblyToPath(assemblyName) is { } path
+        assemblyName.Name != CoreAssemblyName.Name && resolver.ResolveAssemblyToPath(assemblyName) is { } path
             ? LoadFromAssemblyPath(path)
             : null;
 
@@ -50,15 +50,15 @@ public sealed class ConnectorFolder : AssemblyLoadContext
 
     private static IReadOnlyList<IConnector> LoadConnectors(string folder)
     {
-        var library = Path.Combine(folder, Library);
+        var library = Path.Combine(folder, LibraryFileName);
         if (!File.Exists(library))
-            throw InvalidDirectory($"has no {Library}");
+            throw InvalidDirectory($"has no {LibraryFileName}");
         try
         {
-            if (AssemblyName.GetAssemblyName(library).Version is var version && version != Core.Version)
+            if (AssemblyName.GetAssemblyName(library).Version is var version && version != CoreAssemblyName.Version)
                 throw InvalidDirectory($"has version {version?.ToString(3)}");
-            if (!File.Exists(Path.Combine(folder, Dependencies)))
-                throw InvalidDirectory($"has no {Dependencies}");
+            if (!File.Exists(Path.Combine(folder, DepsFileName)))
+                throw InvalidDirectory($"has no {DepsFileName}");
             var types = new ConnectorFolder(library).LoadFromAssemblyPath(library).GetExportedTypes();
             return
             [
@@ -78,6 +78,6 @@ public sealed class ConnectorFolder : AssemblyLoadContext
         }
 
         ConnectorException InvalidDirectory(string what) =>
-            new($"the directory '{folder}' {what}; {Remedy} there, or set this to off");
+            new($"the directory '{folder}' {what}; {InstallHint} there, or set this to off");
     }
 }

@@ -12,7 +12,7 @@ namespace Dcron.Runners.Connectors;
 /// </summary>
 internal sealed class ConnectorRunner(IConnector connector) : IWorkRunner
 {
-    private const int MaxReason = 2000;
+    private const int MaxReasonLength = 2000;
 
     // A client library can block while it closes, for example on a name lookup.
     private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(10);
@@ -39,7 +39,7 @@ internal sealed class ConnectorRunner(IConnector connector) : IWorkRunner
         try
         {
             if (work.FileFields().Any())
-                work = await SetUpStep.RunAsync(run, () => WithFiles(work, run), stop);
+                work = await SetUpStep.RunAsync(run, () => WithFileContents(work, run), stop);
         }
         catch (CannotSendException fault)
         {
@@ -49,7 +49,7 @@ internal sealed class ConnectorRunner(IConnector connector) : IWorkRunner
         return await SendAsync(work, run, stop);
     }
 
-    private static ConnectorWork WithFiles(ConnectorWork work, Run run) =>
+    private static ConnectorWork WithFileContents(ConnectorWork work, Run run) =>
         work.FileFields()
             .Aggregate(work, (read, field) => read.WithFileContent(field, JobFile.FromField(work, field).Read(run)));
 
@@ -61,23 +61,23 @@ internal sealed class ConnectorRunner(IConnector connector) : IWorkRunner
                 () => connector.SendAsync(work, line => run.Output.Append(line + "\n"), stop),
                 CancellationToken.None
             );
-            if (!await sending.EndsWithinAsync(CloseTimeout, run.Clock, stop).WaitAsync(run.Kill))
+            if (!await sending.CompletesWithinGracePeriodAsync(CloseTimeout, run.Clock, stop).WaitAsync(run.KillToken))
                 stop.ThrowIfCancellationRequested();
             return RunEnd.Succeeded(await sending);
         }
-        catch (Exception) when (stop.IsCancellationRequested || run.Kill.IsCancellationRequested)
+        catch (Exception) when (stop.IsCancellationRequested || run.KillToken.IsCancellationRequested)
         {
             return RunEnd.Failed("stopped before the server had confirmed");
         }
         catch (ConnectorException fault)
         {
-            return Failed(run, fault.Message, fault.Status);
+            return CreateFailureResult(run, fault.Message, fault.Status);
         }
         catch (Exception fault)
             when (fault is TypeLoadException or FileNotFoundException or FileLoadException or BadImageFormatException)
         {
             return RunEnd.Failed(
-                $"not sent: node {run.Node} cannot load a library ({fault.Message.Trim()}); {ConnectorFolder.Remedy}"
+                $"not sent: node {run.Node} cannot load a library ({fault.Message.Trim()}); {ConnectorFolder.InstallHint}"
             );
         }
         catch (Exception fault)
@@ -85,15 +85,15 @@ internal sealed class ConnectorRunner(IConnector connector) : IWorkRunner
             // The libraries' exception types are unknown here, but the innermost one has the cause.
             while (fault.InnerException is { } inner)
                 fault = inner;
-            return Failed(run, $"{work.Text("url")}: {fault.Message}", null);
+            return CreateFailureResult(run, $"{work.Text("url")}: {fault.Message}", null);
         }
     }
 
     // Reasons go into the journal and alerts. A long one moves to the output, because truncation could split a secret
     // and defeat masking.
-    private static RunEnd Failed(Run run, string reason, int? status)
+    private static RunEnd CreateFailureResult(Run run, string reason, int? status)
     {
-        if (reason.Length <= MaxReason)
+        if (reason.Length <= MaxReasonLength)
             return RunEnd.Failed(reason, status);
         run.Output.Append(reason + "\n");
         return RunEnd.Failed("not confirmed; the end of the output says why", status);

@@ -11,20 +11,20 @@ namespace Dcron.Runners.Crontabs;
 /// </summary>
 internal sealed partial class CronLock(CrontabMachine machine, CronFlavor flavor) : IDisposable
 {
-    private const int WouldBlock = 11; // EWOULDBLOCK
+    private const int EWouldBlock = 11; // EWOULDBLOCK
     private const int ExclusiveWithoutWaiting = 2 | 4; // LOCK_EX | LOCK_NB
 
-    private readonly string path = Path.Join(machine.Root, flavor.LockFile);
-    private SafeFileHandle? held;
+    private readonly string path = Path.Join(machine.RootDirectory, flavor.LockFile);
+    private SafeFileHandle? lockHandle;
     private bool cronHasRun;
 
-    public bool IsHeld => held is not null;
+    public bool IsHeld => lockHandle is not null;
 
     public bool IsCronRunning { get; private set; }
 
-    public string? Problem { get; private set; }
+    public string? LockError { get; private set; }
 
-    public string? MarkerProblem { get; private set; }
+    public string? RebootMarkerError { get; private set; }
 
     public void Refresh()
     {
@@ -32,20 +32,20 @@ internal sealed partial class CronLock(CrontabMachine machine, CronFlavor flavor
         {
             // cron's init script deletes the file, and a lock on a deleted file has no effect.
             var present = FileStatus.ForPath(path);
-            if (held is null || !FileStatus.ForHandle(held).IsSameFile(present))
+            if (lockHandle is null || !FileStatus.ForHandle(lockHandle).IsSameFile(present))
                 Acquire(isNew: present is null);
             // Clear cron's pid only after the caller has received CronHasRun, so that a crash cannot lose that fact.
             else if (!cronHasRun && present!.Size > 0)
-                RandomAccess.SetLength(held, 0);
+                RandomAccess.SetLength(lockHandle, 0);
             IsCronRunning = false;
-            Problem = null;
+            LockError = null;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             Dispose();
-            IsCronRunning = e.HResult == WouldBlock;
+            IsCronRunning = e.HResult == EWouldBlock;
             cronHasRun |= IsCronRunning;
-            Problem = IsCronRunning
+            LockError = IsCronRunning
                 ? $"{path}: a cron daemon is running (or another node holds its lock), so Dcron does not run cron's own crontabs. Stop and disable cron"
                 : $"{path}: cannot take cron's lock, so Dcron does not run cron's own crontabs. Run the node as root, or watch other paths. {e.Message}";
         }
@@ -63,20 +63,20 @@ internal sealed partial class CronLock(CrontabMachine machine, CronFlavor flavor
     }
 
     /// <summary>Returns true if this call created the marker, so <c>@reboot</c> lines are still due.</summary>
-    public bool ClaimReboot()
+    public bool TryCreateRebootMarker()
     {
-        var marker = Path.Join(machine.Root, flavor.BootMarker);
+        var marker = Path.Join(machine.RootDirectory, flavor.RebootMarkerFile);
         try
         {
             // Check every flavor: the configured one may differ from the cron that ran at boot.
-            if (CronFlavor.All.Any(any => Path.Exists(Path.Join(machine.Root, any.BootMarker))))
+            if (CronFlavor.All.Any(any => Path.Exists(Path.Join(machine.RootDirectory, any.RebootMarkerFile))))
                 return false;
             File.OpenHandle(marker, FileMode.CreateNew, FileAccess.Write).Dispose();
             return true;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            MarkerProblem =
+            RebootMarkerError =
                 $"{marker}: cannot create the file, so @reboot lines did not run. Fix this and restart the node. {e.Message}";
             return false;
         }
@@ -84,22 +84,22 @@ internal sealed partial class CronLock(CrontabMachine machine, CronFlavor flavor
 
     public void Dispose()
     {
-        held?.Dispose();
-        held = null;
+        lockHandle?.Dispose();
+        lockHandle = null;
     }
 
     private void Acquire(bool isNew)
     {
         Dispose();
         // The runtime opens the file close-on-exec, and locks it unless its file locking is disabled.
-        held = File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
-        if (flock((int)held.DangerousGetHandle(), ExclusiveWithoutWaiting) != 0)
+        lockHandle = File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+        if (flock((int)lockHandle.DangerousGetHandle(), ExclusiveWithoutWaiting) != 0)
         {
             var error = Marshal.GetLastPInvokeError();
             throw new IOException(Marshal.GetPInvokeErrorMessage(error), error);
         }
 
-        cronHasRun |= isNew || RandomAccess.GetLength(held) > 0;
+        cronHasRun |= isNew || RandomAccess.GetLength(lockHandle) > 0;
     }
 
     [LibraryImport("libc", SetLastError = true)]

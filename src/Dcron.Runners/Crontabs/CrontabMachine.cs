@@ -6,28 +6,28 @@ namespace Dcron.Runners.Crontabs;
 internal sealed record CrontabMachine
 {
     /// <summary>The directory that holds <c>etc</c>, <c>run</c> and <c>var</c>.</summary>
-    public string Root { get; init; } = "/";
+    public string RootDirectory { get; init; } = "/";
 
     public uint NodeUid { get; init; } = LibC.geteuid();
 
-    public string? ZoneVariable { get; init; } = Environment.GetEnvironmentVariable("TZ");
+    public string? TimeZoneVariable { get; init; } = Environment.GetEnvironmentVariable("TZ");
 
     /// <summary>
     /// Returns null if the account does not exist or the lookup failed, which the C library does not reliably
     /// distinguish.
     /// </summary>
-    public Func<string, uint?> FindUid { get; init; } = name => Find(() => Account.Find(name))?.Uid;
+    public Func<string, uint?> FindUid { get; init; } = name => FindAccountOrNull(() => Account.Find(name))?.Uid;
 
-    public Func<string?> FindOwnName { get; init; } = () => Find(Account.FindNodeUser)?.Name;
+    public Func<string?> FindNodeUserName { get; init; } = () => FindAccountOrNull(Account.FindNodeUser)?.Name;
 
-    public Func<TimeProvider, string> GetBootId { get; init; } = clock => BootId.Current(clock, new BootClock());
+    public Func<TimeProvider, string> GetBootId { get; init; } = clock => BootId.GetCurrent(clock, new BootClock());
 
     /// <summary>
     /// When process 1 started. Containers share their host's boot id, but each start has a new process 1.
     /// </summary>
-    public long ContainerStart { get; init; } = ProcessStat.Find(1)?.Started ?? 0;
+    public long InitProcessStartTicks { get; init; } = ProcessStat.Find(1)?.StartTicks ?? 0;
 
-    public Func<string, FallbackFolder> FallbackFor { get; init; } = folder => new(folder);
+    public Func<string, FallbackFolder> CreateFallbackFolder { get; init; } = folder => new(folder);
 
     /// <summary>
     /// A non-root node trusts its own user like root, because that user has the same control over it.
@@ -40,10 +40,10 @@ internal sealed record CrontabMachine
     {
         string[] own = ["etc/crontab", "etc/cron.d", "var/spool/cron"];
         string[] spellings = [RealPath.Resolve(path), RealPath.ResolveParent(path)];
-        return own.Any(each => spellings.Any(real => RealPath.IsWithin(real, Path.Join(Root, each))));
+        return own.Any(each => spellings.Any(real => RealPath.IsWithin(real, Path.Join(RootDirectory, each))));
     }
 
-    private static Account? Find(Func<Account?> lookup)
+    private static Account? FindAccountOrNull(Func<Account?> lookup)
     {
         try
         {

@@ -4,22 +4,23 @@ using Dcron.Runners.Platform;
 namespace Dcron.Runners.Crontabs;
 
 /// <summary>A crontab as it was on disk at one moment.</summary>
-/// <param name="Entry">The directory entry, which may be a symbolic link, or null if it does not exist.</param>
-/// <param name="Target">The opened file, or null if it does not exist.</param>
+/// <param name="EntryStatus">The directory entry, which may be a symbolic link, or null if it does not exist.</param>
+/// <param name="TargetStatus">The opened file, or null if it does not exist.</param>
 /// <param name="Content">Empty unless it is a regular file within the size limit.</param>
-internal sealed record CrontabSnapshot(FileStatus? Entry, FileStatus? Target, byte[] Content)
+internal sealed record CrontabSnapshot(FileStatus? EntryStatus, FileStatus? TargetStatus, byte[] Content)
 {
     /// <summary>Whether the file is missing, empty or ends mid-line, as during a rewrite.</summary>
-    public bool LooksUnfinished =>
-        Target is null or { IsRegular: true, Size: <= WatchedFile.MaxBytes } && Content is not [.., (byte)'\n'];
+    public bool LooksPartiallyWritten =>
+        TargetStatus is null or { IsRegular: true, Size: <= WatchedFile.MaxFileBytes }
+        && Content is not [.., (byte)'\n'];
 
     /// <summary>Returns null if the file changed while it was being read.</summary>
     /// <exception cref="IOException"/>
     public static CrontabSnapshot? Capture(string path)
     {
-        var (entry, target) = Stat(path);
+        var (entry, target) = StatEntryAndTarget(path);
         // Opening a device can have side effects.
-        if (target is not { IsRegular: true, Size: <= WatchedFile.MaxBytes })
+        if (target is not { IsRegular: true, Size: <= WatchedFile.MaxFileBytes })
             return new(entry, target, []);
 
         using var handle = SmallFile.Open(path);
@@ -35,44 +36,44 @@ internal sealed record CrontabSnapshot(FileStatus? Entry, FileStatus? Target, by
     }
 
     /// <exception cref="IOException"/>
-    public bool IsCurrent(string path) => Stat(path) == (Entry, Target);
+    public bool IsCurrent(string path) => StatEntryAndTarget(path) == (EntryStatus, TargetStatus);
 
     /// <summary>Returns why the file must not run under the rules of Debian's cron, or null if it may run.</summary>
     /// <param name="account">The uid of a spool file's user.</param>
     public string? WhyNotRunnable(WatchedFile file, uint? account, CrontabMachine machine)
     {
-        if (Entry is null || Target is null)
+        if (EntryStatus is null || TargetStatus is null)
             return "it is a broken symbolic link; repair or remove it";
-        if (!Target.IsRegular)
+        if (!TargetStatus.IsRegular)
             return "it is not a regular file";
-        if (Target.Size > WatchedFile.MaxBytes)
-            return $"it is larger than {WatchedFile.MaxBytes / 1024} KiB";
+        if (TargetStatus.Size > WatchedFile.MaxFileBytes)
+            return $"it is larger than {WatchedFile.MaxFileBytes / 1024} KiB";
         if (file.IsStandalone)
             return null;
 
         if (file.Account is null)
         {
-            if (!machine.CountsAsRoot(Target.Owner))
+            if (!machine.CountsAsRoot(TargetStatus.Owner))
                 return "wrong file owner; run chown root on it";
-            if (!machine.CountsAsRoot(Entry.Owner))
+            if (!machine.CountsAsRoot(EntryStatus.Owner))
                 return "wrong symbolic link owner; run chown -h root on it";
-            if ((Target.Permissions & (UnixFileMode.GroupWrite | UnixFileMode.OtherWrite)) != UnixFileMode.None)
+            if ((TargetStatus.Permissions & (UnixFileMode.GroupWrite | UnixFileMode.OtherWrite)) != UnixFileMode.None)
                 return "insecure mode (writable by group or others); run chmod go-w on it";
         }
         else
         {
-            if (Entry.IsLink)
+            if (EntryStatus.IsLink)
                 return "a user's crontab cannot be a symbolic link; install it with the crontab command";
-            if (Target.Owner != account && !machine.CountsAsRoot(Target.Owner))
+            if (TargetStatus.Owner != account && !machine.CountsAsRoot(TargetStatus.Owner))
                 return $"wrong file owner; run chown {file.Account} on it";
-            if (Target.Permissions != (UnixFileMode.UserRead | UnixFileMode.UserWrite))
+            if (TargetStatus.Permissions != (UnixFileMode.UserRead | UnixFileMode.UserWrite))
                 return "insecure mode; run chmod 600 on it";
         }
 
-        return Target.Links > 1 ? "it has more than one hard link; replace it with a copy" : null;
+        return TargetStatus.HardLinkCount > 1 ? "it has more than one hard link; replace it with a copy" : null;
     }
 
-    private static (FileStatus? Entry, FileStatus? Target) Stat(string path)
+    private static (FileStatus? Entry, FileStatus? Target) StatEntryAndTarget(string path)
     {
         var entry = FileStatus.ForPath(path, followLinks: false);
         return (entry, entry is { IsLink: true } ? FileStatus.ForPath(path) : entry);

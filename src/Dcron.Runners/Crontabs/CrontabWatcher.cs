@@ -21,23 +21,23 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
     private const int MaxScansWithoutResult = 3;
 
     private readonly SortedDictionary<string, TrackedCrontab> files = new(StringComparer.Ordinal);
-    private readonly HashSet<string> cronRoots = [];
-    private readonly SortedSet<string> misnamed = new(StringComparer.Ordinal);
+    private readonly HashSet<string> watchedCronPaths = [];
+    private readonly SortedSet<string> misnamedFiles = new(StringComparer.Ordinal);
     private WatcherState state = new("", 0, []);
     private MachineZone? zone;
-    private CronLock? cron;
-    private long scans;
-    private bool hasCheckedMarker;
+    private CronLock? cronLock;
+    private long scanCount;
+    private bool hasCheckedRebootMarker;
     private List<string> lastProblems = [];
-    private WatchedCrontabs? last;
+    private WatchedCrontabs? lastScanResult;
 
     internal CrontabMachine Machine { get; init; } = new();
 
-    private WatcherStateFile StateFile => field ??= new(stateFolder, Machine.FallbackFor(stateFolder));
+    private WatcherStateFile StateFile => field ??= new(stateFolder, Machine.CreateFallbackFolder(stateFolder));
 
     public WatchedCrontabs? Scan()
     {
-        var isFirstScan = scans++ == 0;
+        var isFirstScan = scanCount++ == 0;
         if (isFirstScan)
             state = StateFile.Load();
         zone ??= new MachineZone(Machine, clock);
@@ -45,50 +45,51 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
 
         var listed = new HashSet<string>();
         var listErrors = new Dictionary<string, string>();
-        var wereMisnamed = misnamed.ToList();
-        misnamed.Clear();
-        if (settings.File is { } single)
-            Discover(single, PathKind.Standalone, listed, listErrors);
+        var wereMisnamed = misnamedFiles.ToList();
+        misnamedFiles.Clear();
+        if (settings.StandaloneCrontabPath is { } single)
+            DiscoverCrontabs(single, PathKind.Standalone, listed, listErrors);
         foreach (var path in settings.SystemPaths)
-            Discover(path, PathKind.System, listed, listErrors);
+            DiscoverCrontabs(path, PathKind.System, listed, listErrors);
         if (settings.SpoolDirectory is { } spool)
-            Discover(spool, PathKind.Spool, listed, listErrors);
-        cron?.Refresh();
+            DiscoverCrontabs(spool, PathKind.Spool, listed, listErrors);
+        cronLock?.Refresh();
 
-        var hasChanged = RefreshFiles(zone.Id, isFirstScan) || last is null || !misnamed.SetEquals(wereMisnamed);
-        foreach (var path in files.Keys.Where(path => files[path].IsGone && !listed.Contains(path)).ToList())
+        var hasChanged =
+            RefreshFiles(zone.Id, isFirstScan) || lastScanResult is null || !misnamedFiles.SetEquals(wereMisnamed);
+        foreach (var path in files.Keys.Where(path => files[path].IsDeleted && !listed.Contains(path)).ToList())
             files.Remove(path);
 
-        if (last is null && !files.Values.All(file => file.HasResult) && scans <= MaxScansWithoutResult)
+        if (lastScanResult is null && !files.Values.All(file => file.HasResult) && scanCount <= MaxScansWithoutResult)
             return null;
-        hasChanged |= ClaimReboot(listErrors.Keys);
+        hasChanged |= TryQueueRebootFiles(listErrors.Keys);
         var booted = TakeDueRebootFiles(listErrors.Keys);
         if (hasChanged || booted.Count > 0 || StateFile.SaveProblem is not null)
-            Save();
+            SaveState();
 
         var problems = CollectProblems(listErrors.Values);
-        var cronHasRun = cron?.ConsumeCronHasRun() == true;
+        var cronHasRun = cronLock?.ConsumeCronHasRun() == true;
         if (!hasChanged && !cronHasRun && booted.Count == 0 && problems.SequenceEqual(lastProblems))
             return null;
         lastProblems = problems;
-        var before = last;
-        var result = BuildResult(problems, booted) with { CronHasRun = cronHasRun };
-        last = result;
+        var before = lastScanResult;
+        var result = BuildResult(problems, booted) with { HasCronDaemonRunSinceLastLock = cronHasRun };
+        lastScanResult = result;
         return before is null || ShouldReport(result, before) ? result : null;
     }
 
-    public void Dispose() => cron?.Dispose();
+    public void Dispose() => cronLock?.Dispose();
 
     private static bool ShouldReport(WatchedCrontabs now, WatchedCrontabs before)
     {
-        if (now.CronHasRun || !now.RebootLines.IsEmpty)
+        if (now.HasCronDaemonRunSinceLastLock || !now.RebootJobsToStart.IsEmpty)
             return true;
         var isUnchanged =
             now.Lines.SequenceEqual(before.Lines)
             && now.Problems.SequenceEqual(before.Problems)
             && now.Hints.SequenceEqual(before.Hints)
             && now.MisnamedFiles.SequenceEqual(before.MisnamedFiles)
-            && now.Inactive.SequenceEqual(before.Inactive);
+            && now.InactiveLines.SequenceEqual(before.InactiveLines);
         return !isUnchanged;
     }
 
@@ -100,26 +101,29 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
         // A missing file normally gets a grace period. If its lines appear in another file, it was renamed, and waiting
         // would run them twice.
         var appeared = changed
-            .SelectMany(file => file.Added)
+            .SelectMany(file => file.AddedLines)
             .Select(line => RenamedLines.GetUserAndCommand(line.Job))
             .ToHashSet();
         foreach (
             var file in files.Values.Where(file =>
-                file.IsVanishing && file.Lines.Any(line => appeared.Contains(RenamedLines.GetUserAndCommand(line.Job)))
+                file.IsRemovalPending
+                && file.Lines.Any(line => appeared.Contains(RenamedLines.GetUserAndCommand(line.Job)))
             )
         )
-            file.AcceptVanishing();
+            file.AcceptPendingRemoval();
         return true;
     }
 
-    private void Discover(string root, PathKind kind, HashSet<string> listed, Dictionary<string, string> errors)
+    private void DiscoverCrontabs(string root, PathKind kind, HashSet<string> listed, Dictionary<string, string> errors)
     {
         // Stored files are tracked even if their directory is unreadable, so that their jobs are not deleted.
-        var paths = last is null ? state.Files.Keys.Where(path => IsIn(root, path)).ToList() : [];
+        var paths = lastScanResult is null
+            ? state.Files.Keys.Where(path => IsSameOrDirectChild(root, path)).ToList()
+            : [];
         bool? isCronPath = null;
         try
         {
-            if (last is null)
+            if (lastScanResult is null)
                 isCronPath = Machine.IsCronPath(root);
             if (kind != PathKind.Standalone && FileStatus.ForPath(root) is { IsDirectory: true })
                 paths.AddRange(ListCrontabs(root, kind));
@@ -133,8 +137,8 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
             errors[root] = $"{root}: cannot list the crontabs, so new files have no effect: {e.Message}";
         }
 
-        if (isCronPath == true && cronRoots.Add(root))
-            cron ??= new CronLock(Machine, settings.Flavor);
+        if (isCronPath == true && watchedCronPaths.Add(root))
+            cronLock ??= new CronLock(Machine, settings.Flavor);
         listed.UnionWith(paths);
         foreach (var path in paths.Where(path => !files.ContainsKey(path)))
         {
@@ -146,7 +150,7 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
         }
     }
 
-    private static bool IsIn(string root, string path) =>
+    private static bool IsSameOrDirectChild(string root, string path) =>
         Path.TrimEndingDirectorySeparator(root) is var trimmed
         && (path == trimmed || Path.GetDirectoryName(path) == trimmed);
 
@@ -156,7 +160,7 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
             .EnumerateFileSystemEntries(directory)
             .ToLookup(path => IsCrontabName(Path.GetFileName(path), kind));
         if (kind == PathKind.System && !settings.Flavor.ReadsAnyFileName)
-            misnamed.UnionWith(entries[false].Where(path => !IsBackupOrTemporaryFile(Path.GetFileName(path))));
+            misnamedFiles.UnionWith(entries[false].Where(path => !IsBackupOrTemporaryFile(Path.GetFileName(path))));
         return entries[true];
     }
 
@@ -189,52 +193,54 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
             Account = kind switch
             {
                 PathKind.Spool => Path.GetFileName(path),
-                PathKind.Standalone => Machine.FindOwnName() ?? $"{Machine.NodeUid}",
+                PathKind.Standalone => Machine.FindNodeUserName() ?? $"{Machine.NodeUid}",
                 _ => null,
             },
             IsOwnedByRoot = kind != PathKind.Spool,
             IsStandalone = kind == PathKind.Standalone,
             Flavor = settings.Flavor,
-            Group = settings.Group,
-            Sendmail = settings.Sendmail,
-            Pam = OperatingSystem.IsLinux() && Machine.NodeUid == 0,
+            OnceGroupName = settings.OnceGroupName,
+            SendmailPath = settings.SendmailPath,
+            UsesPam = OperatingSystem.IsLinux() && Machine.NodeUid == 0,
         };
 
     // A standalone file needs no lock: a container may use /etc/crontab with a read-only /run.
     private bool MayRun(TrackedCrontab file) =>
-        !file.IsCronPath || cron!.IsHeld || (file.File.IsStandalone && !cron.IsCronRunning);
+        !file.IsCronPath || cronLock!.IsHeld || (file.File.IsStandalone && !cronLock.IsCronRunning);
 
     /// <summary>Queues, once per boot, the paths with due <c>@reboot</c> lines. Returns false if none are.</summary>
-    private bool ClaimReboot(IEnumerable<string> unlisted)
+    private bool TryQueueRebootFiles(IEnumerable<string> unlisted)
     {
         var forCron = false;
         var forOthers = false;
         var forStandalone = false;
-        if (!hasCheckedMarker && cron is { IsHeld: true })
+        if (!hasCheckedRebootMarker && cronLock is { IsHeld: true })
         {
-            hasCheckedMarker = true;
-            forCron = cron.ClaimReboot();
+            hasCheckedRebootMarker = true;
+            forCron = cronLock.TryCreateRebootMarker();
         }
-        if (last is null)
+        if (lastScanResult is null)
         {
             var boot = Machine.GetBootId(clock);
             forOthers = !BootId.AreSame(boot, state.Boot);
-            forStandalone = forOthers || state.ContainerStart != Machine.ContainerStart;
+            forStandalone = forOthers || state.ContainerStart != Machine.InitProcessStartTicks;
             if (forOthers)
                 state.AwaitedAtBoot.Clear();
-            state = state with { Boot = boot, ContainerStart = Machine.ContainerStart };
+            state = state with { Boot = boot, ContainerStart = Machine.InitProcessStartTicks };
         }
 
         if (!(forCron || forStandalone))
             return false;
         state.AwaitedAtBoot.UnionWith(files.Keys.Where(path => IsClaimed(path, files[path].IsCronPath)));
         state.AwaitedAtBoot.UnionWith(
-            unlisted.Where(root => IsClaimed(root, cronRoots.Contains(root))).Select(Path.TrimEndingDirectorySeparator)
+            unlisted
+                .Where(root => IsClaimed(root, watchedCronPaths.Contains(root)))
+                .Select(Path.TrimEndingDirectorySeparator)
         );
         return true;
 
         bool IsClaimed(string path, bool isCronPath) =>
-            path == settings.File ? forStandalone
+            path == settings.StandaloneCrontabPath ? forStandalone
             : isCronPath ? forCron
             : forOthers;
     }
@@ -245,41 +251,41 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
         var awaited = state.AwaitedAtBoot;
         foreach (
             var path in awaited
-                .Where(path => !files.ContainsKey(path) && !unlisted.Any(root => IsIn(root, path)))
+                .Where(path => !files.ContainsKey(path) && !unlisted.Any(root => IsSameOrDirectChild(root, path)))
                 .ToList()
         )
         {
             awaited.Remove(path);
-            awaited.UnionWith(files.Keys.Where(file => IsIn(path, file)));
+            awaited.UnionWith(files.Keys.Where(file => IsSameOrDirectChild(path, file)));
         }
 
         // Skip a file until its directory can be listed. Otherwise the listing would queue it a second time.
         var booted = awaited
-            .Where(path => files.GetValueOrDefault(path) is { IsRead: true } file && MayRun(file))
+            .Where(path => files.GetValueOrDefault(path) is { AreLinesKnown: true } file && MayRun(file))
             .Where(path => !awaited.Contains(Path.GetDirectoryName(path)!))
             .ToHashSet();
         awaited.ExceptWith(booted);
         return booted;
     }
 
-    private void Save()
+    private void SaveState()
     {
         state = state with
         {
             Files = files
-                .Where(file => file.Value.Memory.WasValid)
-                .ToDictionary(file => file.Key, file => file.Value.Memory),
+                .Where(file => file.Value.PersistedState.WasValid)
+                .ToDictionary(file => file.Key, file => file.Value.PersistedState),
         };
         StateFile.Save(state);
     }
 
     private List<string> CollectProblems(IEnumerable<string> listErrors)
     {
-        var lockProblem = cron is { IsCronRunning: true } || !files.Values.All(MayRun) ? cron?.Problem : null;
+        var lockProblem = cronLock is { IsCronRunning: true } || !files.Values.All(MayRun) ? cronLock?.LockError : null;
         string?[] general =
         [
             lockProblem,
-            cron?.MarkerProblem,
+            cronLock?.RebootMarkerError,
             zone?.Problem,
             StateFile.LoadProblem,
             StateFile.SaveProblem,
@@ -295,46 +301,52 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
 
     private IEnumerable<string> GetFlavorMismatchProblems() =>
         settings.SuggestedFlavor is { ReadsAnyFileName: true } own
-            ? misnamed.Select(path =>
+            ? misnamedFiles.Select(path =>
                 $"{path}: the file does not run, although {own.Title} would run it. Set dcron.crontabs.flavor = {own.Name}"
             )
             : [];
 
     private IEnumerable<TrackedCrontab> GetFilesInPriorityOrder() =>
-        files.Values.OrderBy(file => !file.File.IsOwnedByRoot).ThenBy(file => file.Memory.Lines.Count);
+        files.Values.OrderBy(file => !file.File.IsOwnedByRoot).ThenBy(file => file.PersistedState.Lines.Count);
 
     private WatchedCrontabs BuildResult(List<string> known, HashSet<string> booted)
     {
         var problems = new List<string>();
-        var lines = WatchedQuota.Admit(files.Values.Where(MayRun).Select(file => (file.File, file.Lines)), problems);
+        var lines = WatchedQuota.SelectLinesWithinQuota(
+            files.Values.Where(MayRun).Select(file => (file.File, file.Lines)),
+            problems
+        );
         problems.AddRange(known);
         ImmutableArray<string> shown = [.. problems.Take(MaxProblems)];
         if (problems.Count > MaxProblems)
             shown = shown.Add($"{problems.Count - MaxProblems} more crontab problems are not listed");
 
         var stopped = GetFilesInPriorityOrder()
-            .SelectMany(file => file.Memory.Lines, (file, line) => (File: file, Job: line.GetJobName(file.File)))
+            .SelectMany(
+                file => file.PersistedState.Lines,
+                (file, line) => (File: file, Job: line.GetJobName(file.File))
+            )
             .ExceptBy(lines.Select(line => line.Job.Name), line => line.Job);
         var atBoot = lines.Where(line =>
             line.Job.Schedule is ClusterStartSchedule && booted.Contains(line.Job.Crontab!.File)
         );
         return new WatchedCrontabs(lines, shown)
         {
-            Inactive =
+            InactiveLines =
             [
                 .. stopped
-                    .Take(WatchedCrontabs.MaxLines - lines.Length)
+                    .Take(WatchedCrontabs.MaxLinesPerNode - lines.Length)
                     .Select(line => new InactiveLine(line.Job, WhyInactive(line.File))),
             ],
             Hints = [.. GetFilesInPriorityOrder().SelectMany(file => file.Hints).Take(MaxProblems)],
-            MisnamedFiles = [.. misnamed.Take(MaxProblems)],
-            RebootLines = [.. atBoot.Select(line => line.Job.Name)],
+            MisnamedFiles = [.. misnamedFiles.Take(MaxProblems)],
+            RebootJobsToStart = [.. atBoot.Select(line => line.Job.Name)],
         };
     }
 
     private string WhyInactive(TrackedCrontab file) =>
-        Excerpt.Head(
-            (MayRun(file) ? file.Problems.FirstOrDefault() : cron?.Problem)
+        Excerpt.TakeAndAppendEllipsis(
+            (MayRun(file) ? file.Problems.FirstOrDefault() : cronLock?.LockError)
                 ?? $"{file.File.Path}: the file has not been read yet, or the node has too many lines",
             InactiveLine.MaxCauseLength
         );

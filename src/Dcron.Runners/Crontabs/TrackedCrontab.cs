@@ -7,7 +7,7 @@ namespace Dcron.Runners.Crontabs;
 /// </summary>
 internal sealed class TrackedCrontab(
     WatchedFile file,
-    WatchedFileState memory,
+    WatchedFileState initialState,
     CrontabMachine machine,
     TimeProvider clock
 )
@@ -15,16 +15,16 @@ internal sealed class TrackedCrontab(
     private const int MaxProblems = 10;
 
     // With one scan per second, these two delays end at the next scan and at the third one.
-    private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(0.5);
-    private static readonly TimeSpan UnfinishedSettleTime = TimeSpan.FromSeconds(2.5);
+    private static readonly TimeSpan DebounceDelay = TimeSpan.FromSeconds(0.5);
+    private static readonly TimeSpan PartialFileDebounceDelay = TimeSpan.FromSeconds(2.5);
 
-    private static readonly TimeSpan LookupRetry = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan AccountLookupRetryInterval = TimeSpan.FromSeconds(3);
 
-    private readonly Dictionary<string, uint?> lookups = [];
-    private CrontabSnapshot? accepted;
-    private CrontabSnapshot? pending;
+    private readonly Dictionary<string, uint?> uidByAccount = [];
+    private CrontabSnapshot? acceptedSnapshot;
+    private CrontabSnapshot? pendingSnapshot;
     private long pendingSince;
-    private long lookedUpAt;
+    private long lastAccountLookupAt;
     private uint? lastUid;
     private string? readError;
     private bool isDirectoryMissing;
@@ -32,18 +32,18 @@ internal sealed class TrackedCrontab(
 
     public WatchedFile File { get; private set; } = file;
 
-    public WatchedFileState Memory { get; private set; } = memory;
+    public WatchedFileState PersistedState { get; private set; } = initialState;
 
     public ImmutableArray<WatchedLine> Lines { get; private set; } = [];
 
     /// <summary>The lines that the latest read added.</summary>
-    public IReadOnlyList<WatchedLine> Added { get; private set; } = [];
+    public IReadOnlyList<WatchedLine> AddedLines { get; private set; } = [];
 
     /// <summary>
     /// False while its lines are unknown, because the file is unreadable or refused, or an account that it needs is
     /// missing.
     /// </summary>
-    public bool IsRead { get; private set; }
+    public bool AreLinesKnown { get; private set; }
 
     public required bool IsCronPath { get; init; }
 
@@ -51,23 +51,27 @@ internal sealed class TrackedCrontab(
 
     public IReadOnlyList<string> Hints { get; private set; } = [];
 
-    public bool HasResult => accepted is not null || readError is not null;
+    public bool HasResult => acceptedSnapshot is not null || readError is not null;
 
-    public bool IsGone => accepted is { Entry: null } && pending is null && readError is null && !isDirectoryMissing;
+    public bool IsDeleted =>
+        acceptedSnapshot is { EntryStatus: null }
+        && pendingSnapshot is null
+        && readError is null
+        && !isDirectoryMissing;
 
     /// <summary>
     /// Whether the file is missing or empty. Its lines are kept for now, in case a writer is replacing it.
     /// </summary>
-    public bool IsVanishing => pending is { Content: [], LooksUnfinished: true };
+    public bool IsRemovalPending => pendingSnapshot is { Content: [], LooksPartiallyWritten: true };
 
     private string? Folder => Path.GetDirectoryName(File.Path);
 
-    public void AcceptVanishing()
+    public void AcceptPendingRemoval()
     {
-        accepted = pending;
-        pending = null;
-        Memory = WatchedFileState.None;
-        Read(accepted!);
+        acceptedSnapshot = pendingSnapshot;
+        pendingSnapshot = null;
+        PersistedState = WatchedFileState.None;
+        ApplySnapshot(acceptedSnapshot!);
     }
 
     /// <summary>Returns whether the lines or the persisted state may have changed.</summary>
@@ -77,15 +81,15 @@ internal sealed class TrackedCrontab(
     {
         try
         {
-            var stable = Poll(isFirstScan);
+            var stable = PollForStableSnapshot(isFirstScan);
             readError = null;
-            if ((stable ?? accepted) is not { } snapshot)
+            if ((stable ?? acceptedSnapshot) is not { } snapshot)
                 return false;
             if (stable is null && zone == File.TimeZone && !HasAccountAppeared() && !HasDirectoryAppeared())
                 return false;
             File = File with { TimeZone = zone };
-            Read(snapshot);
-            accepted = snapshot;
+            ApplySnapshot(snapshot);
+            acceptedSnapshot = snapshot;
             return true;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -95,36 +99,39 @@ internal sealed class TrackedCrontab(
         }
     }
 
-    private CrontabSnapshot? Poll(bool isFirstScan)
+    private CrontabSnapshot? PollForStableSnapshot(bool isFirstScan)
     {
-        if (pending is null && accepted?.IsCurrent(File.Path) == true)
+        if (pendingSnapshot is null && acceptedSnapshot?.IsCurrent(File.Path) == true)
             return null;
         if (CrontabSnapshot.Capture(File.Path) is not { } now)
             return null;
 
         // Compare by content, so that a file rewritten unchanged every second still counts as stable.
-        if (pending is null || !pending.Content.AsSpan().SequenceEqual(now.Content))
+        if (pendingSnapshot is null || !pendingSnapshot.Content.AsSpan().SequenceEqual(now.Content))
             pendingSince = clock.GetTimestamp();
-        pending = now;
-        var wait = now.LooksUnfinished ? UnfinishedSettleTime : SettleTime;
+        pendingSnapshot = now;
+        var wait = now.LooksPartiallyWritten ? PartialFileDebounceDelay : DebounceDelay;
         var age =
             clock.GetUtcNow()
-            - DateTimeOffset.UnixEpoch.AddTicks((now.Target?.Modified ?? 0) / TimeSpan.NanosecondsPerTick);
+            - DateTimeOffset.UnixEpoch.AddTicks(
+                (now.TargetStatus?.ModifiedUnixNanoseconds ?? 0) / TimeSpan.NanosecondsPerTick
+            );
         if (clock.GetElapsedTime(pendingSince) < wait && !(isFirstScan && age.Duration() >= wait))
             return null;
-        pending = null;
+        pendingSnapshot = null;
         return now;
     }
 
-    private void Read(CrontabSnapshot snapshot)
+    private void ApplySnapshot(CrontabSnapshot snapshot)
     {
-        lookups.Clear();
-        IsRead = false;
-        Added = [];
+        uidByAccount.Clear();
+        AreLinesKnown = false;
+        AddedLines = [];
         Hints = [];
         // Deleting a file removes its jobs. A directory that is gone is more likely a lost mount or a failed
         // deployment.
-        isDirectoryMissing = snapshot.Entry is null && Memory.Lines.Count > 0 && !Directory.Exists(Folder);
+        isDirectoryMissing =
+            snapshot.EntryStatus is null && PersistedState.Lines.Count > 0 && !Directory.Exists(Folder);
         if (isDirectoryMissing)
         {
             Lines = [];
@@ -135,18 +142,18 @@ internal sealed class TrackedCrontab(
             return;
         }
 
-        if (snapshot.Entry is null || (snapshot.Target is { IsDirectory: true } && !File.IsStandalone))
+        if (snapshot.EntryStatus is null || (snapshot.TargetStatus is { IsDirectory: true } && !File.IsStandalone))
         {
             Lines = [];
-            Memory = WatchedFileState.None;
+            PersistedState = WatchedFileState.None;
             problems = File.IsStandalone ? [$"{File.Path}: the file does not exist"] : [];
-            IsRead = true;
+            AreLinesKnown = true;
             return;
         }
 
         if (File is { IsStandalone: false, Account: { } account })
         {
-            lastUid = Lookup(account) ?? lastUid;
+            lastUid = LookUpUid(account) ?? lastUid;
             if (lastUid is not { } uid)
             {
                 // Debian's crontab command leaves files named tmp.* behind.
@@ -167,38 +174,40 @@ internal sealed class TrackedCrontab(
             return;
         }
 
-        var reading = CrontabReader.ReadWatched(snapshot.Content, File, Memory, user => Lookup(user) is not null);
-        Added = [.. reading.Lines.ExceptBy(Lines.Select(line => line.Job.Name), line => line.Job.Name)];
+        var reading = CrontabReader.ReadWatched(snapshot.Content, File, PersistedState, user =>
+            LookUpUid(user) is not null
+        );
+        AddedLines = [.. reading.Lines.ExceptBy(Lines.Select(line => line.Job.Name), line => line.Job.Name)];
         Lines = reading.Lines;
-        Memory = reading.Memory;
-        IsRead = !(reading.IsIgnored && lookups.ContainsValue(null));
-        problems = [.. reading.Notes.OrderByDescending(note => note.Severity).Take(MaxProblems).Select(Describe)];
-        Hints = [.. reading.Hints.Take(MaxProblems).Select(Describe)];
-        if (reading.IsIgnored)
+        PersistedState = reading.NextFileState;
+        AreLinesKnown = !(reading.IsFileIgnored && uidByAccount.ContainsValue(null));
+        problems = [.. reading.Notes.OrderByDescending(note => note.Severity).Take(MaxProblems).Select(FormatNote)];
+        Hints = [.. reading.Hints.Take(MaxProblems).Select(FormatNote)];
+        if (reading.IsFileIgnored)
             problems[0] += ". As under cron, no line of this file runs until its errors are fixed";
         if (reading.Notes.Length > MaxProblems)
             problems.Add($"{File.Path}: {reading.Notes.Length - MaxProblems} more problems are not listed");
     }
 
-    private string Describe(CrontabNote note) => $"{File.Path}:{note.Line}: {note.Message}";
+    private string FormatNote(CrontabNote note) => $"{File.Path}:{note.Line}: {note.Message}";
 
-    private uint? Lookup(string account)
+    private uint? LookUpUid(string account)
     {
-        if (lookups.TryGetValue(account, out var uid))
+        if (uidByAccount.TryGetValue(account, out var uid))
             return uid;
-        uid = lookups[account] = machine.FindUid(account);
-        lookedUpAt = clock.GetTimestamp();
+        uid = uidByAccount[account] = machine.FindUid(account);
+        lastAccountLookupAt = clock.GetTimestamp();
         return uid;
     }
 
-    private bool HasDirectoryAppeared() => isDirectoryMissing && pending is null && Directory.Exists(Folder);
+    private bool HasDirectoryAppeared() => isDirectoryMissing && pendingSnapshot is null && Directory.Exists(Folder);
 
     private bool HasAccountAppeared()
     {
-        if (!lookups.ContainsValue(null) || clock.GetElapsedTime(lookedUpAt) < LookupRetry)
+        if (!uidByAccount.ContainsValue(null) || clock.GetElapsedTime(lastAccountLookupAt) < AccountLookupRetryInterval)
             return false;
-        var hasAppeared = lookups.Any(lookup => lookup.Value is null && machine.FindUid(lookup.Key) is not null);
-        lookedUpAt = clock.GetTimestamp();
+        var hasAppeared = uidByAccount.Any(lookup => lookup.Value is null && machine.FindUid(lookup.Key) is not null);
+        lastAccountLookupAt = clock.GetTimestamp();
         return hasAppeared;
     }
 }

@@ -21,7 +21,7 @@ internal sealed record WatcherState(string Boot, long ContainerStart, Dictionary
 internal sealed class WatcherStateFile(string folder, FallbackFolder fallback)
 {
     private readonly string path = Path.Join(folder, "files.json");
-    private string? stored;
+    private string? lastSavedJson;
 
     public string? LoadProblem { get; private set; }
 
@@ -34,7 +34,7 @@ internal sealed class WatcherStateFile(string folder, FallbackFolder fallback)
             if (fallback.GetLatestPath(path) is var latest && File.Exists(latest))
             {
                 var text = File.ReadAllText(latest);
-                stored = latest == path ? text : null;
+                lastSavedJson = latest == path ? text : null;
                 var state = JsonSerializer.Deserialize(text, WatcherStateJson.Default.WatcherState);
                 return state is not null && state.Files.Values.All(IsValid)
                     ? state
@@ -55,10 +55,10 @@ internal sealed class WatcherStateFile(string folder, FallbackFolder fallback)
         try
         {
             var text = JsonSerializer.Serialize(state, WatcherStateJson.Default.WatcherState);
-            if (text == stored)
+            if (text == lastSavedJson)
                 return;
-            stored = null;
-            var cause = fallback.Write(path, to =>
+            lastSavedJson = null;
+            var cause = fallback.WriteWithFallback(path, to =>
             {
                 if (to == path)
                     PrivateFile.CreateFolder(folder);
@@ -66,7 +66,7 @@ internal sealed class WatcherStateFile(string folder, FallbackFolder fallback)
             });
             if (cause is null)
             {
-                stored = text;
+                lastSavedJson = text;
                 SaveProblem = null;
             }
             else
@@ -83,7 +83,7 @@ internal sealed class WatcherStateFile(string folder, FallbackFolder fallback)
     private static bool IsValid(WatchedFileState? memory) =>
         memory is not null
         && memory.Lines.All(line =>
-            line is { Slug.Length: <= WatchedNames.MaxSlugLength } && JobId.TryOf(line.Slug, out _)
+            line is { Slug.Length: <= WatchedNames.MaxSlugLength } && JobId.TryParse(line.Slug, out _)
         );
 }
 

@@ -13,7 +13,7 @@ internal sealed class HttpBody(HttpContent content, params OutputBuffer[] output
     /// <summary>Length of the longest byte-order mark.</summary>
     private const int MaxBomLength = 3;
 
-    public long Length { get; private set; }
+    public long BytesRead { get; private set; }
 
     public async Task ReadAsync(CancellationToken stop)
     {
@@ -25,7 +25,7 @@ internal sealed class HttpBody(HttpContent content, params OutputBuffer[] output
         {
             while (await stream.ReadAsync(buffer.AsMemory(held), stop) is var count and > 0)
             {
-                Length += count;
+                BytesRead += count;
                 held += count;
                 if (decoders is null && held < MaxBomLength)
                     continue;
@@ -40,7 +40,7 @@ internal sealed class HttpBody(HttpContent content, params OutputBuffer[] output
             if (held > 0)
                 FlushToDecoders();
             foreach (var decoder in decoders ?? [])
-                decoder.End();
+                decoder.Complete();
             ArrayPool<byte>.Shared.Return(buffer);
         }
 

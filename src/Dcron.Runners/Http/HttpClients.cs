@@ -16,7 +16,7 @@ internal sealed class HttpClients
 
     private readonly Lock gate = new();
     private readonly Dictionary<Key, HttpConnections> clients = [];
-    private readonly Queue<Key> oldestFirst = new();
+    private readonly Queue<Key> evictionQueue = new();
 
     private sealed record Key(HttpTls Tls, string ContentHash);
 
@@ -25,7 +25,7 @@ internal sealed class HttpClients
     {
         public static readonly Pems None = new(null, null, null);
 
-        public string Hash() =>
+        public string ComputeHash() =>
             this == None
                 ? ""
                 : Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes($"{Ca}\0{Certificate}\0{Key}")));
@@ -36,17 +36,17 @@ internal sealed class HttpClients
     {
         var (ca, certificate, key) = JobFile.FromTls(tls);
         if ((ca ?? certificate ?? key) is null)
-            return Get(tls, Pems.None, run.Node);
+            return GetOrCreate(tls, Pems.None, run.Node);
         return await SetUpStep.RunAsync(
             run,
-            () => Get(tls, new Pems(ca?.Read(run), certificate?.Read(run), key?.Read(run)), run.Node),
+            () => GetOrCreate(tls, new Pems(ca?.Read(run), certificate?.Read(run), key?.Read(run)), run.Node),
             stop
         );
     }
 
-    private HttpConnections Get(HttpTls tls, Pems pems, string node)
+    private HttpConnections GetOrCreate(HttpTls tls, Pems pems, string node)
     {
-        var key = new Key(tls, pems.Hash());
+        var key = new Key(tls, pems.ComputeHash());
         lock (gate)
         {
             if (clients.TryGetValue(key, out var known))
@@ -59,10 +59,10 @@ internal sealed class HttpClients
         {
             if (!clients.TryAdd(key, made))
                 return clients[key];
-            oldestFirst.Enqueue(key);
+            evictionQueue.Enqueue(key);
             // The evicted client is not disposed, because requests may be in flight.
             if (clients.Count > MaxClients)
-                clients.Remove(oldestFirst.Dequeue());
+                clients.Remove(evictionQueue.Dequeue());
             return made;
         }
     }

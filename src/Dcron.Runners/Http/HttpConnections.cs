@@ -12,19 +12,22 @@ namespace Dcron.Runners.Http;
 internal sealed class HttpConnections(Func<SocketsHttpHandler> createHandler)
 {
     /// <summary>A server is busy at this many requests in the current and previous second combined.</summary>
-    public const int BusyThreshold = 50;
+    public const int BusyRequestThreshold = 50;
 
-    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan OneSecond = TimeSpan.FromSeconds(1);
 
-    private readonly HttpMessageInvoker fresh = CreateInvoker(createHandler(), lifetime: TimeSpan.Zero);
+    private readonly HttpMessageInvoker unpooledInvoker = CreateInvoker(createHandler(), lifetime: TimeSpan.Zero);
 
     // The lifetime lets a change in DNS take effect.
-    private readonly HttpMessageInvoker shared = CreateInvoker(createHandler(), lifetime: TimeSpan.FromMinutes(1));
+    private readonly HttpMessageInvoker pooledInvoker = CreateInvoker(
+        createHandler(),
+        lifetime: TimeSpan.FromMinutes(1)
+    );
 
     private readonly Lock gate = new();
-    private Dictionary<(string Host, int Port), int> current = [],
-        previous = [];
-    private long secondBegan;
+    private Dictionary<(string Host, int Port), int> requestsInCurrentSecond = [],
+        requestsInPreviousSecond = [];
+    private long currentSecondStartedAt;
 
     /// <param name="request">Must have content. Otherwise the library resends it when its connection closes.</param>
     public Task<HttpResponseMessage> SendAsync(
@@ -33,17 +36,18 @@ internal sealed class HttpConnections(Func<SocketsHttpHandler> createHandler)
         TimeProvider clock,
         CancellationToken stop
     ) =>
-        (!work.NewConnection && CountRequestAndCheckBusy(request.RequestUri!, clock) ? shared : fresh).SendAsync(
-            request,
-            stop
-        );
+        (
+            !work.NewConnection && CountRequestAndCheckBusy(request.RequestUri!, clock)
+                ? pooledInvoker
+                : unpooledInvoker
+        ).SendAsync(request, stop);
 
     private static HttpMessageInvoker CreateInvoker(SocketsHttpHandler handler, TimeSpan lifetime)
     {
         handler.PooledConnectionLifetime = lifetime;
 
         // Checked once a second, so no connection stays idle for 2 s, the shortest keep-alive of common servers.
-        handler.PooledConnectionIdleTimeout = Second;
+        handler.PooledConnectionIdleTimeout = OneSecond;
         return new HttpMessageInvoker(new ConnectionResetHandler(handler));
     }
 
@@ -52,18 +56,21 @@ internal sealed class HttpConnections(Func<SocketsHttpHandler> createHandler)
         var server = (url.IdnHost, url.Port);
         lock (gate)
         {
-            if (clock.GetElapsedTime(secondBegan) is var elapsed && elapsed >= Second)
+            if (clock.GetElapsedTime(currentSecondStartedAt) is var elapsed && elapsed >= OneSecond)
             {
-                (previous, current) = (current, previous);
-                secondBegan = clock.GetTimestamp();
-                current.Clear();
-                if (elapsed >= 2 * Second)
-                    previous.Clear();
+                (requestsInPreviousSecond, requestsInCurrentSecond) = (
+                    requestsInCurrentSecond,
+                    requestsInPreviousSecond
+                );
+                currentSecondStartedAt = clock.GetTimestamp();
+                requestsInCurrentSecond.Clear();
+                if (elapsed >= 2 * OneSecond)
+                    requestsInPreviousSecond.Clear();
             }
 
-            return ++CollectionsMarshal.GetValueRefOrAddDefault(current, server, out _)
-                    + previous.GetValueOrDefault(server)
-                >= BusyThreshold;
+            return ++CollectionsMarshal.GetValueRefOrAddDefault(requestsInCurrentSecond, server, out _)
+                    + requestsInPreviousSecond.GetValueOrDefault(server)
+                >= BusyRequestThreshold;
         }
     }
 }

@@ -10,7 +10,7 @@ internal static class HttpHeads
 {
     private static readonly string[] SecretHeaders = ["Authorization", "Proxy-Authorization", "Cookie", "Set-Cookie"];
 
-    private static readonly HashSet<string> HarmlessHeaders = new(StringComparer.OrdinalIgnoreCase)
+    private static readonly HashSet<string> NonSecretHeaders = new(StringComparer.OrdinalIgnoreCase)
     {
         "Accept",
         "Accept-Charset",
@@ -34,8 +34,8 @@ internal static class HttpHeads
     /// <summary>
     /// Whether a request header is known not to hold a secret. Any other job header might, regardless of its name.
     /// </summary>
-    public static bool IsHarmless(string name) =>
-        HarmlessHeaders.Contains(name)
+    public static bool IsKnownNonSecretHeader(string name) =>
+        NonSecretHeaders.Contains(name)
         || name.StartsWith(HttpRequests.DcronHeaderPrefix, StringComparison.OrdinalIgnoreCase);
 
     public static string FormatRequest(HttpRequestMessage request, HttpWork work)
@@ -43,21 +43,21 @@ internal static class HttpHeads
         var text = new StringBuilder(
             $"{request.Method} {request.RequestUri!.GetComponents(UriComponents.HttpRequestUrl, UriFormat.UriEscaped)}\n"
         );
-        Add(text, request.Headers, work);
+        AppendHeaders(text, request.Headers, work);
         if (request.Content is { } content)
-            Add(text, content.Headers, work);
+            AppendHeaders(text, content.Headers, work);
         return text.Append('\n').ToString();
     }
 
     public static string FormatResponse(HttpResponseMessage response, HttpWork work)
     {
         var text = new StringBuilder();
-        Add(text, response.Headers, work);
-        Add(text, response.Content.Headers, work);
+        AppendHeaders(text, response.Headers, work);
+        AppendHeaders(text, response.Content.Headers, work);
         return text.ToString();
     }
 
-    private static void Add(StringBuilder text, System.Net.Http.Headers.HttpHeaders headers, HttpWork work)
+    private static void AppendHeaders(StringBuilder text, System.Net.Http.Headers.HttpHeaders headers, HttpWork work)
     {
         foreach (var (name, values) in headers.NonValidated)
         foreach (var value in values)
@@ -68,5 +68,5 @@ internal static class HttpHeads
     private static bool IsSecret(string name, HttpWork work) =>
         SecretHeaders.Contains(name, StringComparer.OrdinalIgnoreCase)
         || SecretNames.IsSecret(name)
-        || (!IsHarmless(name) && work.Headers.Keys.Contains(name, StringComparer.OrdinalIgnoreCase));
+        || (!IsKnownNonSecretHeader(name) && work.Headers.Keys.Contains(name, StringComparer.OrdinalIgnoreCase));
 }

@@ -13,7 +13,7 @@ internal static class HttpRequests
     /// <summary>Prefix of the headers that identify the attempt.</summary>
     public const string DcronHeaderPrefix = "X-Dcron-";
 
-    private static readonly SearchValues<char> LineEnds = SearchValues.Create("\r\n\0");
+    private static readonly SearchValues<char> ForbiddenHeaderChars = SearchValues.Create("\r\n\0");
 
     /// <exception cref="CannotSendException"/>
     public static HttpRequestMessage Create(HttpWork work, Run run)
@@ -23,11 +23,11 @@ internal static class HttpRequests
         if (work.Body is { } body)
             request.Content = new ByteArrayContent(Encoding.UTF8.GetBytes(body));
         foreach (var (name, value) in work.Headers)
-            Add(request, name, value);
+            AddHeader(request, name, value);
 
-        AddDefault(request, "User-Agent", "dcron");
+        AddHeaderIfMissing(request, "User-Agent", "dcron");
         foreach (var (name, value) in GetAttemptHeaders(run))
-            AddDefault(request, name, value);
+            AddHeaderIfMissing(request, name, value);
         // .NET resends a request without a body if the server closes the connection, which could run the work twice.
         request.Content ??= new ByteArrayContent([]);
         // .NET also resends while waiting for 100 Continue, and servers do not need this header.
@@ -78,9 +78,9 @@ internal static class HttpRequests
         }
     }
 
-    private static void Add(HttpRequestMessage request, string name, string value)
+    private static void AddHeader(HttpRequestMessage request, string name, string value)
     {
-        if (value.AsSpan().ContainsAny(LineEnds))
+        if (value.AsSpan().ContainsAny(ForbiddenHeaderChars))
             throw new CannotSendException($"the value of the header '{name}' contains a line end or NUL");
         if (request.Headers.TryAddWithoutValidation(name, value))
             return;
@@ -91,7 +91,7 @@ internal static class HttpRequests
             throw new CannotSendException($"'{name}' is not a header's name");
     }
 
-    private static void AddDefault(HttpRequestMessage request, string name, string value)
+    private static void AddHeaderIfMissing(HttpRequestMessage request, string name, string value)
     {
         if (!request.Headers.NonValidated.Contains(name))
             request.Headers.TryAddWithoutValidation(name, value);

@@ -11,7 +11,7 @@ namespace Dcron.Runners.Http;
 public sealed class HttpRunner : IWorkRunner
 {
     /// <summary>Bytes at each end of the body that are matched against the expected pattern.</summary>
-    public const int MatchedBytes = OutputBuffer.DefaultCapacity;
+    public const int MatchedBytesPerBodyEnd = OutputBuffer.DefaultCapacity;
 
     private readonly HttpClients clients = new();
 
@@ -20,12 +20,12 @@ public sealed class HttpRunner : IWorkRunner
     public async ValueTask<RunEnd> RunAsync(Run run, CancellationToken stop)
     {
         var work = (HttpWork)run.Attempt.Work;
-        run.Output.StreamTo(run.OutputFiles, run.Clock);
+        run.Output.StartStreamingToFiles(run.OutputFiles, run.Clock);
         HttpRequestMessage? sent = null;
         try
         {
             using var request = sent = HttpRequests.Create(work, run);
-            run.Rules.Allow.CheckRequest(run.Attempt, request.RequestUri!, HttpRequests.FindHostHeader(request));
+            run.Rules.Policy.CheckRequest(run.Attempt, request.RequestUri!, HttpRequests.FindHostHeader(request));
             if (work.Remark is { } remark)
                 run.Output.Append(remark + "\n");
             if (work.Verbose)
@@ -42,7 +42,7 @@ public sealed class HttpRunner : IWorkRunner
         }
         catch (HttpRequestException fault)
         {
-            return RunEnd.Failed(HttpFailures.Explain(sent!.RequestUri!, ProxyOf(sent), fault));
+            return RunEnd.Failed(HttpFailures.DescribeFailure(sent!.RequestUri!, FindProxyAddress(sent), fault));
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
@@ -59,12 +59,12 @@ public sealed class HttpRunner : IWorkRunner
     {
         var status = (int)response.StatusCode;
         // A verbose job gets the status line and headers in every output file, even a body-only one.
-        output.Files?.IsInStatusLine = !work.Verbose;
+        output.Files?.IsWritingHttpStatusLine = !work.Verbose;
         output.Append(
             $"HTTP/{response.Version} {status} {response.ReasonPhrase}\n{(work.Verbose ? HttpHeads.FormatResponse(response, work) : "")}\n"
         );
-        output.Files?.IsInStatusLine = false;
-        var matched = work.ExpectedBody is null ? null : new OutputBuffer(2 * MatchedBytes);
+        output.Files?.IsWritingHttpStatusLine = false;
+        var matched = work.ExpectedBody is null ? null : new OutputBuffer(2 * MatchedBytesPerBodyEnd);
         var body = new HttpBody(response.Content, matched is null ? [output] : [output, matched]);
         try
         {
@@ -77,23 +77,24 @@ public sealed class HttpRunner : IWorkRunner
         catch (Exception fault) when (fault is HttpRequestException or IOException)
         {
             return RunEnd.Failed(
-                $"the answer broke off after {body.Length} bytes: {HttpFailures.InnermostMessage(fault)}",
+                $"the answer broke off after {body.BytesRead} bytes: {HttpFailures.GetInnermostMessage(fault)}",
                 status
             );
         }
 
-        if (!IsExpected(work, status))
+        if (!IsExpectedStatus(work, status))
             return RunEnd.Failed(
-                DescribeUnexpectedStatus(work, status) + HttpFailures.ProxySuffix(ProxyOf(response.RequestMessage)),
+                DescribeUnexpectedStatus(work, status)
+                    + HttpFailures.FormatProxySuffix(FindProxyAddress(response.RequestMessage)),
                 status
             );
         return work.ExpectedBody is { } pattern ? MatchBody(pattern, matched!, status) : RunEnd.Succeeded(status);
     }
 
-    private static string? ProxyOf(HttpRequestMessage? request) =>
+    private static string? FindProxyAddress(HttpRequestMessage? request) =>
         request?.RequestUri is { } url ? ProxyRules.GetProxyAddress(HttpClient.DefaultProxy, url) : null;
 
-    private static bool IsExpected(HttpWork work, int status) =>
+    private static bool IsExpectedStatus(HttpWork work, int status) =>
         work.AnyStatus
         || (work.ExpectedStatus.IsDefaultOrEmpty ? status is >= 200 and < 300 : work.ExpectedStatus.Contains(status));
 
@@ -103,7 +104,7 @@ public sealed class HttpRunner : IWorkRunner
             ? "200 to 299"
             : string.Join(", ", work.ExpectedStatus.Select(s => s.ToString(CultureInfo.InvariantCulture)));
         var redirects = Redirects.IsRedirect(status)
-            ? $"; redirects are followed {Redirects.Max} times at most, and never from https to http"
+            ? $"; redirects are followed {Redirects.MaxRedirects} times at most, and never from https to http"
             : "";
         return $"status {status}, expected {expected}{redirects}";
     }
@@ -112,10 +113,10 @@ public sealed class HttpRunner : IWorkRunner
     {
         try
         {
-            if (HttpWork.CompileBodyPattern(pattern).IsMatch(body.ToPlainText()))
+            if (HttpWork.CompileBodyPattern(pattern).IsMatch(body.ToRawText()))
                 return RunEnd.Succeeded(status);
             return RunEnd.Failed(
-                $"the body does not match '{pattern}'{(body.OmittedBytes > 0 ? $" in its first and last {MatchedBytes} bytes" : "")}",
+                $"the body does not match '{pattern}'{(body.OmittedBytes > 0 ? $" in its first and last {MatchedBytesPerBodyEnd} bytes" : "")}",
                 status
             );
         }

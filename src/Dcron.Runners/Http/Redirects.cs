@@ -9,7 +9,7 @@ namespace Dcron.Runners.Http;
 /// </summary>
 internal static class Redirects
 {
-    public const int Max = 10;
+    public const int MaxRedirects = 10;
 
     public static bool IsRedirect(int status) => status is 300 or 301 or 302 or 303 or 307 or 308;
 
@@ -25,13 +25,13 @@ internal static class Redirects
         var response = await client.SendAsync(request, (HttpWork)run.Attempt.Work, run.Clock, stop);
         for (
             var followed = 0;
-            followed < Max && FindRedirectTarget(request.RequestUri!, response) is { } next;
+            followed < MaxRedirects && FindRedirectTarget(request.RequestUri!, response) is { } next;
             followed++
         )
         {
-            Redirect(request, response.StatusCode, next, run.Output.Append);
+            RewriteRequestForRedirect(request, response.StatusCode, next, run.Output.Append);
             response.Dispose();
-            run.Rules.Allow.CheckRequest(run.Attempt, next, HttpRequests.FindHostHeader(request));
+            run.Rules.Policy.CheckRequest(run.Attempt, next, HttpRequests.FindHostHeader(request));
             response = await client.SendAsync(request, (HttpWork)run.Attempt.Work, run.Clock, stop);
         }
 
@@ -53,7 +53,12 @@ internal static class Redirects
             : next;
     }
 
-    private static void Redirect(HttpRequestMessage request, HttpStatusCode status, Uri next, Action<string> note)
+    private static void RewriteRequestForRedirect(
+        HttpRequestMessage request,
+        HttpStatusCode status,
+        Uri next,
+        Action<string> note
+    )
     {
         if (!IsSameServer(request.RequestUri!, next) && RemoveSecretHeaders(request) is { Count: > 0 } left)
             note($"[redirected to {next.Authority}, without the job's headers {string.Join(", ", left)}]\n");
@@ -80,7 +85,10 @@ internal static class Redirects
 
     private static List<string> RemoveSecretHeaders(HttpRequestMessage request)
     {
-        var left = request.Headers.NonValidated.Select(h => h.Key).Where(name => !HttpHeads.IsHarmless(name)).ToList();
+        var left = request
+            .Headers.NonValidated.Select(h => h.Key)
+            .Where(name => !HttpHeads.IsKnownNonSecretHeader(name))
+            .ToList();
         foreach (var name in left)
             request.Headers.Remove(name);
         return left;

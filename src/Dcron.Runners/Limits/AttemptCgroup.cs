@@ -1,18 +1,18 @@
 namespace Dcron.Runners.Limits;
 
-public sealed class AttemptCgroup(string folder, AttemptLimits limits, Action<string> remove) : IDisposable
+public sealed class AttemptCgroup(string folder, AttemptLimits limits, Action<string> removeCgroup) : IDisposable
 {
-    private const long PeriodMicroseconds = 100_000;
+    private const long CpuPeriodMicroseconds = 100_000;
 
     /// <summary>Describes the limit that the attempt exceeded, or null if it exceeded none.</summary>
-    public string? ExceededLimit
+    public string? ExceededLimitMessage
     {
         get
         {
             if (HasEvent("memory.events", "oom"))
-                return $"it needed more than the {ByteSizeText.Format(limits.Memory)} of {AttemptLimits.Section}.memory";
+                return $"it needed more than the {ByteSizeText.Format(limits.MemoryBytes)} of {AttemptLimits.ConfigSection}.memory";
             if (HasEvent("pids.events", "max"))
-                return $"it wanted more than the {limits.Processes} of {AttemptLimits.Section}.processes";
+                return $"it wanted more than the {limits.MaxProcesses} of {AttemptLimits.ConfigSection}.processes";
             return null;
         }
     }
@@ -20,9 +20,9 @@ public sealed class AttemptCgroup(string folder, AttemptLimits limits, Action<st
     public void CreateAndAttach(int pid)
     {
         Directory.CreateDirectory(folder);
-        if (limits.Memory > 0)
+        if (limits.MemoryBytes > 0)
         {
-            Cgroups.Write(folder, "memory.max", $"{limits.Memory}");
+            Cgroups.WriteControlFile(folder, "memory.max", $"{limits.MemoryBytes}");
             // Prevent swapping and kill the whole group on OOM, so that a script cannot continue after losing a step.
             // Some kernels lack these files.
             WriteIfExists("memory.swap.max", "0");
@@ -30,10 +30,14 @@ public sealed class AttemptCgroup(string folder, AttemptLimits limits, Action<st
         }
 
         if (limits.CpuPercent > 0)
-            Cgroups.Write(folder, "cpu.max", $"{limits.CpuPercent * PeriodMicroseconds / 100} {PeriodMicroseconds}");
-        if (limits.Processes > 0)
-            Cgroups.Write(folder, "pids.max", $"{limits.Processes}");
-        Cgroups.Write(folder, "cgroup.procs", $"{pid}");
+            Cgroups.WriteControlFile(
+                folder,
+                "cpu.max",
+                $"{limits.CpuPercent * CpuPeriodMicroseconds / 100} {CpuPeriodMicroseconds}"
+            );
+        if (limits.MaxProcesses > 0)
+            Cgroups.WriteControlFile(folder, "pids.max", $"{limits.MaxProcesses}");
+        Cgroups.WriteControlFile(folder, "cgroup.procs", $"{pid}");
     }
 
     /// <summary>Kills all its processes, even those outside the attempt's session. No-op before Linux 5.14.</summary>
@@ -49,12 +53,12 @@ public sealed class AttemptCgroup(string folder, AttemptLimits limits, Action<st
         }
     }
 
-    public void Dispose() => remove(folder);
+    public void Dispose() => removeCgroup(folder);
 
     private void WriteIfExists(string file, string value)
     {
         if (File.Exists(Path.Combine(folder, file)))
-            Cgroups.Write(folder, file, value);
+            Cgroups.WriteControlFile(folder, file, value);
     }
 
     private bool HasEvent(string file, string what) =>

@@ -2,9 +2,9 @@ namespace Dcron.Runners.Limits;
 
 /// <summary>Per-attempt resource limits on this node (<c>dcron.executor.limits</c>). Zero means unlimited.</summary>
 /// <param name="CpuPercent">Percentage of one core.</param>
-public sealed record AttemptLimits(long Memory, int CpuPercent, TimeSpan CpuTime, int Processes)
+public sealed record AttemptLimits(long MemoryBytes, int CpuPercent, TimeSpan CpuTime, int MaxProcesses)
 {
-    public const string Section = "dcron.executor.limits";
+    public const string ConfigSection = "dcron.executor.limits";
 
     public static readonly AttemptLimits None = new(0, 0, TimeSpan.Zero, 0);
 
@@ -14,28 +14,28 @@ public sealed record AttemptLimits(long Memory, int CpuPercent, TimeSpan CpuTime
     public long CpuSeconds => (long)Math.Ceiling(CpuTime.TotalSeconds);
 
     /// <summary>The cgroup controllers that enforce these limits.</summary>
-    public IReadOnlyList<string> Controllers =>
+    public IReadOnlyList<string> RequiredCgroupControllers =>
         [
-            .. new (string Name, long Limit)[] { ("memory", Memory), ("cpu", CpuPercent), ("pids", Processes) }
+            .. new (string Name, long Limit)[] { ("memory", MemoryBytes), ("cpu", CpuPercent), ("pids", MaxProcesses) }
                 .Where(c => c.Limit > 0)
                 .Select(c => c.Name),
         ];
 
     /// <param name="folder">The parent cgroup, <c>auto</c> or <c>off</c>.</param>
     /// <param name="warn">Receives a warning if the limits fall back to rlimits.</param>
-    public AttemptLimits Open(string folder, Action<string> warn)
+    public AttemptLimits WithCgroupsIfAvailable(string folder, Action<string> warn)
     {
-        if (Controllers is not [_, ..] controllers)
+        if (RequiredCgroupControllers is not [_, ..] controllers)
             return this;
 
-        var why = $"{Section}.cgroup is off";
+        var why = $"{ConfigSection}.cgroup is off";
         try
         {
             if (folder == "auto")
                 return this with
                 {
                     Cgroups = Cgroups.Open(
-                        CgroupDelegation.Require(Cgroups.FindCurrent()),
+                        CgroupDelegation.EnsureDelegated(Cgroups.FindCurrentFolder()),
                         controllers,
                         isOfThisProcess: true
                     ),
@@ -50,10 +50,10 @@ public sealed record AttemptLimits(long Memory, int CpuPercent, TimeSpan CpuTime
 
         warn(
             $"Resource limits are enforced with rlimits, because {why}."
-                + (CpuPercent > 0 ? $" {Section}.cpu-percent has no effect; use cpu-time instead." : "")
+                + (CpuPercent > 0 ? $" {ConfigSection}.cpu-percent has no effect; use cpu-time instead." : "")
                 + (
-                    Processes > 0
-                        ? $" {Section}.processes counts all processes of a job's user and does not apply to root."
+                    MaxProcesses > 0
+                        ? $" {ConfigSection}.processes counts all processes of a job's user and does not apply to root."
                         : ""
                 )
         );
@@ -62,7 +62,7 @@ public sealed record AttemptLimits(long Memory, int CpuPercent, TimeSpan CpuTime
 
     /// <summary>Returns the memory limit that the node must enforce by monitoring, given the job's own limit.</summary>
     public long? GetMonitoredMemoryLimit(long? jobLimit) =>
-        Memory == 0 || Cgroups is not null || jobLimit <= Memory ? jobLimit : Memory;
+        MemoryBytes == 0 || Cgroups is not null || jobLimit <= MemoryBytes ? jobLimit : MemoryBytes;
 
     /// <summary>Shell commands that apply the limits before the job's command starts.</summary>
     /// <param name="keepsLower">A PAM session may have set a lower hard limit, which the job's user cannot
@@ -72,11 +72,11 @@ public sealed record AttemptLimits(long Memory, int CpuPercent, TimeSpan CpuTime
         // Wait for the line that the node sends once the shell is in its cgroup.
         if (Cgroups is not null)
             yield return "read -r _";
-        foreach (var step in Rlimits())
+        foreach (var step in GetUlimitCommands())
             yield return keepsLower ? $"{{ {step} || true; }} 2>/dev/null" : step;
     }
 
-    private IEnumerable<string> Rlimits()
+    private IEnumerable<string> GetUlimitCommands()
     {
         // The soft limit sends SIGXCPU, which identifies the cause. The hard limit sends SIGKILL.
         if (CpuSeconds > 0)
@@ -84,10 +84,10 @@ public sealed record AttemptLimits(long Memory, int CpuPercent, TimeSpan CpuTime
         if (Cgroups is not null)
             yield break;
         // Limit the data segment, because runtimes reserve far more address space than they use.
-        if (Memory > 0)
-            yield return $"ulimit -d {Memory / 1024}";
+        if (MemoryBytes > 0)
+            yield return $"ulimit -d {MemoryBytes / 1024}";
         // dash uses -p instead of -u.
-        if (Processes > 0)
-            yield return $"{{ ulimit -u {Processes} 2>/dev/null || ulimit -p {Processes}; }}";
+        if (MaxProcesses > 0)
+            yield return $"{{ ulimit -u {MaxProcesses} 2>/dev/null || ulimit -p {MaxProcesses}; }}";
     }
 }

@@ -9,7 +9,7 @@ namespace Dcron.Runners.Limits;
 internal static partial class CgroupDelegation
 {
     /// <exception cref="IOException">systemd still manages this cgroup.</exception>
-    public static string Require(string folder) =>
+    public static string EnsureDelegated(string folder) =>
         // Checked for root only. Other accounts cannot write an undelegated cgroup, and before systemd 251 they cannot
         // read the delegation attribute.
         Environment.IsPrivilegedProcess

@@ -14,28 +14,29 @@ public sealed class Cgroups
     private readonly string folder;
 
     // A cgroup cannot be removed while a job's background processes still run in it.
-    private readonly ConcurrentQueue<string> ended;
+    private readonly ConcurrentQueue<string> pendingRemovals;
 
     private Cgroups(string folder)
     {
         this.folder = folder;
-        ended = new(Directory.EnumerateDirectories(folder, AttemptPrefix + "*"));
+        pendingRemovals = new(Directory.EnumerateDirectories(folder, AttemptPrefix + "*"));
     }
 
     public string Folder => folder;
 
     /// <summary>Whether this is the cgroup that the process started in, rather than a configured one.</summary>
-    public bool IsOfThisProcess { get; init; }
+    public bool IsInitialCgroupOfProcess { get; init; }
 
     /// <summary>Wraps a cgroup that the node has already opened, for use in a shim.</summary>
     public static Cgroups FromOpenedFolder(string folder) => new(folder);
 
     /// <exception cref="IOException"/>
-    public static string FindCurrent() => Find(OperatingSystem.IsLinux() ? File.ReadLines("/proc/self/cgroup") : []);
+    public static string FindCurrentFolder() =>
+        ParseCgroupFolder(OperatingSystem.IsLinux() ? File.ReadLines("/proc/self/cgroup") : []);
 
     /// <param name="memberships">The lines of /proc/self/cgroup.</param>
     /// <exception cref="IOException"/>
-    public static string Find(IEnumerable<string> memberships)
+    public static string ParseCgroupFolder(IEnumerable<string> memberships)
     {
         var line = memberships.FirstOrDefault(line => line.StartsWith("0::/", StringComparison.Ordinal))
             ?? throw new IOException("cgroup v2 is missing");
@@ -61,14 +62,18 @@ public sealed class Cgroups
         if (!inside.TrueForAll(IsInNodeProcessTree))
             throw new IOException($"{folder} contains unrelated processes");
         foreach (var pid in inside)
-            Write(Directory.CreateDirectory(Path.Combine(folder, NodeCgroupName)).FullName, "cgroup.procs", $"{pid}");
-        var cgroups = new Cgroups(folder) { IsOfThisProcess = isOfThisProcess };
+            WriteControlFile(
+                Directory.CreateDirectory(Path.Combine(folder, NodeCgroupName)).FullName,
+                "cgroup.procs",
+                $"{pid}"
+            );
+        var cgroups = new Cgroups(folder) { IsInitialCgroupOfProcess = isOfThisProcess };
         cgroups.EnableControllers(controllers);
         return cgroups;
     }
 
     /// <summary>Writes the value in one call without preallocation, as the kernel requires.</summary>
-    public static void Write(string cgroup, string file, string value)
+    public static void WriteControlFile(string cgroup, string file, string value)
     {
         using var handle = File.OpenHandle(
             Path.Combine(cgroup, file),
@@ -81,12 +86,12 @@ public sealed class Cgroups
 
     /// <summary>Puts a process into a new cgroup with these limits.</summary>
     /// <exception cref="CannotStartException"/>
-    public AttemptCgroup Confine(int pid, AttemptLimits limits)
+    public AttemptCgroup MoveToNewCgroup(int pid, AttemptLimits limits)
     {
         var cgroup = new AttemptCgroup(Path.Combine(folder, $"{AttemptPrefix}{Guid.NewGuid():n}"), limits, Remove);
         try
         {
-            EnableControllers(limits.Controllers);
+            EnableControllers(limits.RequiredCgroupControllers);
             cgroup.CreateAndAttach(pid);
             return cgroup;
         }
@@ -94,7 +99,7 @@ public sealed class Cgroups
         {
             cgroup.Dispose();
             throw new CannotStartException(
-                $"the limits of {AttemptLimits.Section} could not be set in {folder}: {fault.Message}",
+                $"the limits of {AttemptLimits.ConfigSection} could not be set in {folder}: {fault.Message}",
                 fault
             );
         }
@@ -108,7 +113,7 @@ public sealed class Cgroups
             ? File.ReadAllText(Path.Combine(folder, Control)).Split(' ', '\n')
             : [];
         if (controllers.Except(enabled).Any())
-            Write(folder, Control, string.Join(' ', controllers.Select(name => "+" + name)));
+            WriteControlFile(folder, Control, string.Join(' ', controllers.Select(name => "+" + name)));
     }
 
     // Commands are grandchildren of the node, and may be running when a reload turns limits on.
@@ -126,8 +131,12 @@ public sealed class Cgroups
 
     private void Remove(string cgroup)
     {
-        ended.Enqueue(cgroup);
-        for (var left = Math.Min(ended.Count, MaxRemovalsPerCall); left > 0 && ended.TryDequeue(out var next); left--)
+        pendingRemovals.Enqueue(cgroup);
+        for (
+            var left = Math.Min(pendingRemovals.Count, MaxRemovalsPerCall);
+            left > 0 && pendingRemovals.TryDequeue(out var next);
+            left--
+        )
         {
             try
             {
@@ -136,7 +145,7 @@ public sealed class Cgroups
             catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
             {
                 if (Directory.Exists(next))
-                    ended.Enqueue(next);
+                    pendingRemovals.Enqueue(next);
             }
         }
     }

@@ -13,10 +13,10 @@ internal sealed class EncodedOutput(Encoding encoding, params OutputBuffer[] out
     private readonly Decoder? decoder = encoding is UTF8Encoding ? null : encoding.GetDecoder();
 
     /// <summary>Receives the same bytes as the buffers, and prefixes each line.</summary>
-    public MarkedLines? Lines { get; init; }
+    public MarkedLines? MarkedLineWriter { get; init; }
 
     /// <summary>If set, it replaces the encoding for decoding the output.</summary>
-    public ConsoleText? Console { get; init; }
+    public ConsoleText? ConsoleDecoder { get; init; }
 
     /// <summary>
     /// Masks before decoding. A secret echoed as UTF-8 would otherwise be decoded into legible text that the buffers'
@@ -24,16 +24,17 @@ internal sealed class EncodedOutput(Encoding encoding, params OutputBuffer[] out
     /// </summary>
     public SecretMask? Mask { get; init; }
 
-    private SecretMask? MaskIfDecoding => Console is null && decoder is null ? null : Mask;
+    private SecretMask? MaskIfDecoding => ConsoleDecoder is null && decoder is null ? null : Mask;
 
-    public void Append(ReadOnlySpan<byte> bytes) => Convert(MaskIfDecoding is { } mask ? mask.Process(bytes) : bytes);
+    public void Append(ReadOnlySpan<byte> bytes) =>
+        ConvertAndWrite(MaskIfDecoding is { } mask ? mask.MaskChunk(bytes) : bytes);
 
-    private void Convert(ReadOnlySpan<byte> bytes)
+    private void ConvertAndWrite(ReadOnlySpan<byte> bytes)
     {
-        if (Console is not null)
-            Add(Console.Read(bytes, isLast: false));
+        if (ConsoleDecoder is not null)
+            WriteToOutputs(ConsoleDecoder.ConvertToUtf8(bytes, isLast: false));
         else if (decoder is null)
-            Add(bytes);
+            WriteToOutputs(bytes);
         else
             Decode(bytes, flush: false);
     }
@@ -41,28 +42,28 @@ internal sealed class EncodedOutput(Encoding encoding, params OutputBuffer[] out
     /// <summary>
     /// Flushes at the end of the output. An incomplete last character becomes a replacement character.
     /// </summary>
-    public void End()
+    public void Complete()
     {
         if (MaskIfDecoding is { } mask)
-            Convert(mask.Flush());
-        if (Console is not null)
-            Add(Console.Read([], isLast: true));
+            ConvertAndWrite(mask.Flush());
+        if (ConsoleDecoder is not null)
+            WriteToOutputs(ConsoleDecoder.ConvertToUtf8([], isLast: true));
         else if (decoder is not null)
             Decode([], flush: true);
-        Lines?.End();
+        MarkedLineWriter?.Complete();
     }
 
     private void Decode(ReadOnlySpan<byte> bytes, bool flush)
     {
         var text = new char[decoder!.GetCharCount(bytes, flush)];
         var count = decoder.GetChars(bytes, text, flush);
-        Add(Encoding.UTF8.GetBytes(text, 0, count));
+        WriteToOutputs(Encoding.UTF8.GetBytes(text, 0, count));
     }
 
-    private void Add(ReadOnlySpan<byte> utf8)
+    private void WriteToOutputs(ReadOnlySpan<byte> utf8)
     {
         foreach (var output in outputs)
             output.Append(utf8);
-        Lines?.Append(utf8);
+        MarkedLineWriter?.Append(utf8);
     }
 }

@@ -8,50 +8,50 @@ namespace Dcron.Runners.Output;
 /// Appends one of two streams to a buffer in whole lines, so that the streams never interleave within a line. Not
 /// thread-safe.
 /// </summary>
-/// <param name="mark">The prefix of each line.</param>
-internal sealed class MarkedLines(OutputBuffer output, string mark)
+/// <param name="linePrefix">The prefix of each line.</param>
+internal sealed class MarkedLines(OutputBuffer output, string linePrefix)
 {
     // Bounds memory use for output without line breaks.
     private const int MaxLineBytes = 64 * 1024;
 
-    private readonly byte[] prefix = Encoding.UTF8.GetBytes(mark);
-    private readonly ArrayBufferWriter<byte> line = new();
+    private readonly byte[] linePrefixBytes = Encoding.UTF8.GetBytes(linePrefix);
+    private readonly ArrayBufferWriter<byte> currentLine = new();
 
     // Mask here, because the buffer's mask would miss a secret that is split by prefixes or by lines of the other
     // stream.
     private readonly SecretMask? mask = output.NewMask();
 
-    public void Append(ReadOnlySpan<byte> utf8) => Split(mask is null ? utf8 : mask.Process(utf8));
+    public void Append(ReadOnlySpan<byte> utf8) => AppendLines(mask is null ? utf8 : mask.MaskChunk(utf8));
 
-    public void End()
+    public void Complete()
     {
         if (mask is not null)
-            Split(mask.Flush());
-        if (line.WrittenCount > 0)
-            Split("\n"u8);
+            AppendLines(mask.Flush());
+        if (currentLine.WrittenCount > 0)
+            AppendLines("\n"u8);
     }
 
-    private void Split(ReadOnlySpan<byte> bytes)
+    private void AppendLines(ReadOnlySpan<byte> bytes)
     {
         while (!bytes.IsEmpty)
         {
-            if (line.WrittenCount >= MaxLineBytes && bytes[0] != '\n')
+            if (currentLine.WrittenCount >= MaxLineBytes && bytes[0] != '\n')
             {
                 var ofLastCharacter = bytes.Length - Utf8Edges.TrimStart(bytes).Length;
-                line.Write(bytes[..ofLastCharacter]);
+                currentLine.Write(bytes[..ofLastCharacter]);
                 bytes = bytes[ofLastCharacter..];
-                Split("\n"u8);
+                AppendLines("\n"u8);
                 continue;
             }
 
             var end = bytes.IndexOf((byte)'\n') + 1;
-            if (line.WrittenCount == 0)
-                line.Write(prefix);
-            line.Write(end == 0 ? bytes : bytes[..end]);
+            if (currentLine.WrittenCount == 0)
+                currentLine.Write(linePrefixBytes);
+            currentLine.Write(end == 0 ? bytes : bytes[..end]);
             if (end == 0)
                 return;
-            output.Append(line.WrittenSpan);
-            line.ResetWrittenCount();
+            output.Append(currentLine.WrittenSpan);
+            currentLine.ResetWrittenCount();
             bytes = bytes[end..];
         }
     }

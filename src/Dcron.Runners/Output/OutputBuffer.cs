@@ -12,11 +12,11 @@ public sealed class OutputBuffer
 {
     public const int DefaultCapacity = 256 * 1024;
 
-    private static readonly SearchValues<char> Unprintable = SearchValues.Create([
-        .. Enumerable.Range(0, 0xA0).Select(c => (char)c).Where(c => Printable(c) != c),
+    private static readonly SearchValues<char> UnprintableChars = SearchValues.Create([
+        .. Enumerable.Range(0, 0xA0).Select(c => (char)c).Where(c => MakePrintable(c) != c),
     ]);
 
-    private HeadAndTailStorage? kept;
+    private HeadAndTailStorage? storage;
     private volatile SecretMask? mask;
 
     /// <param name="capacity">Bytes kept, half of them for the head; 0 keeps nothing.</param>
@@ -29,10 +29,10 @@ public sealed class OutputBuffer
     public int Capacity { get; }
 
     /// <summary>Bytes written so far, kept or not.</summary>
-    public long Written => this.kept?.Written ?? 0;
+    public long BytesWritten => this.storage?.BytesWritten ?? 0;
 
     /// <summary>Bytes omitted between the head and the tail.</summary>
-    public long OmittedBytes => this.kept?.OmittedBytes ?? 0;
+    public long OmittedBytes => this.storage?.OmittedBytes ?? 0;
 
     /// <summary>Files that receive the complete masked output, or null if this process writes none.</summary>
     public OutputFiles? Files { get; private set; }
@@ -44,7 +44,7 @@ public sealed class OutputBuffer
     /// Call this before the first write. Writers must then await <see cref="OutputFiles.WaitForSpaceAsync"/> between
     /// chunks.
     /// </summary>
-    internal void StreamTo(IReadOnlyList<OutputFile> files, TimeProvider clock)
+    internal void StartStreamingToFiles(IReadOnlyList<OutputFile> files, TimeProvider clock)
     {
         if (files.Count > 0)
             Files = new OutputFiles(files, clock);
@@ -56,7 +56,7 @@ public sealed class OutputBuffer
             Store(bytes);
         else
             lock (masking)
-                Store(masking.Process(bytes));
+                Store(masking.MaskChunk(bytes));
     }
 
     /// <summary>
@@ -90,22 +90,23 @@ public sealed class OutputBuffer
 
     private HeadAndTailStorage GetOrCreateStorage()
     {
-        if (Volatile.Read(ref this.kept) is { } existing)
+        if (Volatile.Read(ref this.storage) is { } existing)
             return existing;
         var fresh = new HeadAndTailStorage(Capacity);
-        return Interlocked.CompareExchange(ref this.kept, fresh, null) ?? fresh;
+        return Interlocked.CompareExchange(ref this.storage, fresh, null) ?? fresh;
     }
 
     /// <summary>
     /// Returns the head and tail chunks that a replica lacks if it has everything before this offset.
     /// </summary>
     internal IReadOnlyList<(long Offset, byte[] Bytes)> GetChunksSince(long offset) =>
-        Volatile.Read(ref this.kept)?.GetChunksSince(offset) ?? [];
+        Volatile.Read(ref this.storage)?.GetChunksSince(offset) ?? [];
 
     /// <summary>
     /// Appends an already masked chunk from <see cref="GetChunksSince"/> of a buffer with the same capacity.
     /// </summary>
-    internal void Replicate(long offset, ReadOnlySpan<byte> bytes) => GetOrCreateStorage().AppendAt(offset, bytes);
+    internal void AppendReplicatedChunk(long offset, ReadOnlySpan<byte> bytes) =>
+        GetOrCreateStorage().AppendAt(offset, bytes);
 
     public void Append(string text) => Append(Encoding.UTF8.GetBytes(text));
 
@@ -114,16 +115,16 @@ public sealed class OutputBuffer
     /// line ends become Unicode control pictures (NUL as &#x2400;). A marker line shows the truncation, which never
     /// splits a character.
     /// </summary>
-    public string ToText() => Printable(ToPlainText());
+    public string ToText() => MakePrintable(ToRawText());
 
     /// <summary>Like <see cref="ToText"/>, but keeps control characters.</summary>
-    public string ToPlainText() => this.kept?.ToText() ?? "";
+    public string ToRawText() => this.storage?.ToText() ?? "";
 
     /// <summary>Returns the retained output from this offset, or null if there is none yet.</summary>
     /// <param name="maxBytes">Maximum number of bytes. Must be at least 4.</param>
     /// <param name="ended">Whether the output is complete, so that an incomplete last character is included.</param>
     public OutputPart? Read(long offset, int maxBytes, bool ended) =>
-        Volatile.Read(ref this.kept)?.Read(offset, maxBytes, ended);
+        Volatile.Read(ref this.storage)?.Read(offset, maxBytes, ended);
 
     /// <summary>
     /// One array that holds the head, followed by a ring buffer for the tail. It is contiguous until the ring wraps.
@@ -131,18 +132,18 @@ public sealed class OutputBuffer
     private sealed class HeadAndTailStorage(int capacity)
     {
         private readonly Lock gate = new();
-        private readonly int head = capacity / 2;
+        private readonly int headCapacity = capacity / 2;
         private byte[] bytes = [];
-        private long written;
+        private long bytesWritten;
 
-        private int RingSize => capacity - this.head;
+        private int RingSize => capacity - this.headCapacity;
 
-        public long Written
+        public long BytesWritten
         {
             get
             {
                 lock (gate)
-                    return written;
+                    return bytesWritten;
             }
         }
 
@@ -151,7 +152,7 @@ public sealed class OutputBuffer
             get
             {
                 lock (gate)
-                    return written <= capacity ? 0 : written - HeadBytes().Length - TailBytes().Length;
+                    return bytesWritten <= capacity ? 0 : bytesWritten - GetHeadBytes().Length - GetTailBytes().Length;
             }
         }
 
@@ -160,18 +161,18 @@ public sealed class OutputBuffer
             lock (gate)
             {
                 Grow(bytes.Length);
-                if (written < this.head)
-                    CopyIn(ref bytes, (int)Math.Min(this.head - written, bytes.Length), (int)written);
+                if (bytesWritten < this.headCapacity)
+                    CopyIn(ref bytes, (int)Math.Min(this.headCapacity - bytesWritten, bytes.Length), (int)bytesWritten);
                 if (bytes.Length > RingSize)
                 {
-                    written += bytes.Length - RingSize;
+                    bytesWritten += bytes.Length - RingSize;
                     bytes = bytes[^RingSize..];
                 }
 
                 while (!bytes.IsEmpty)
                 {
-                    var at = (int)((written - this.head) % RingSize);
-                    CopyIn(ref bytes, Math.Min(RingSize - at, bytes.Length), this.head + at);
+                    var at = (int)((bytesWritten - this.headCapacity) % RingSize);
+                    CopyIn(ref bytes, Math.Min(RingSize - at, bytes.Length), this.headCapacity + at);
                 }
             }
         }
@@ -181,7 +182,7 @@ public sealed class OutputBuffer
         {
             lock (gate)
             {
-                written = offset;
+                bytesWritten = offset;
                 Append(bytes);
             }
         }
@@ -190,14 +191,14 @@ public sealed class OutputBuffer
         {
             lock (gate)
             {
-                if (offset >= written)
+                if (offset >= bytesWritten)
                     return [];
-                var from = Math.Max(offset, written - RingSize);
-                if (from <= Math.Max(offset, this.head))
-                    return [(offset, Copy(offset, (int)(written - offset)).ToArray())];
-                var tail = (from, Copy(from, RingSize).ToArray());
-                return offset < this.head
-                    ? [(offset, Copy(offset, (int)(this.head - offset)).ToArray()), tail]
+                var from = Math.Max(offset, bytesWritten - RingSize);
+                if (from <= Math.Max(offset, this.headCapacity))
+                    return [(offset, GetBytesAt(offset, (int)(bytesWritten - offset)).ToArray())];
+                var tail = (from, GetBytesAt(from, RingSize).ToArray());
+                return offset < this.headCapacity
+                    ? [(offset, GetBytesAt(offset, (int)(this.headCapacity - offset)).ToArray()), tail]
                     : [tail];
             }
         }
@@ -206,11 +207,11 @@ public sealed class OutputBuffer
         {
             lock (gate)
             {
-                if (written <= capacity)
-                    return Encoding.UTF8.GetString(this.bytes.AsSpan(0, (int)written));
-                var head = HeadBytes();
-                var tail = TailBytes();
-                var cut = written - head.Length - tail.Length;
+                if (bytesWritten <= capacity)
+                    return Encoding.UTF8.GetString(this.bytes.AsSpan(0, (int)bytesWritten));
+                var head = GetHeadBytes();
+                var tail = GetTailBytes();
+                var cut = bytesWritten - head.Length - tail.Length;
                 return $"{Encoding.UTF8.GetString(head)}{RecordedOutput.FormatTruncationMarker(cut)}{Encoding.UTF8.GetString(tail)}";
             }
         }
@@ -219,38 +220,42 @@ public sealed class OutputBuffer
         {
             lock (gate)
             {
-                var isCut = written > capacity;
-                var headEnd = isCut ? HeadBytes().Length : written;
+                var isCut = bytesWritten > capacity;
+                var headEnd = isCut ? GetHeadBytes().Length : bytesWritten;
                 var inHead = offset < headEnd;
-                var from = inHead ? offset : Math.Max(offset, isCut ? TailStart() : written);
-                var bytes = Copy(from, (int)Math.Min(maxBytes, (inHead ? headEnd : written) - from));
-                var whole = ended && from + bytes.Length == written ? bytes : Utf8Edges.TrimEnd(bytes);
+                var from = inHead ? offset : Math.Max(offset, isCut ? GetTailStartOffset() : bytesWritten);
+                var bytes = GetBytesAt(from, (int)Math.Min(maxBytes, (inHead ? headEnd : bytesWritten) - from));
+                var whole = ended && from + bytes.Length == bytesWritten ? bytes : Utf8Edges.TrimEnd(bytes);
                 return whole.IsEmpty
                     ? null
                     : new OutputPart(
                         from,
-                        Printable(Encoding.UTF8.GetString(whole)),
+                        MakePrintable(Encoding.UTF8.GetString(whole)),
                         from + whole.Length,
                         from - offset
                     );
             }
         }
 
-        private long TailStart()
+        private long GetTailStartOffset()
         {
-            var edge = Copy(written - RingSize, Math.Min(3, RingSize));
-            return written - RingSize + edge.Length - Utf8Edges.TrimStart(edge).Length;
+            var edge = GetBytesAt(bytesWritten - RingSize, Math.Min(3, RingSize));
+            return bytesWritten - RingSize + edge.Length - Utf8Edges.TrimStart(edge).Length;
         }
 
-        private ReadOnlySpan<byte> Copy(long from, int count)
+        private ReadOnlySpan<byte> GetBytesAt(long from, int count)
         {
             if (count <= 0)
                 return [];
-            if (from + count <= this.head || written <= capacity)
+            if (from + count <= this.headCapacity || bytesWritten <= capacity)
                 return this.bytes.AsSpan((int)from, count);
             var copy = new byte[count];
             for (var i = 0; i < count; i++)
-                copy[i] = this.bytes[from + i < this.head ? from + i : this.head + (from + i - this.head) % RingSize];
+                copy[i] = this.bytes[
+                    from + i < this.headCapacity
+                        ? from + i
+                        : this.headCapacity + (from + i - this.headCapacity) % RingSize
+                ];
             return copy;
         }
 
@@ -258,12 +263,12 @@ public sealed class OutputBuffer
         {
             bytes[..count].CopyTo(this.bytes.AsSpan(to));
             bytes = bytes[count..];
-            written += count;
+            bytesWritten += count;
         }
 
         private void Grow(int more)
         {
-            var needed = (int)Math.Min(written + more, capacity);
+            var needed = (int)Math.Min(bytesWritten + more, capacity);
             if (needed <= this.bytes.Length)
                 return;
             Array.Resize(
@@ -272,14 +277,14 @@ public sealed class OutputBuffer
             );
         }
 
-        private ReadOnlySpan<byte> HeadBytes() => Utf8Edges.TrimEnd(this.bytes.AsSpan(0, this.head));
+        private ReadOnlySpan<byte> GetHeadBytes() => Utf8Edges.TrimEnd(this.bytes.AsSpan(0, this.headCapacity));
 
-        private ReadOnlySpan<byte> TailBytes()
+        private ReadOnlySpan<byte> GetTailBytes()
         {
             if (RingSize == 0)
                 return [];
-            var oldest = (int)((written - this.head) % RingSize);
-            var ring = this.bytes.AsSpan(this.head);
+            var oldest = (int)((bytesWritten - this.headCapacity) % RingSize);
+            var ring = this.bytes.AsSpan(this.headCapacity);
             var tail = new byte[RingSize];
             ring[oldest..].CopyTo(tail);
             ring[..oldest].CopyTo(tail.AsSpan(RingSize - oldest));
@@ -289,14 +294,14 @@ public sealed class OutputBuffer
 
     // PostgreSQL cannot store U+0000, and terminals must not execute escape sequences from job output.
     /// <summary>Replaces control characters with Unicode control pictures, as <see cref="ToText"/> does.</summary>
-    public static string Printable(string text) =>
-        !text.AsSpan().ContainsAny(Unprintable) ? text : string.Create(text.Length, text, static (to, from) =>
+    public static string MakePrintable(string text) =>
+        !text.AsSpan().ContainsAny(UnprintableChars) ? text : string.Create(text.Length, text, static (to, from) =>
             {
                 for (var i = 0; i < to.Length; i++)
-                    to[i] = Printable(from[i]);
+                    to[i] = MakePrintable(from[i]);
             });
 
-    internal static char Printable(char c) =>
+    internal static char MakePrintable(char c) =>
         c switch
         {
             '\t' or '\n' or '\r' => c,

@@ -12,22 +12,22 @@ namespace Dcron.Runners.Output;
 /// <param name="RealFolder">The resolved directory at the time of the policy check.</param>
 public sealed record OutputFile(JobId Job, string Folder, string FullPath, string RealFolder)
 {
-    public const string LimitKey = "dcron.executor.output-file-limit";
+    public const string LimitSettingKey = "dcron.executor.output-file-limit";
 
     /// <summary>Maximum bytes of output, or 0 for no limit.</summary>
-    public long Limit { get; init; }
+    public long MaxBytes { get; init; }
 
     /// <inheritdoc cref="OutputCopy.BodyOnly"/>
     public bool BodyOnly { get; init; }
 
-    /// <inheritdoc cref="ExecutionPolicy.PrivateOutputFiles"/>
+    /// <inheritdoc cref="ExecutionPolicy.AreOutputFilesPrivate"/>
     public bool IsPrivate { get; init; }
 
-    /// <inheritdoc cref="ExecutionPolicy.CompleteOutputFiles"/>
-    public bool AppearsComplete { get; init; }
+    /// <inheritdoc cref="ExecutionPolicy.HidesOutputFilesUntilComplete"/>
+    public bool IsHiddenUntilComplete { get; init; }
 
     /// <summary>The path while incomplete. Programs that collect <c>*.log</c> or visible files ignore it.</summary>
-    internal string PartPath =>
+    internal string TemporaryPath =>
         Path.Combine(Path.GetDirectoryName(FullPath)!, $".{Path.GetFileNameWithoutExtension(FullPath)}.tmp");
 
     /// <summary>The file's owner, or null for the node's account.</summary>
@@ -47,11 +47,12 @@ public sealed record OutputFile(JobId Job, string Folder, string FullPath, strin
         var name = string.Concat(attempt.Id.ToString().Replace('/', '.').Split(Path.GetInvalidFileNameChars()));
         return new OutputFile(attempt.Id.Execution.Job, copy.Folder!, Path.Combine(folder, name + ".log"), real)
         {
-            Limit = allow.OutputFileLimit,
+            MaxBytes = allow.OutputFileLimit,
             BodyOnly = copy.BodyOnly,
-            IsPrivate = allow.PrivateOutputFiles,
-            AppearsComplete = allow.CompleteOutputFiles,
-            Owner = allow.PrivateOutputFiles && attempt.Work is ShellWork { User: { } user } ? OwnerOf(user) : null,
+            IsPrivate = allow.AreOutputFilesPrivate,
+            IsHiddenUntilComplete = allow.HidesOutputFilesUntilComplete,
+            Owner =
+                allow.AreOutputFilesPrivate && attempt.Work is ShellWork { User: { } user } ? FindOwnerIds(user) : null,
         };
     }
 
@@ -64,12 +65,12 @@ public sealed record OutputFile(JobId Job, string Folder, string FullPath, strin
         ];
 
     /// <summary>Blocks on the file system.</summary>
-    /// <param name="path">Either <see cref="FullPath"/> or <see cref="PartPath"/>.</param>
+    /// <param name="path">Either <see cref="FullPath"/> or <see cref="TemporaryPath"/>.</param>
     internal FileStream Create(string path)
     {
         var folder = Path.GetDirectoryName(path)!;
         if (RealPath.Resolve(folder) != RealFolder)
-            throw FolderReplaced();
+            throw CreateFolderReplacedException();
         Directory.CreateDirectory(folder);
         // A job can predict this name and may have planted a symbolic link there.
         File.Delete(path);
@@ -86,8 +87,8 @@ public sealed record OutputFile(JobId Job, string Folder, string FullPath, strin
         try
         {
             // A job's process may have replaced the directory with a link since the check.
-            if (!IsAt(path, stream))
-                throw FolderReplaced();
+            if (!IsStreamAtPath(path, stream))
+                throw CreateFolderReplacedException();
             if (
                 Owner is var (user, group)
                 && LibC.fchown((int)stream.SafeFileHandle.DangerousGetHandle(), user, group) != 0
@@ -105,17 +106,17 @@ public sealed record OutputFile(JobId Job, string Folder, string FullPath, strin
     /// <summary>
     /// Whether the open file has this name in the checked directory. Ignores case, as some file systems do.
     /// </summary>
-    internal bool IsAt(string path, FileStream stream) =>
+    internal bool IsStreamAtPath(string path, FileStream stream) =>
         File.Exists(path)
         && (
             SmallFile.GetRealPath(stream.SafeFileHandle) is not { } real
             || real.Equals(Path.Combine(RealFolder, Path.GetFileName(path)), StringComparison.OrdinalIgnoreCase)
         );
 
-    private IOException FolderReplaced() =>
+    private IOException CreateFolderReplacedException() =>
         new($"the folder is no longer '{RealFolder}', which the execution policy allowed");
 
-    private static (uint User, uint Group)? OwnerOf(string user) =>
+    private static (uint User, uint Group)? FindOwnerIds(string user) =>
         !OperatingSystem.IsWindows() && Account.NodeIsRoot && Account.Find(user) is { } account
             ? (account.Uid, account.Gid)
             : null;

@@ -14,38 +14,41 @@ internal sealed class OutputFileWriter
     /// <summary>How long the work, or its result, waits for the file system.</summary>
     public static readonly TimeSpan FileSystemTimeout = TimeSpan.FromSeconds(10);
 
-    private const int MaxPending = 128 * 1024;
+    private const int DefaultMaxPendingBytes = 128 * 1024;
 
     // Larger than the capacity of a command's pipes.
-    private const int MaxPendingAfterExit = 4 * 1024 * 1024;
+    private const int MaxPendingBytesAfterExit = 4 * 1024 * 1024;
 
     private const int SliceBytes = 16 * 1024 - 4;
 
     private readonly Lock gate = new();
     private readonly TimeProvider clock;
     private readonly Decoder decoder = Encoding.UTF8.GetDecoder();
-    private readonly CancellationTokenSource abandoned = new();
-    private readonly TaskCompletionSource<string?> failure = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private ArrayBufferWriter<byte> pending = new();
-    private TaskCompletionSource? arrived,
-        room;
-    private int maxPending = MaxPending;
+    private readonly CancellationTokenSource abortSource = new();
+    private readonly TaskCompletionSource<string?> completionError = new(
+        TaskCreationOptions.RunContinuationsAsynchronously
+    );
+    private ArrayBufferWriter<byte> pendingBytes = new();
+    private TaskCompletionSource? dataAvailableSignal,
+        spaceAvailableSignal;
+    private int maxPendingBytes = DefaultMaxPendingBytes;
     private bool isClosed;
     private string path;
     private FileStream? stream;
-    private long written;
+    private long bytesWritten;
 
     public OutputFileWriter(OutputFile file, TimeProvider clock)
     {
         File = file;
         this.clock = clock;
-        path = file.AppearsComplete ? file.PartPath : file.FullPath;
-        _ = CopyAsync();
+        path = file.IsHiddenUntilComplete ? file.TemporaryPath : file.FullPath;
+        _ = RunWriteLoopAsync();
     }
 
     public OutputFile File { get; }
 
-    private static string NoResponse => $"the file system did not respond within {FileSystemTimeout.TotalSeconds:0} s";
+    private static string FileSystemTimeoutMessage =>
+        $"the file system did not respond within {FileSystemTimeout.TotalSeconds:0} s";
 
     public void Append(ReadOnlySpan<byte> bytes)
     {
@@ -53,8 +56,8 @@ internal sealed class OutputFileWriter
         {
             if (isClosed)
                 return;
-            pending.Write(bytes);
-            Signal(ref arrived);
+            pendingBytes.Write(bytes);
+            ReleaseWaiter(ref dataAvailableSignal);
         }
     }
 
@@ -63,10 +66,10 @@ internal sealed class OutputFileWriter
     {
         lock (gate)
         {
-            if (isClosed || pending.WrittenCount < maxPending)
+            if (isClosed || pendingBytes.WrittenCount < maxPendingBytes)
                 return Task.CompletedTask;
-            room ??= new(TaskCreationOptions.RunContinuationsAsynchronously);
-            return WaitOrGiveUpAsync(room.Task);
+            spaceAvailableSignal ??= new(TaskCreationOptions.RunContinuationsAsynchronously);
+            return WaitOrAbortOnTimeoutAsync(spaceAvailableSignal.Task);
         }
     }
 
@@ -77,8 +80,8 @@ internal sealed class OutputFileWriter
     {
         lock (gate)
         {
-            maxPending = MaxPendingAfterExit;
-            Signal(ref room);
+            maxPendingBytes = MaxPendingBytesAfterExit;
+            ReleaseWaiter(ref spaceAvailableSignal);
         }
     }
 
@@ -89,45 +92,53 @@ internal sealed class OutputFileWriter
         lock (gate)
         {
             isClosed = true;
-            Signal(ref arrived);
+            ReleaseWaiter(ref dataAvailableSignal);
         }
 
-        await failure
-            .Task.WaitCountedAsync(FileSystemTimeout, clock)
+        await completionError
+            .Task.WaitWithPauseTolerantTimeoutAsync(FileSystemTimeout, clock)
             .WaitAsync(hurry)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!hurry.IsCancellationRequested)
-            End(NoResponse);
-        else if (!await failure.Task.EndsWithinAsync(BlockingCalls.Grace, clock, hurry))
-            End("the file system did not respond in time");
-        return await failure.Task;
+            Complete(FileSystemTimeoutMessage);
+        else if (
+            !await completionError.Task.CompletesWithinGracePeriodAsync(BlockingCalls.StopGracePeriod, clock, hurry)
+        )
+            Complete("the file system did not respond in time");
+        return await completionError.Task;
     }
 
-    private async Task WaitOrGiveUpAsync(Task caughtUp)
+    private async Task WaitOrAbortOnTimeoutAsync(Task caughtUp)
     {
-        await caughtUp.WaitCountedAsync(FileSystemTimeout, clock).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        await caughtUp
+            .WaitWithPauseTolerantTimeoutAsync(FileSystemTimeout, clock)
+            .ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         if (!caughtUp.IsCompleted)
-            End(NoResponse);
+            Complete(FileSystemTimeoutMessage);
     }
 
-    private async Task CopyAsync()
+    private async Task RunWriteLoopAsync()
     {
         try
         {
-            await OnFileSystemAsync(Open);
-            for (var batch = await SwapAsync(new()); batch.WrittenCount > 0; batch = await SwapAsync(batch))
-                await OnFileSystemAsync(() => Write(batch.WrittenSpan));
-            if (!failure.Task.IsCompleted)
-                await OnFileSystemAsync(Close);
-            End(null);
+            await RunBlockingCallAsync(Open);
+            for (
+                var batch = await TakeNextBatchAsync(new());
+                batch.WrittenCount > 0;
+                batch = await TakeNextBatchAsync(batch)
+            )
+                await RunBlockingCallAsync(() => Write(batch.WrittenSpan));
+            if (!completionError.Task.IsCompleted)
+                await RunBlockingCallAsync(Close);
+            Complete(null);
         }
         catch (Exception fault)
         {
-            End(fault.Message);
+            Complete(fault.Message);
         }
     }
 
-    private Task<bool> OnFileSystemAsync(Action call) =>
+    private Task<bool> RunBlockingCallAsync(Action call) =>
         BlockingCalls.RunAsync(
             File.Job,
             clock,
@@ -136,45 +147,45 @@ internal sealed class OutputFileWriter
                 call();
                 return true;
             },
-            abandoned.Token
+            abortSource.Token
         );
 
     /// <summary>Returns the pending output, which is empty once the writer is closed and drained.</summary>
-    private async Task<ArrayBufferWriter<byte>> SwapAsync(ArrayBufferWriter<byte> used)
+    private async Task<ArrayBufferWriter<byte>> TakeNextBatchAsync(ArrayBufferWriter<byte> used)
     {
         Task more;
         lock (gate)
             more =
-                isClosed || pending.WrittenCount > 0
+                isClosed || pendingBytes.WrittenCount > 0
                     ? Task.CompletedTask
-                    : (arrived = new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+                    : (dataAvailableSignal = new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
         await more;
         used.ResetWrittenCount();
         lock (gate)
         {
-            (used, pending) = (pending, used);
-            Signal(ref room);
+            (used, pendingBytes) = (pendingBytes, used);
+            ReleaseWaiter(ref spaceAvailableSignal);
             return used;
         }
     }
 
     /// <summary>Ends the copy. Only the first call has an effect.</summary>
-    private void End(string? why)
+    private void Complete(string? why)
     {
         lock (gate)
         {
-            if (!failure.TrySetResult(why) || why is null)
+            if (!completionError.TrySetResult(why) || why is null)
                 return;
             isClosed = true;
-            pending = new();
-            Signal(ref arrived);
-            Signal(ref room);
+            pendingBytes = new();
+            ReleaseWaiter(ref dataAvailableSignal);
+            ReleaseWaiter(ref spaceAvailableSignal);
             // Closing can block too.
             if (stream is { } open)
                 BlockingCalls.Enqueue(open.Dispose);
         }
 
-        abandoned.Cancel();
+        abortSource.Cancel();
     }
 
     private void Open()
@@ -182,19 +193,19 @@ internal sealed class OutputFileWriter
         var created = File.Create(path);
         lock (gate)
             stream = created;
-        if (failure.Task.IsCompleted)
+        if (completionError.Task.IsCompleted)
             created.Dispose();
     }
 
     private void Close()
     {
         WriteSlice([], isLast: true);
-        Publish();
+        CloseAndMoveToFinalPath();
     }
 
-    private void Publish()
+    private void CloseAndMoveToFinalPath()
     {
-        if (!File.IsAt(path, stream!))
+        if (!File.IsStreamAtPath(path, stream!))
             RecreateFile();
         stream!.Dispose();
         if (path != File.FullPath)
@@ -207,8 +218,8 @@ internal sealed class OutputFileWriter
     {
         using var removed = stream!;
         var length = removed.Position;
-        var buffer = new byte[MaxPending];
-        path = File.PartPath;
+        var buffer = new byte[DefaultMaxPendingBytes];
+        path = File.TemporaryPath;
         Open();
         for (long at = 0; at < length; )
         {
@@ -236,7 +247,7 @@ internal sealed class OutputFileWriter
         Span<char> text = stackalloc char[bytes.Length + 4];
         text = text[..decoder.GetChars(bytes, text, isLast)];
         foreach (ref var character in text)
-            character = OutputBuffer.Printable(character);
+            character = OutputBuffer.MakePrintable(character);
         var encoded = ArrayPool<byte>.Shared.Rent(Encoding.UTF8.GetMaxByteCount(text.Length));
         WriteWithinLimit(encoded.AsMemory(0, Encoding.UTF8.GetBytes(text, encoded)));
         ArrayPool<byte>.Shared.Return(encoded);
@@ -244,22 +255,22 @@ internal sealed class OutputFileWriter
 
     private void WriteWithinLimit(ReadOnlyMemory<byte> text)
     {
-        var fits = File.Limit <= 0 || written + text.Length <= File.Limit;
+        var fits = File.MaxBytes <= 0 || bytesWritten + text.Length <= File.MaxBytes;
         if (!fits)
-            text = text[..Utf8Edges.TrimEnd(text.Span[..(int)(File.Limit - written)]).Length];
+            text = text[..Utf8Edges.TrimEnd(text.Span[..(int)(File.MaxBytes - bytesWritten)]).Length];
         if (!text.IsEmpty)
             File.Write(stream!, text);
-        written += text.Length;
+        bytesWritten += text.Length;
         if (fits)
             return;
 
-        var cut = $"cut at {ByteSizeText.Format(File.Limit)} by {OutputFile.LimitKey}";
+        var cut = $"cut at {ByteSizeText.Format(File.MaxBytes)} by {OutputFile.LimitSettingKey}";
         File.Write(stream!, Encoding.UTF8.GetBytes($"\n[... {cut} ...]\n"));
-        Publish();
+        CloseAndMoveToFinalPath();
         throw new IOException($"'{File.FullPath}' is {cut}");
     }
 
-    private static void Signal(ref TaskCompletionSource? waiting)
+    private static void ReleaseWaiter(ref TaskCompletionSource? waiting)
     {
         waiting?.SetResult();
         waiting = null;

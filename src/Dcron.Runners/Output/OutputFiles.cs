@@ -18,7 +18,7 @@ public sealed class OutputFiles
     }
 
     /// <summary>While true, appended text is omitted from files that hold only the HTTP response body.</summary>
-    internal bool IsInStatusLine { get; set; }
+    internal bool IsWritingHttpStatusLine { get; set; }
 
     /// <summary>Writes the file of an attempt that has ended without streaming its output.</summary>
     /// <inheritdoc cref="CloseAsync"/>
@@ -47,7 +47,7 @@ public sealed class OutputFiles
     internal void Append(ReadOnlySpan<byte> masked)
     {
         foreach (var writer in writers)
-            if (!(IsInStatusLine && writer.File.BodyOnly))
+            if (!(IsWritingHttpStatusLine && writer.File.BodyOnly))
                 writer.Append(masked);
     }
 

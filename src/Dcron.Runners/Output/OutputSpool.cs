@@ -6,14 +6,14 @@ namespace Dcron.Runners.Output;
 /// Holds a command's complete output until it is mailed, first in memory and then in an unlinked temporary file.
 /// Thread-safe.
 /// </summary>
-/// <param name="limit">Maximum bytes, or 0 for no limit.</param>
-internal sealed class OutputSpool(long limit) : IDisposable
+/// <param name="maxBytes">Maximum bytes, or 0 for no limit.</param>
+internal sealed class OutputSpool(long maxBytes) : IDisposable
 {
     private const int MaxBytesInMemory = 256 * 1024;
 
     private readonly Lock gate = new();
-    private readonly MemoryStream head = new();
-    private FileStream? overflow;
+    private readonly MemoryStream memoryBuffer = new();
+    private FileStream? overflowFile;
     private long length;
     private string? truncationReason;
 
@@ -25,19 +25,19 @@ internal sealed class OutputSpool(long limit) : IDisposable
         {
             if (truncationReason is not null)
                 return;
-            if (limit > 0 && length + bytes.Length > limit)
+            if (maxBytes > 0 && length + bytes.Length > maxBytes)
             {
-                bytes = bytes[..(int)(limit - length)];
-                truncationReason = $"cut at {ByteSizeText.Format(limit)} by {OutputFile.LimitKey}";
+                bytes = bytes[..(int)(maxBytes - length)];
+                truncationReason = $"cut at {ByteSizeText.Format(maxBytes)} by {OutputFile.LimitSettingKey}";
             }
 
             length += bytes.Length;
             try
             {
                 if (length <= MaxBytesInMemory)
-                    head.Write(bytes);
+                    memoryBuffer.Write(bytes);
                 else
-                    (overflow ??= CreateFile()).Write(bytes);
+                    (overflowFile ??= CreateFile()).Write(bytes);
             }
             catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
             {
@@ -49,7 +49,7 @@ internal sealed class OutputSpool(long limit) : IDisposable
     /// <summary>Call this after the last <see cref="Append"/>.</summary>
     public async Task CopyToAsync(Stream to, CancellationToken cancel)
     {
-        foreach (var part in new Stream?[] { head, overflow }.OfType<Stream>())
+        foreach (var part in new Stream?[] { memoryBuffer, overflowFile }.OfType<Stream>())
         {
             part.Position = 0;
             await part.CopyToAsync(to, cancel);
@@ -59,7 +59,7 @@ internal sealed class OutputSpool(long limit) : IDisposable
             await to.WriteAsync(Encoding.UTF8.GetBytes($"\n[... {truncationReason} ...]\n"), cancel);
     }
 
-    public void Dispose() => overflow?.Dispose();
+    public void Dispose() => overflowFile?.Dispose();
 
     private static FileStream CreateFile()
     {

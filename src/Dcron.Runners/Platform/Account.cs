@@ -23,12 +23,12 @@ public sealed record Account(string Name, uint Uid, uint Gid, string Home)
 
     /// <summary>Parses a struct passwd.</summary>
     /// <param name="name">The name that was looked up, or null for a lookup by UID.</param>
-    public static Account Read(ReadOnlySpan<byte> entry, string? name, Unix unix) =>
+    public static Account ParsePasswdEntry(ReadOnlySpan<byte> entry, string? name, Unix unix) =>
         new(
             name ?? ReadString(entry),
             BitConverter.ToUInt32(entry[16..]),
             BitConverter.ToUInt32(entry[20..]),
-            ReadString(entry[unix.HomeOffset..])
+            ReadString(entry[unix.PasswdHomeOffset..])
         );
 
     // Looks up by name, or by UID if the name is null.
@@ -47,7 +47,7 @@ public sealed record Account(string Name, uint Uid, uint Gid, string Home)
                 if (error == range && size < 1 << 20)
                     continue;
                 if (found != 0)
-                    return Read(new ReadOnlySpan<byte>(entry, 128), name, Unix.Current);
+                    return ParsePasswdEntry(new ReadOnlySpan<byte>(entry, 128), name, Unix.Current);
                 // Some C libraries report "not found" as an error, so only these codes count as failures.
                 if (error is LibC.EMFile or LibC.ENFile or LibC.ENoMem)
                     throw new CannotStartException(

@@ -10,24 +10,24 @@ namespace Dcron.Runners.Platform;
 public static class BlockingCalls
 {
     /// <summary>How long a call may continue after its attempt was stopped.</summary>
-    public static readonly TimeSpan Grace = TimeSpan.FromSeconds(1);
+    public static readonly TimeSpan StopGracePeriod = TimeSpan.FromSeconds(1);
 
     /// <summary>
     /// Limit per job. Each abandoned call holds a thread, so a frequent job could otherwise exhaust the node's threads.
     /// </summary>
-    public const int MaxAbandoned = 8;
+    public const int MaxAbandonedCallsPerJob = 8;
 
     private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(30);
 
-    private static readonly ConcurrentDictionary<Task, JobId> Abandoned = [];
-    private static readonly Queue<Action> Waiting = new();
+    private static readonly ConcurrentDictionary<Task, JobId> AbandonedCalls = [];
+    private static readonly Queue<Action> QueuedCalls = new();
     private static int idleThreads;
 
     /// <exception cref="CannotStartException">The call was abandoned, or too many of this job's calls are still
     /// blocked.</exception>
     public static async Task<T> RunAsync<T>(JobId job, TimeProvider clock, Func<T> call, CancellationToken stop)
     {
-        if (!Abandoned.IsEmpty && Abandoned.Count(one => one.Value == job) >= MaxAbandoned)
+        if (!AbandonedCalls.IsEmpty && AbandonedCalls.Count(one => one.Value == job) >= MaxAbandonedCallsPerJob)
             throw new CannotStartException(
                 "earlier attempts of this job are still blocked; check the file systems and the account that it uses"
             );
@@ -44,11 +44,11 @@ public static class BlockingCalls
                 result.SetException(fault);
             }
         });
-        if (await result.Task.EndsWithinAsync(Grace, clock, stop))
+        if (await result.Task.CompletesWithinGracePeriodAsync(StopGracePeriod, clock, stop))
             return await result.Task;
 
-        Abandoned[result.Task] = job;
-        _ = result.Task.ContinueWith(ended => Abandoned.TryRemove(ended, out _), TaskScheduler.Default);
+        AbandonedCalls[result.Task] = job;
+        _ = result.Task.ContinueWith(ended => AbandonedCalls.TryRemove(ended, out _), TaskScheduler.Default);
         throw new CannotStartException("a file system or the account database did not respond");
     }
 
@@ -56,7 +56,7 @@ public static class BlockingCalls
     /// Waits for the task, but at most <paramref name="grace"/> after <paramref name="stop"/>. Returns whether it has
     /// ended.
     /// </summary>
-    public static async Task<bool> EndsWithinAsync(
+    public static async Task<bool> CompletesWithinGracePeriodAsync(
         this Task task,
         TimeSpan grace,
         TimeProvider clock,
@@ -80,12 +80,12 @@ public static class BlockingCalls
     /// <summary>Runs a fire-and-forget call, which must not throw.</summary>
     internal static void Enqueue(Action call)
     {
-        lock (Waiting)
+        lock (QueuedCalls)
         {
-            Waiting.Enqueue(call);
-            if (Waiting.Count <= idleThreads)
+            QueuedCalls.Enqueue(call);
+            if (QueuedCalls.Count <= idleThreads)
             {
-                Monitor.Pulse(Waiting);
+                Monitor.Pulse(QueuedCalls);
                 return;
             }
         }
@@ -101,18 +101,18 @@ public static class BlockingCalls
 
     private static Action? WaitForNextCall()
     {
-        lock (Waiting)
+        lock (QueuedCalls)
         {
-            while (Waiting.Count == 0)
+            while (QueuedCalls.Count == 0)
             {
                 idleThreads++;
-                var woken = Monitor.Wait(Waiting, IdleTimeout);
+                var woken = Monitor.Wait(QueuedCalls, IdleTimeout);
                 idleThreads--;
-                if (!woken && Waiting.Count == 0)
+                if (!woken && QueuedCalls.Count == 0)
                     return null;
             }
 
-            return Waiting.Dequeue();
+            return QueuedCalls.Dequeue();
         }
     }
 }

@@ -7,14 +7,14 @@ namespace Dcron.Runners.Platform;
 /// </summary>
 public static class BootId
 {
-    private const string LinuxPath = "/proc/sys/kernel/random/boot_id";
+    private const string LinuxBootIdPath = "/proc/sys/kernel/random/boot_id";
 
     // Without a kernel boot id, the boot time is used instead. It shifts slightly whenever the clock is set.
-    private static readonly TimeSpan Tolerance = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan BootTimeTolerance = TimeSpan.FromSeconds(30);
 
-    public static string Current(TimeProvider clock, IBootClock bootClock, Unix? unix = null) =>
-        (unix ?? Unix.Current).HasProc
-            ? File.ReadAllText(LinuxPath).Trim()
+    public static string GetCurrent(TimeProvider clock, IBootClock bootClock, Unix? unix = null) =>
+        (unix ?? Unix.Current).HasProcFileSystem
+            ? File.ReadAllText(LinuxBootIdPath).Trim()
             : (clock.Now() - TimeSpan.FromMilliseconds(bootClock.Milliseconds))
                 .ToUnixTimeSeconds()
                 .ToString(CultureInfo.InvariantCulture);
@@ -24,6 +24,6 @@ public static class BootId
         || (
             long.TryParse(a, NumberStyles.None, CultureInfo.InvariantCulture, out var x)
             && long.TryParse(b, NumberStyles.None, CultureInfo.InvariantCulture, out var y)
-            && Math.Abs(x - y) <= Tolerance.TotalSeconds
+            && Math.Abs(x - y) <= BootTimeTolerance.TotalSeconds
         );
 }

@@ -8,7 +8,7 @@ namespace Dcron.Runners.Platform;
 /// </summary>
 public static unsafe partial class CommandCalls
 {
-    private const int Interrupted = 4; // EINTR
+    private const int EIntr = 4; // EINTR
 
     /// <summary>
     /// Opens a file without the runtime's shared <c>flock</c>, which any user who can read the file could block.
@@ -31,7 +31,7 @@ public static unsafe partial class CommandCalls
         {
             if (read(handle, into, into.Length) is >= 0 and var count)
                 return (int)count;
-            if (Marshal.GetLastPInvokeError() != Interrupted)
+            if (Marshal.GetLastPInvokeError() != EIntr)
                 throw new IOException(Marshal.GetLastPInvokeErrorMessage());
         }
     }
@@ -46,13 +46,13 @@ public static unsafe partial class CommandCalls
                 bytes = bytes[(int)count..];
             else if (Marshal.GetLastPInvokeError() == brokenPipe)
                 return;
-            else if (Marshal.GetLastPInvokeError() != Interrupted)
+            else if (Marshal.GetLastPInvokeError() != EIntr)
                 throw new IOException(Marshal.GetLastPInvokeErrorMessage());
         }
     }
 
     /// <summary>Returns null if the group does not exist.</summary>
-    public static uint? FindGroup(string name)
+    public static uint? FindGroupId(string name)
     {
         const int size = 64 * 1024,
             idOffset = 16; // gr_gid

@@ -12,33 +12,35 @@ internal sealed class ConsoleText(Encoding codePage)
 {
     private readonly Decoder decoder = codePage.GetDecoder();
     private byte[] partialCharacter = [];
-    private char[] text = [];
-    private bool isInCodePage;
+    private char[] charBuffer = [];
+    private bool currentLineUsesCodePage;
 
     /// <summary>Null if the console uses UTF-8.</summary>
     public static Encoding? CodePage => CodePagesEncodingProvider.Instance.GetEncoding(Kernel32.GetOEMCP());
 
     /// <summary>Converts the next chunk, which may end mid-character, to UTF-8.</summary>
-    public byte[] Read(ReadOnlySpan<byte> piece, bool isLast)
+    public byte[] ConvertToUtf8(ReadOnlySpan<byte> piece, bool isLast)
     {
         ReadOnlySpan<byte> rest = [.. partialCharacter, .. piece];
         var utf8 = new List<byte>(rest.Length);
-        if (codePage.GetMaxCharCount(rest.Length) is var most && most > text.Length)
-            text = new char[most];
+        if (codePage.GetMaxCharCount(rest.Length) is var most && most > charBuffer.Length)
+            charBuffer = new char[most];
         for (partialCharacter = []; !rest.IsEmpty; )
         {
             var line = rest.IndexOf((byte)'\n') is >= 0 and var end ? rest[..(end + 1)] : rest;
             rest = rest[line.Length..];
-            isInCodePage |=
-                Utf8.ToUtf16(line, text, out var whole, out _, replaceInvalidSequences: false, isLast)
+            currentLineUsesCodePage |=
+                Utf8.ToUtf16(line, charBuffer, out var whole, out _, replaceInvalidSequences: false, isLast)
                 == OperationStatus.InvalidData;
             utf8.AddRange(
-                isInCodePage ? Encoding.UTF8.GetBytes(text, 0, decoder.GetChars(line, text, isLast)) : line[..whole]
+                currentLineUsesCodePage
+                    ? Encoding.UTF8.GetBytes(charBuffer, 0, decoder.GetChars(line, charBuffer, isLast))
+                    : line[..whole]
             );
-            if (!isInCodePage)
+            if (!currentLineUsesCodePage)
                 partialCharacter = line[whole..].ToArray();
             if (line[^1] == '\n')
-                isInCodePage = false;
+                currentLineUsesCodePage = false;
         }
 
         return [.. utf8];

@@ -4,16 +4,16 @@ namespace Dcron.Runners.Platform;
 /// use up the timeout.</summary>
 internal static class CountedTimeouts
 {
-    private const int Ticks = 20;
+    private const int TicksPerTimeout = 20;
 
     /// <summary>Completes when the task ends, even with an error, or when the timeout expires.</summary>
-    public static async Task WaitCountedAsync(this Task task, TimeSpan timeout, TimeProvider clock)
+    public static async Task WaitWithPauseTolerantTimeoutAsync(this Task task, TimeSpan timeout, TimeProvider clock)
     {
         if (task.IsCompleted)
             return;
-        var left = Ticks;
+        var left = TicksPerTimeout;
         var expired = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        using var timer = clock.CreateTimer(_ => Count(), null, timeout / Ticks, timeout / Ticks);
+        using var timer = clock.CreateTimer(_ => Count(), null, timeout / TicksPerTimeout, timeout / TicksPerTimeout);
         await Task.WhenAny(task, expired.Task);
 
         void Count()

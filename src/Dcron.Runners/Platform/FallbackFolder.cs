@@ -10,44 +10,45 @@ namespace Dcron.Runners.Platform;
 /// </summary>
 public sealed class FallbackFolder(string folder)
 {
-    private const string SharedMemory = "/dev/shm";
-    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+    private const string SharedMemoryPath = "/dev/shm";
+    private const UnixFileMode OwnerOnlyMode =
+        UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
     private static readonly Lock Gate = new();
 
-    private readonly string prefix =
+    private readonly string folderNamePrefix =
         $"dcron-{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Path.GetFullPath(folder))), 0, 8)}-";
-    private string? found;
+    private string? cachedPath;
     private bool hasSearched;
 
     /// <summary>The parent directory, which other users may be able to write to.</summary>
-    public string Parent { get; init; } = Directory.Exists(SharedMemory) ? SharedMemory : Path.GetTempPath();
+    public string Parent { get; init; } = Directory.Exists(SharedMemoryPath) ? SharedMemoryPath : Path.GetTempPath();
 
     /// <summary>Returns null if the directory has not been created since boot.</summary>
-    public string? Find()
+    public string? FindExistingPath()
     {
         lock (Gate)
         {
-            if (!hasSearched || (found is not null && !IsPrivateToNode(found)))
+            if (!hasSearched || (cachedPath is not null && !IsPrivateToNode(cachedPath)))
             {
-                found = Search();
+                cachedPath = SearchParentDirectory();
                 hasSearched = true;
             }
-            return found;
+            return cachedPath;
         }
     }
 
     /// <exception cref="IOException"/>
-    public string Open()
+    public string GetOrCreatePath()
     {
         lock (Gate)
         {
-            if ((found = Find() ?? Search()) is not null)
-                return found;
+            if ((cachedPath = FindExistingPath() ?? SearchParentDirectory()) is not null)
+                return cachedPath;
             // Another user could occupy a predictable name.
-            var path = Path.Join(Parent, prefix + RandomNumberGenerator.GetHexString(16, lowercase: true));
+            var path = Path.Join(Parent, folderNamePrefix + RandomNumberGenerator.GetHexString(16, lowercase: true));
             PrivateFile.CreateFolder(path);
-            return found = path;
+            return cachedPath = path;
         }
     }
 
@@ -63,7 +64,7 @@ public sealed class FallbackFolder(string folder)
     /// <param name="write">Replaces the file at the given path.</param>
     /// <returns>The error that made the copy necessary, or null if the original was written.</returns>
     /// <exception cref="IOException">Neither could be written.</exception>
-    public string? Write(string path, Action<string> write)
+    public string? WriteWithFallback(string path, Action<string> write)
     {
         try
         {
@@ -121,7 +122,7 @@ public sealed class FallbackFolder(string folder)
     {
         try
         {
-            write(Path.Join(Open(), Path.GetFileName(path)));
+            write(Path.Join(GetOrCreatePath(), Path.GetFileName(path)));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -133,16 +134,20 @@ public sealed class FallbackFolder(string folder)
     }
 
     private string? FindCopyPath(string path) =>
-        Find() is { } directory ? Path.Join(directory, Path.GetFileName(path)) : null;
+        FindExistingPath() is { } directory ? Path.Join(directory, Path.GetFileName(path)) : null;
 
-    private string? Search() =>
+    private string? SearchParentDirectory() =>
         Directory.Exists(Parent)
             ? Directory
-                .EnumerateDirectories(Parent, prefix + "*", new EnumerationOptions { IgnoreInaccessible = true })
+                .EnumerateDirectories(
+                    Parent,
+                    folderNamePrefix + "*",
+                    new EnumerationOptions { IgnoreInaccessible = true }
+                )
                 .FirstOrDefault(IsPrivateToNode)
             : null;
 
     private static bool IsPrivateToNode(string path) =>
-        FileStatus.ForPath(path, followLinks: false) is { IsDirectory: true, Permissions: OwnerOnly } status
+        FileStatus.ForPath(path, followLinks: false) is { IsDirectory: true, Permissions: OwnerOnlyMode } status
         && status.Owner == LibC.geteuid();
 }

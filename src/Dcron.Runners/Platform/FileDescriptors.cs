@@ -9,35 +9,35 @@ namespace Dcron.Runners.Platform;
 /// </summary>
 public static class FileDescriptors
 {
-    private const string LimitLine = "Max open files",
-        TableLine = "FDSize:";
+    private const string LimitLinePrefix = "Max open files",
+        TableSizeLinePrefix = "FDSize:";
 
     /// <summary>
     /// Returns null if the limit is not at risk or the system has no /proc. The limit is read each time, because
     /// prlimit can change it.
     /// </summary>
-    public static OpenFiles? Measure(long needed) => Measure(needed, "self");
+    public static OpenFiles? MeasureIfNearLimit(long needed) => MeasureIfNearLimit(needed, "self");
 
     /// <summary>
     /// Measures this process and the shim that holds its commands' pipes, and returns the one with fewer free
     /// descriptors.
     /// </summary>
-    public static OpenFiles? MeasureWith(int? shim, long needed) =>
-        (Measure(needed), shim is null ? null : Measure(needed, $"{shim}")) switch
+    public static OpenFiles? MeasureNodeAndShim(int? shim, long needed) =>
+        (MeasureIfNearLimit(needed), shim is null ? null : MeasureIfNearLimit(needed, $"{shim}")) switch
         {
-            ({ } own, { } its) => its.Limit - its.Open < own.Limit - own.Open ? its : own,
+            ({ } own, { } its) => its.Limit - its.OpenCount < own.Limit - own.OpenCount ? its : own,
             var (own, its) => own ?? its,
         };
 
-    private static OpenFiles? Measure(long needed, string process)
+    private static OpenFiles? MeasureIfNearLimit(long needed, string process)
     {
         if (!OperatingSystem.IsLinux())
             return null;
         try
         {
             return
-                SoftLimit(File.ReadLines($"/proc/{process}/limits")) is { } limit
-                && limit - TableSize(process) < ExecutorCapacity.ReservedFiles + needed
+                ParseSoftLimit(File.ReadLines($"/proc/{process}/limits")) is { } limit
+                && limit - ReadDescriptorTableSize(process) < ExecutorCapacity.ReservedFileDescriptors + needed
                 ? new OpenFiles(limit, Directory.EnumerateFileSystemEntries($"/proc/{process}/fd").Count())
                 : null;
         }
@@ -48,16 +48,16 @@ public static class FileDescriptors
     }
 
     // A cheap upper bound on the open descriptors. Counting them costs one system call each.
-    private static long TableSize(string process) =>
+    private static long ReadDescriptorTableSize(string process) =>
         File.ReadLines($"/proc/{process}/status")
-            .FirstOrDefault(line => line.StartsWith(TableLine, StringComparison.Ordinal))
+            .FirstOrDefault(line => line.StartsWith(TableSizeLinePrefix, StringComparison.Ordinal))
             is { } found
-            ? long.Parse(found.AsSpan(TableLine.Length), CultureInfo.InvariantCulture)
+            ? long.Parse(found.AsSpan(TableSizeLinePrefix.Length), CultureInfo.InvariantCulture)
             : int.MaxValue;
 
-    internal static long? SoftLimit(IEnumerable<string> limits) =>
-        limits.FirstOrDefault(line => line.StartsWith(LimitLine, StringComparison.Ordinal)) is { } found
-        && found[LimitLine.Length..].Split(' ', StringSplitOptions.RemoveEmptyEntries) is [var soft, ..]
+    internal static long? ParseSoftLimit(IEnumerable<string> limits) =>
+        limits.FirstOrDefault(line => line.StartsWith(LimitLinePrefix, StringComparison.Ordinal)) is { } found
+        && found[LimitLinePrefix.Length..].Split(' ', StringSplitOptions.RemoveEmptyEntries) is [var soft, ..]
         && long.TryParse(soft, NumberStyles.None, CultureInfo.InvariantCulture, out var limit)
             ? limit
             : null;

@@ -4,16 +4,16 @@ using Microsoft.Win32.SafeHandles;
 namespace Dcron.Runners.Platform;
 
 /// <summary>The result of stat(2). .NET exposes neither owner, inode nor link count.</summary>
-/// <param name="Modified">Nanoseconds since 1970, like <paramref name="Changed"/>.</param>
+/// <param name="ModifiedUnixNanoseconds">Nanoseconds since 1970, like <paramref name="StatusChangedUnixNanoseconds"/>.</param>
 public sealed partial record FileStatus(
     long Device,
     long Inode,
     int Mode,
-    int Links,
+    int HardLinkCount,
     uint Owner,
     long Size,
-    long Modified,
-    long Changed
+    long ModifiedUnixNanoseconds,
+    long StatusChangedUnixNanoseconds
 )
 {
     private const int TypeMask = 0xF000;
@@ -42,7 +42,7 @@ public sealed partial record FileStatus(
             : IsX64 ? IntelMacStatAt(here, path, stat, flags)
             : fstatat(here, path, stat, flags);
         if (result == 0)
-            return Read(stat);
+            return ParseStat(stat);
         return Marshal.GetLastPInvokeError() is LibC.ENoEnt or notADirectory
             ? null
             : throw new IOException(Marshal.GetLastPInvokeErrorMessage());
@@ -58,45 +58,45 @@ public sealed partial record FileStatus(
             !OperatingSystem.IsMacOS() ? LinuxStat(handle, "", stat, emptyPath)
             : IsX64 ? IntelMacStat(handle, stat)
             : fstat(handle, stat);
-        return result == 0 ? Read(stat) : throw new IOException(Marshal.GetLastPInvokeErrorMessage());
+        return result == 0 ? ParseStat(stat) : throw new IOException(Marshal.GetLastPInvokeErrorMessage());
     }
 
     public bool IsSameFile(FileStatus? other) => Device == other?.Device && Inode == other.Inode;
 
-    private static FileStatus Read(ReadOnlySpan<byte> stat)
+    private static FileStatus ParseStat(ReadOnlySpan<byte> stat)
     {
         if (OperatingSystem.IsMacOS())
         {
             return new(
-                At<int>(stat, 0),
-                At<long>(stat, 8),
-                At<ushort>(stat, 4),
-                At<ushort>(stat, 6),
-                At<uint>(stat, 16),
-                At<long>(stat, 96),
-                TimeAt(stat, 48),
-                TimeAt(stat, 64)
+                ReadFieldAt<int>(stat, 0),
+                ReadFieldAt<long>(stat, 8),
+                ReadFieldAt<ushort>(stat, 4),
+                ReadFieldAt<ushort>(stat, 6),
+                ReadFieldAt<uint>(stat, 16),
+                ReadFieldAt<long>(stat, 96),
+                ReadNanosecondsAt(stat, 48),
+                ReadNanosecondsAt(stat, 64)
             );
         }
 
         var (mode, links, owner) = IsX64 ? (24, 16, 28) : (16, 20, 24);
         return new(
-            At<long>(stat, 0),
-            At<long>(stat, 8),
-            At<int>(stat, mode),
-            At<int>(stat, links),
-            At<uint>(stat, owner),
-            At<long>(stat, 48),
-            TimeAt(stat, 88),
-            TimeAt(stat, 104)
+            ReadFieldAt<long>(stat, 0),
+            ReadFieldAt<long>(stat, 8),
+            ReadFieldAt<int>(stat, mode),
+            ReadFieldAt<int>(stat, links),
+            ReadFieldAt<uint>(stat, owner),
+            ReadFieldAt<long>(stat, 48),
+            ReadNanosecondsAt(stat, 88),
+            ReadNanosecondsAt(stat, 104)
         );
     }
 
-    private static T At<T>(ReadOnlySpan<byte> stat, int offset)
+    private static T ReadFieldAt<T>(ReadOnlySpan<byte> stat, int offset)
         where T : struct => MemoryMarshal.Read<T>(stat[offset..]);
 
-    private static long TimeAt(ReadOnlySpan<byte> stat, int offset) =>
-        unchecked((At<long>(stat, offset) * 1_000_000_000) + At<long>(stat, offset + 8));
+    private static long ReadNanosecondsAt(ReadOnlySpan<byte> stat, int offset) =>
+        unchecked((ReadFieldAt<long>(stat, offset) * 1_000_000_000) + ReadFieldAt<long>(stat, offset + 8));
 
     // Calls newfstatat by syscall number, because glibc exports no stat functions before 2.33.
     private static int LinuxStat(int folder, string path, Span<byte> stat, int flags) =>

@@ -12,7 +12,7 @@ public static partial class IgnoredSignals
     public const int SigHup = 1;
 
     /// <summary>Restores the default action, so that a handler can be registered next.</summary>
-    public static void Reset(int number) => _ = signal(number, 0);
+    public static void RestoreDefaultAction(int number) => _ = signal(number, 0);
 
     [LibraryImport("libc")]
     private static partial nint signal(int number, nint handler);

@@ -4,11 +4,12 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Dcron.Runners.Platform;
 
-/// <summary>Process APIs of 64-bit Windows. BOOL results are returned as integers, for <see cref="Check"/>.</summary>
+/// <summary>Process APIs of 64-bit Windows. BOOL results are returned as integers, for
+/// <see cref="ThrowIfFailed"/>.</summary>
 internal static unsafe partial class Kernel32
 {
     /// <exception cref="Win32Exception"/>
-    public static void Check(int succeeded)
+    public static void ThrowIfFailed(int succeeded)
     {
         if (succeeded == 0)
             throw new Win32Exception();

@@ -168,7 +168,7 @@ public static unsafe partial class LibC
     /// Reads the start of a /proc file. Returns an empty span if the file is missing, which is too common for an
     /// exception.
     /// </summary>
-    public static ReadOnlySpan<byte> ReadProc(string path, Span<byte> into)
+    public static ReadOnlySpan<byte> ReadProcFile(string path, Span<byte> into)
     {
         var handle = open(path, LinuxCloseOnExec);
         if (handle < 0)
@@ -197,15 +197,16 @@ public static unsafe partial class LibC
     /// Returns the pid of any exited child that is not yet reaped, or 0. On macOS it may be a suspended child.
     /// </summary>
     public static int FindExitedChild() =>
-        BitConverter.ToInt32(Peek(idType: 0, 0, stackalloc byte[256])[Unix.Current.PidOffset..]);
+        BitConverter.ToInt32(PeekChildStatus(idType: 0, 0, stackalloc byte[256])[Unix.Current.SigInfoPidOffset..]);
 
     /// <summary>Whether the child has exited. It is not reaped, so its pid and group id cannot be reused.</summary>
-    public static bool HasEnded(int pid) => IsExit(Peek(idType: 1, (uint)pid, stackalloc byte[256]));
+    public static bool HasChildExited(int pid) =>
+        IsExitSigInfo(PeekChildStatus(idType: 1, (uint)pid, stackalloc byte[256]));
 
     /// <summary>
     /// Whether a siginfo_t reports an exit. macOS also reports suspended children, even if they were not requested.
     /// </summary>
-    public static bool IsExit(ReadOnlySpan<byte> info)
+    public static bool IsExitSigInfo(ReadOnlySpan<byte> info)
     {
         const int codeOffset = 8,
             exited = 1,
@@ -215,11 +216,11 @@ public static unsafe partial class LibC
     }
 
     // Returns zeros if no child has changed state.
-    private static Span<byte> Peek(int idType, uint id, Span<byte> info)
+    private static Span<byte> PeekChildStatus(int idType, uint id, Span<byte> info)
     {
         const int exited = 4; // WEXITED
         info.Clear();
-        _ = waitid(idType, id, info, exited | NoHang | Unix.Current.NoWait);
+        _ = waitid(idType, id, info, exited | NoHang | Unix.Current.WNoWait);
         return info;
     }
 }

@@ -10,7 +10,7 @@ namespace Dcron.Runners.Platform;
 public static class PortCheck
 {
     /// <summary>Explains a bind that failed after the check had passed. Returns null for any other fault.</summary>
-    public static StartException? Explain(Exception fault)
+    public static StartException? ToBindFailureException(Exception fault)
     {
         for (
             var cause = fault;
@@ -26,7 +26,7 @@ public static class PortCheck
                 }
             )
                 return new StartException(
-                    NodeExitCode.Port,
+                    NodeExitCode.PortUnavailable,
                     $"A port cannot be opened: {fault.Message}. Change dcron.http.port or akka.remote.dot-netty.tcp.port, or stop the process that holds it.",
                     fault
                 );
@@ -44,7 +44,7 @@ public static class PortCheck
         catch (SocketException e)
         {
             throw new StartException(
-                NodeExitCode.Port,
+                NodeExitCode.PortUnavailable,
                 e.SocketErrorCode switch
                 {
                     SocketError.AddressAlreadyInUse =>
@@ -71,7 +71,7 @@ public static class PortCheck
         catch (SocketException e)
         {
             throw new StartException(
-                NodeExitCode.Port,
+                NodeExitCode.PortUnavailable,
                 $"The remoting host '{host}' cannot be resolved: {e.Message}. "
                     + "Set akka.remote.dot-netty.tcp.hostname to a name or address of this machine.",
                 e

@@ -7,7 +7,7 @@ namespace Dcron.Runners.Platform;
 /// </summary>
 public static class PrivateFile
 {
-    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+    private const UnixFileMode OwnerOnlyMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     /// <inheritdoc cref="AtomicFile"/>
     public static void Write(string path, string text) => Write(path, Encoding.UTF8.GetBytes(text));
@@ -48,7 +48,7 @@ public static class PrivateFile
         if (OperatingSystem.IsWindows())
             PrivateAccess.CreateFolder(path);
         else
-            Directory.CreateDirectory(path, OwnerOnly | UnixFileMode.UserExecute);
+            Directory.CreateDirectory(path, OwnerOnlyMode | UnixFileMode.UserExecute);
     }
 
     private static FileStream CreateNew(string path) =>
@@ -60,7 +60,7 @@ public static class PrivateFile
                 {
                     Mode = FileMode.CreateNew,
                     Access = FileAccess.Write,
-                    UnixCreateMode = OwnerOnly,
+                    UnixCreateMode = OwnerOnlyMode,
                 }
             );
 }

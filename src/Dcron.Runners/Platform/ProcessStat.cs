@@ -4,9 +4,16 @@ using System.Text;
 namespace Dcron.Runners.Platform;
 
 /// <summary>A process's entry in <c>/proc/PID/stat</c> on Linux.</summary>
-/// <param name="Started">In clock ticks since boot.</param>
-/// <param name="Pages">Resident memory pages.</param>
-public readonly record struct ProcessStat(int Pid, string State, int Group, int Session, long Started, long Pages)
+/// <param name="StartTicks">In clock ticks since boot.</param>
+/// <param name="ResidentPages">Resident memory pages.</param>
+public readonly record struct ProcessStat(
+    int Pid,
+    string State,
+    int ProcessGroupId,
+    int SessionId,
+    long StartTicks,
+    long ResidentPages
+)
 {
     // Indexes count from the end of the process name, which may contain any character and ends at the last parenthesis.
     private const int StateField = 0,
@@ -15,7 +22,7 @@ public readonly record struct ProcessStat(int Pid, string State, int Group, int 
         FlagsField = 6,
         StartField = 19,
         PagesField = 21;
-    private const int ForkedWithoutExec = 0x40;
+    private const int ForkedWithoutExecFlag = 0x40;
 
     /// <summary>False if the process has exited but has not been reaped.</summary>
     public bool IsRunning => State is not ("Z" or "X");
@@ -23,15 +30,15 @@ public readonly record struct ProcessStat(int Pid, string State, int Group, int 
     /// <summary>Returns null if the process does not exist.</summary>
     public static ProcessStat? Find(int pid)
     {
-        if (!Unix.Current.HasProc)
+        if (!Unix.Current.HasProcFileSystem)
             return null;
-        return Read(
+        return Parse(
             pid,
-            LibC.ReadProc(string.Create(CultureInfo.InvariantCulture, $"/proc/{pid}/stat"), stackalloc byte[1024])
+            LibC.ReadProcFile(string.Create(CultureInfo.InvariantCulture, $"/proc/{pid}/stat"), stackalloc byte[1024])
         );
     }
 
-    public static ProcessStat? Read(int pid, ReadOnlySpan<byte> stat)
+    public static ProcessStat? Parse(int pid, ReadOnlySpan<byte> stat)
     {
         var fields = Encoding
             .ASCII.GetString(stat[(stat.LastIndexOf((byte)')') + 1)..])
@@ -40,7 +47,7 @@ public readonly record struct ProcessStat(int Pid, string State, int Group, int 
             return null;
         // posix_spawn returns just before the child has its own memory. Until then, the reported pages are the node's.
         var pages =
-            Number(SessionField) == pid && (Number(FlagsField) & ForkedWithoutExec) != 0 ? 0 : Number(PagesField);
+            Number(SessionField) == pid && (Number(FlagsField) & ForkedWithoutExecFlag) != 0 ? 0 : Number(PagesField);
         return new(
             pid,
             fields[StateField],

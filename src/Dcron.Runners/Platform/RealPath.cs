@@ -14,7 +14,7 @@ internal static class RealPath
     public static string Resolve(string path)
     {
         var links = 0;
-        return Walk("", Path.GetFullPath(path), ref links);
+        return ResolveSegments("", Path.GetFullPath(path), ref links);
     }
 
     /// <summary>Resolves the directory but keeps the file name as written.</summary>
@@ -31,7 +31,7 @@ internal static class RealPath
     private static string WithTrailingSeparator(string path) =>
         Path.EndsInDirectorySeparator(path) ? path : path + Path.DirectorySeparatorChar;
 
-    private static string Walk(string from, string path, ref int links)
+    private static string ResolveSegments(string from, string path, ref int links)
     {
         var root = Path.GetPathRoot(path) ?? "";
         var at = root.Length > 0 ? root : from;
@@ -46,7 +46,7 @@ internal static class RealPath
             else if (++links > MaxLinks)
                 throw new IOException($"the links of '{next}' go round in a circle");
             else
-                at = Walk(at, target, ref links);
+                at = ResolveSegments(at, target, ref links);
         }
 
         return at;

@@ -9,9 +9,9 @@ namespace Dcron.Runners.Platform;
 public readonly struct Rusage
 {
     // Linux counts pages per CPU and sums them lazily, so two readings of the same peak can differ.
-    private const long ToleranceBytes = 16 << 20;
+    private const long PeakMemoryToleranceBytes = 16 << 20;
 
-    private static long nodesPeak;
+    private static long nodePeakMemoryBytes;
 
     [FieldOffset(0)]
     private readonly long userSeconds;
@@ -29,7 +29,7 @@ public readonly struct Rusage
     private readonly long maxResident;
 
     /// <summary>In whole milliseconds.</summary>
-    public TimeSpan Cpu =>
+    public TimeSpan CpuTime =>
         TimeSpan.FromSeconds(userSeconds + systemSeconds, (userMicroseconds + systemMicroseconds + 500) / 1000);
 
     /// <summary>
@@ -38,11 +38,11 @@ public readonly struct Rusage
     /// </summary>
     public long GetChildPeakMemory(Unix unix)
     {
-        if (unix.PeakIsOwnBytes)
+        if (unix.IsMaxRssPerChildInBytes)
             return maxResident;
         var bytes = maxResident * 1024;
-        if (bytes > nodesPeak + ToleranceBytes && LibC.getrusage(0, out var node) == 0)
-            nodesPeak = node.maxResident * 1024;
-        return bytes > nodesPeak + ToleranceBytes ? bytes : 0;
+        if (bytes > nodePeakMemoryBytes + PeakMemoryToleranceBytes && LibC.getrusage(0, out var node) == 0)
+            nodePeakMemoryBytes = node.maxResident * 1024;
+        return bytes > nodePeakMemoryBytes + PeakMemoryToleranceBytes ? bytes : 0;
     }
 }

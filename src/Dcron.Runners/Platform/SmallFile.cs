@@ -6,7 +6,7 @@ namespace Dcron.Runners.Platform;
 /// <summary>Reads a regular file of bounded size, and never waits for a pipe or a device.</summary>
 public static partial class SmallFile
 {
-    private const int NotADirectory = 20; // ENOTDIR
+    private const int ENotDir = 20; // ENOTDIR
 
     // O_RDONLY | O_NONBLOCK | O_CLOEXEC
     private static readonly int ReadFlags = OperatingSystem.IsMacOS() ? 0x4 | 0x1000000 : 0x800 | 0x80000;
@@ -50,9 +50,7 @@ public static partial class SmallFile
             return new SafeFileHandle(descriptor, ownsHandle: true);
         var error = Marshal.GetLastPInvokeError();
         var message = $"'{path}': {Marshal.GetPInvokeErrorMessage(error)}";
-        throw error is LibC.ENoEnt or NotADirectory
-            ? new FileNotFoundException(message, path)
-            : new IOException(message);
+        throw error is LibC.ENoEnt or ENotDir ? new FileNotFoundException(message, path) : new IOException(message);
     }
 
     [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8, SetLastError = true)]

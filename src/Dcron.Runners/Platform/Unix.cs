@@ -4,18 +4,18 @@ namespace Dcron.Runners.Platform;
 /// The process-related differences between Linux (glibc or musl) and macOS. It is a value so that tests on Linux can
 /// exercise the macOS paths. <c>UnixHeadersSpec</c> checks the constants against the C headers.
 /// </summary>
-/// <param name="HasProc">Whether /proc provides sessions, memory use and the boot id. Without it, a job is its process
+/// <param name="HasProcFileSystem">Whether /proc provides sessions, memory use and the boot id. Without it, a job is its process
 /// group and memory cannot be limited.</param>
 /// <param name="HasSetpriv">Whether the system supports setpriv, which runs a job as another user.</param>
 /// <param name="SpawnFlags">Flags that start a new session. On macOS they also close all other descriptors, because it
 /// cannot set close-on-exec atomically.</param>
-/// <param name="NoWait">WNOWAIT.</param>
-/// <param name="PidOffset">Offset of si_pid in siginfo_t.</param>
-/// <param name="HomeOffset">Offset of pw_dir in struct passwd.</param>
-/// <param name="PeakIsOwnBytes">Whether ru_maxrss is in bytes and of the child alone, rather than in KiB and
+/// <param name="WNoWait">WNOWAIT.</param>
+/// <param name="SigInfoPidOffset">Offset of si_pid in siginfo_t.</param>
+/// <param name="PasswdHomeOffset">Offset of pw_dir in struct passwd.</param>
+/// <param name="IsMaxRssPerChildInBytes">Whether ru_maxrss is in bytes and of the child alone, rather than in KiB and
 /// inherited.</param>
 public sealed record Unix(
-    bool HasProc,
+    bool HasProcFileSystem,
     bool HasSetpriv,
     string SyslogSocket,
     int SigBus,
@@ -27,14 +27,14 @@ public sealed record Unix(
     int LastSignal,
     int EAgain,
     int SpawnFlags,
-    int NoWait,
-    int PidOffset,
-    int HomeOffset,
-    bool PeakIsOwnBytes
+    int WNoWait,
+    int SigInfoPidOffset,
+    int PasswdHomeOffset,
+    bool IsMaxRssPerChildInBytes
 )
 {
     public static readonly Unix Linux = new(
-        HasProc: true,
+        HasProcFileSystem: true,
         HasSetpriv: true,
         SyslogSocket: "/dev/log",
         SigBus: 7,
@@ -46,14 +46,14 @@ public sealed record Unix(
         LastSignal: 64,
         EAgain: 11,
         SpawnFlags: 0x80,
-        NoWait: 0x01000000,
-        PidOffset: 16,
-        HomeOffset: 32,
-        PeakIsOwnBytes: false
+        WNoWait: 0x01000000,
+        SigInfoPidOffset: 16,
+        PasswdHomeOffset: 32,
+        IsMaxRssPerChildInBytes: false
     );
 
     public static readonly Unix MacOS = new(
-        HasProc: false,
+        HasProcFileSystem: false,
         HasSetpriv: false,
         SyslogSocket: "/var/run/syslog",
         SigBus: 10,
@@ -65,17 +65,17 @@ public sealed record Unix(
         LastSignal: 31,
         EAgain: 35,
         SpawnFlags: 0x0400 | 0x4000,
-        NoWait: 0x20,
-        PidOffset: 12,
-        HomeOffset: 48,
-        PeakIsOwnBytes: true
+        WNoWait: 0x20,
+        SigInfoPidOffset: 12,
+        PasswdHomeOffset: 48,
+        IsMaxRssPerChildInBytes: true
     );
 
-    /// <summary>On Windows, only <see cref="HasProc"/> (false) is meaningful.</summary>
+    /// <summary>On Windows, only <see cref="HasProcFileSystem"/> (false) is meaningful.</summary>
     public static readonly Unix Current = OperatingSystem.IsMacOS()
         ? MacOS
         : Linux with
         {
-            HasProc = OperatingSystem.IsLinux(),
+            HasProcFileSystem = OperatingSystem.IsLinux(),
         };
 }

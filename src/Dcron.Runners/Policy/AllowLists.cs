@@ -9,7 +9,7 @@ namespace Dcron.Runners.Policy;
 /// </summary>
 internal sealed class AllowLists
 {
-    private static readonly string[] Shells = ["/bin/sh", "/bin/bash", "/usr/bin/sh", "/usr/bin/bash"];
+    private static readonly string[] StandardShellPaths = ["/bin/sh", "/bin/bash", "/usr/bin/sh", "/usr/bin/bash"];
 
     private readonly AllowRule kinds,
         labels,
@@ -38,11 +38,12 @@ internal sealed class AllowLists
         urls = Rule("urls");
         this.protectedPaths = protectedPaths;
 
-        AllowRule Rule(string name) => new($"{section}.{name}", [.. lists.GetValueOrDefault(name) ?? [AllowRule.Any]]);
+        AllowRule Rule(string name) =>
+            new($"{section}.{name}", [.. lists.GetValueOrDefault(name) ?? [AllowRule.Wildcard]]);
     }
 
     // A command can start any program and vice versa, so restricting only one of the two would prevent nothing.
-    private bool RestrictsCode => !programs.AllowsAll || !commands.AllowsAll;
+    private bool RestrictsProgramsOrCommands => !programs.AllowsAll || !commands.AllowsAll;
 
     /// <summary>Checks the work kind and labels, which needs no I/O.</summary>
     public void CheckJob(ArmedAttempt attempt)
@@ -71,7 +72,7 @@ internal sealed class AllowLists
             CheckUrl(url);
         else if (attempt.Work is ConnectorWork connector)
             CheckServers(connector);
-        foreach (var file in JobFile.AllIn(attempt.Work))
+        foreach (var file in JobFile.GetReferencedFiles(attempt.Work))
             CheckFile(file);
     }
 
@@ -80,18 +81,21 @@ internal sealed class AllowLists
     {
         if (work.WorkingDirectory is not null)
             CheckPath("the working directory", workingDirectory);
-        if (!RestrictsCode || (work.Command is not null && (work.Shell is null || Shells.Contains(program))))
+        if (
+            !RestrictsProgramsOrCommands
+            || (work.Command is not null && (work.Shell is null || StandardShellPaths.Contains(program)))
+        )
             return program;
         if (programs.AllowsAll)
-            throw commands.Refusal($"the program '{program}', and {programs.Key} lists none");
+            throw commands.CreateNotAllowedException($"the program '{program}', and {programs.SettingKey} lists none");
         if (!Path.IsPathFullyQualified(program))
-            throw programs.Refusal($"the program '{program}' without its whole path");
+            throw programs.CreateNotAllowedException($"the program '{program}' without its whole path");
 
         // Check both the name and the link target, because BusyBox is a shell under one name and echo under another.
         var named = RealPath.ResolveParent(program);
         var real = RealPath.Resolve(program);
-        programs.Check($"the program '{named}'", entry => MatchesProgram(entry, named));
-        programs.Check($"the program '{real}', to which '{named}' leads", entry =>
+        programs.EnsureAllowed($"the program '{named}'", entry => MatchesProgram(entry, named));
+        programs.EnsureAllowed($"the program '{real}', to which '{named}' leads", entry =>
             MatchesProgram(entry, real) || RealPath.Resolve(entry) == real
         );
         return named;
@@ -108,7 +112,7 @@ internal sealed class AllowLists
             !Uri.TryCreate($"{url.Scheme}://{host}/", UriKind.Absolute, out var named)
             || named is not { UserInfo: "", PathAndQuery: "/", Fragment: "" }
         )
-            throw urls.Refusal("a Host header that is not a host name with an optional port");
+            throw urls.CreateNotAllowedException("a Host header that is not a host name with an optional port");
         CheckUrl(
             new UriBuilder(url) { Host = named.Host, Port = named.IsDefaultPort ? url.Port : named.Port }.Uri,
             " of the Host header"
@@ -128,41 +132,41 @@ internal sealed class AllowLists
         CheckPath("output files in", folder);
         // The node writes these files, and writing arbitrary content as root is equivalent to running a job as root.
         if (folders.AllowsAll && !AllowsUser(null))
-            throw users.Refusal(
-                $"the node's own account, which would write the output files in '{folder}'; list that folder in {folders.Key}"
+            throw users.CreateNotAllowedException(
+                $"the node's own account, which would write the output files in '{folder}'; list that folder in {folders.SettingKey}"
             );
     }
 
-    private void CheckKind(string kind) => kinds.Check($"work of kind '{kind}'", entry => entry == kind);
+    private void CheckKind(string kind) => kinds.EnsureAllowed($"work of kind '{kind}'", entry => entry == kind);
 
     private void CheckShell(ShellWork work)
     {
         if (!AllowsUser(work.User))
         {
-            throw users.Refusal(
+            throw users.CreateNotAllowedException(
                 work.User is { } user
                     ? $"the user '{user}'"
                     : $"the user '{Environment.UserName}', as whom a job without work.user runs here; name another, or change that setting"
             );
         }
 
-        if (work.Command is { } command && RestrictsCode)
+        if (work.Command is { } command && RestrictsProgramsOrCommands)
         {
             if (commands.AllowsAll)
-                throw programs.Refusal(
-                    $"commands for a shell, and {commands.Key} lists none; give the job work.arguments"
+                throw programs.CreateNotAllowedException(
+                    $"commands for a shell, and {commands.SettingKey} lists none; give the job work.arguments"
                 );
             if (!commands.Entries.Contains(command))
-                throw commands.Refusal("this command, which has to be listed letter for letter");
+                throw commands.CreateNotAllowedException("this command, which has to be listed letter for letter");
         }
 
         foreach (var name in work.Environment.Keys)
         {
-            variables.Check($"the variable '{name}'", entry =>
+            variables.EnsureAllowed($"the variable '{name}'", entry =>
                 AllowRule.Matches(entry, name, OperatingSystem.IsWindows())
             );
-            if (RestrictsCode && CodeVariables.Includes(name) && !variables.Entries.Contains(name))
-                throw variables.Refusal(
+            if (RestrictsProgramsOrCommands && CodeVariables.CanInjectCode(name) && !variables.Entries.Contains(name))
+                throw variables.CreateNotAllowedException(
                     $"the variable '{name}' unless it lists that very name, since it can make an allowed program run other code"
                 );
         }
@@ -173,9 +177,10 @@ internal sealed class AllowLists
         if (urls.AllowsAll)
             return;
         var what = $"the address '{url.Scheme}://{url.Authority}{url.AbsolutePath}'{origin}";
-        urls.Check(what, entry => UrlPattern.Matches(entry, url, normalize: false));
-        urls.Check($"{what}, whose path a server may read as '{UrlPattern.Normalized(url.AbsolutePath)}'", entry =>
-            UrlPattern.Matches(entry, url, true)
+        urls.EnsureAllowed(what, entry => UrlPattern.Matches(entry, url, normalize: false));
+        urls.EnsureAllowed(
+            $"{what}, whose path a server may read as '{UrlPattern.NormalizePath(url.AbsolutePath)}'",
+            entry => UrlPattern.Matches(entry, url, true)
         );
     }
 
@@ -205,7 +210,7 @@ internal sealed class AllowLists
             return;
         var real = RealPath.Resolve(path);
         RejectProtectedPath(what, real);
-        folders.Check($"{what} '{real}'", entry => RealPath.IsWithin(real, entry));
+        folders.EnsureAllowed($"{what} '{real}'", entry => RealPath.IsWithin(real, entry));
     }
 
     private void RejectProtectedPath(string what, string real)

@@ -4,12 +4,12 @@ using Dcron.Core.Definitions;
 namespace Dcron.Runners.Policy;
 
 /// <summary>One allow-list. It allows a value that matches an entry and no entry that begins with <c>!</c>.</summary>
-/// <param name="Key">The setting's key, for error messages.</param>
-internal sealed record AllowRule(string Key, ImmutableArray<string> Entries)
+/// <param name="SettingKey">The setting's key, for error messages.</param>
+internal sealed record AllowRule(string SettingKey, ImmutableArray<string> Entries)
 {
-    public const string Any = "*";
+    public const string Wildcard = "*";
 
-    public bool AllowsAll => Entries is [Any];
+    public bool AllowsAll => Entries is [Wildcard];
 
     public static bool Matches(string pattern, string text, bool ignoreCase = false) =>
         FileSystemName.MatchesSimpleExpression(
@@ -26,25 +26,25 @@ internal sealed record AllowRule(string Key, ImmutableArray<string> Entries)
         && labels.Any(label => Matches(wanted.Name, label.Key) && MatchesValue(wanted.Value, label.Value));
 
     public bool Allows(Func<string, bool> fits) =>
-        Entries.Any(entry => entry == Any || (entry is not ['!', ..] && fits(entry))) && !Excludes(fits);
+        Entries.Any(entry => entry == Wildcard || (entry is not ['!', ..] && fits(entry))) && !Excludes(fits);
 
     public bool Excludes(Func<string, bool> fits) =>
-        Entries.Any(entry => entry is ['!', .. var excluded] && (excluded == Any || fits(excluded)));
+        Entries.Any(entry => entry is ['!', .. var excluded] && (excluded == Wildcard || fits(excluded)));
 
     /// <exception cref="NotAllowedException"/>
-    public void Check(string what, Func<string, bool> fits)
+    public void EnsureAllowed(string what, Func<string, bool> fits)
     {
         if (!Allows(fits))
-            throw Refusal(what);
+            throw CreateNotAllowedException(what);
     }
 
     /// <exception cref="NotAllowedException"/>
     public void CheckLabels(IReadOnlyDictionary<string, string> labels) =>
-        Check($"this job, by its labels; it allows [{string.Join(", ", Entries)}]", entry =>
+        EnsureAllowed($"this job, by its labels; it allows [{string.Join(", ", Entries)}]", entry =>
             MatchesLabel(entry, labels)
         );
 
-    public NotAllowedException Refusal(string what) => new($"{Key} does not allow {what}");
+    public NotAllowedException CreateNotAllowedException(string what) => new($"{SettingKey} does not allow {what}");
 
     // The prefix is needed because wildcard matching rejects an empty string, even for *.
     private static bool MatchesValue(string pattern, string value) => Matches("=" + pattern, "=" + value);

@@ -49,7 +49,7 @@ internal static class CodeVariables
     public static bool AffectsAllPrograms(string name) =>
         LibcVariables.Any(pattern => AllowRule.Matches(pattern, name));
 
-    public static bool Includes(string name) =>
+    public static bool CanInjectCode(string name) =>
         AffectsAllPrograms(name)
         || InterpreterVariables.Any(pattern => AllowRule.Matches(pattern, name, OperatingSystem.IsWindows()));
 }

@@ -6,34 +6,34 @@ namespace Dcron.Runners.Policy;
 /// </summary>
 public sealed class ExecutionPolicy
 {
-    private const string Section = "dcron.executor.allow",
-        LabelSection = "dcron.executor.allow-by-label";
+    private const string ConfigSection = "dcron.executor.allow",
+        LabelConfigSection = "dcron.executor.allow-by-label";
 
     private readonly AllowLists nodeLists;
-    private readonly List<AllowLists> nodeListsOnly;
+    private readonly List<AllowLists> defaultApplicableLists;
     private readonly ImmutableArray<(string Label, AllowLists Lists)> labelLists;
 
     /// <param name="protectedPaths">The node's files and directories that no job may reference.</param>
     public ExecutionPolicy(RunnerOptions options, ImmutableArray<string> protectedPaths)
     {
-        nodeLists = new AllowLists(Section, options.Allow, protectedPaths);
-        nodeListsOnly = [nodeLists];
+        nodeLists = new AllowLists(ConfigSection, options.AllowListsByName, protectedPaths);
+        defaultApplicableLists = [nodeLists];
         labelLists =
         [
             .. options.AllowByLabel.Select(one =>
-                (one.Label, new AllowLists($"{LabelSection}.\"{one.Label}\"", one.Lists, []))
+                (one.Label, new AllowLists($"{LabelConfigSection}.\"{one.Label}\"", one.Lists, []))
             ),
         ];
-        PrivateOutputFiles = options.PrivateOutputFiles;
-        CompleteOutputFiles = options.CompleteOutputFiles;
+        AreOutputFilesPrivate = options.AreOutputFilesPrivate;
+        HidesOutputFilesUntilComplete = options.HidesOutputFilesUntilComplete;
         OutputFileLimit = options.OutputFileLimit;
     }
 
     /// <summary>Whether only the job's account may read its output files.</summary>
-    public bool PrivateOutputFiles { get; }
+    public bool AreOutputFilesPrivate { get; }
 
     /// <summary>Whether an output file appears only after its attempt has ended.</summary>
-    public bool CompleteOutputFiles { get; }
+    public bool HidesOutputFilesUntilComplete { get; }
 
     /// <inheritdoc cref="RunnerOptions.OutputFileLimit"/>
     public long OutputFileLimit { get; }
@@ -95,7 +95,7 @@ public sealed class ExecutionPolicy
         GetApplicableLists(attempt).ForEach(lists => lists.CheckOutputFolder(folder));
 
     private List<AllowLists> GetApplicableLists(ArmedAttempt attempt) =>
-        labelLists.IsEmpty ? nodeListsOnly : GetNodeAndLabelLists(attempt);
+        labelLists.IsEmpty ? defaultApplicableLists : GetNodeAndLabelLists(attempt);
 
     private List<AllowLists> GetNodeAndLabelLists(ArmedAttempt attempt) =>
         [

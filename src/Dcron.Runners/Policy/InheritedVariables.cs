@@ -1,20 +1,18 @@
 namespace Dcron.Runners.Policy;
 
-/// <summary>
-/// Decides which of the node's environment variables a job inherits: those that <see cref="Key"/> lists, except the
-/// node's own credentials.
-/// </summary>
+/// <summary>Decides which of the node's environment variables a job inherits: those that <see cref="SettingKey"/>
+/// lists, except the node's own credentials.</summary>
 public sealed class InheritedVariables(RunnerOptions options)
 {
-    public const string Key = "dcron.executor.inherit-environment";
+    public const string SettingKey = "dcron.executor.inherit-environment";
 
-    private readonly AllowRule listed = new(Key, [.. options.InheritEnvironment]);
-    private readonly List<string> credentials = [.. options.CredentialVariables];
+    private readonly AllowRule allowRule = new(SettingKey, [.. options.InheritEnvironment]);
+    private readonly List<string> credentialPatterns = [.. options.CredentialVariables];
 
     /// <summary>
     /// The default for a new installation: the variables that locate programs, the locale and the temporary directory.
     /// </summary>
-    public static IReadOnlyList<string> Minimal { get; } =
+    public static IReadOnlyList<string> MinimalPatterns { get; } =
         OperatingSystem.IsWindows()
             ?
             [
@@ -45,11 +43,11 @@ public sealed class InheritedVariables(RunnerOptions options)
             ]
             : ["PATH", "HOME", "LANG", "LANGUAGE", "LC_*", "TZ", "TMPDIR"];
 
-    public bool IsUnrestricted => listed.AllowsAll;
+    public bool IsUnrestricted => allowRule.AllowsAll;
 
-    public bool IsCredential(string name) => credentials.Exists(pattern => Matches(pattern, name));
+    public bool IsCredential(string name) => credentialPatterns.Exists(pattern => Matches(pattern, name));
 
-    public bool Includes(string name) => !IsCredential(name) && listed.Allows(pattern => Matches(pattern, name));
+    public bool IsInherited(string name) => !IsCredential(name) && allowRule.Allows(pattern => Matches(pattern, name));
 
     private static bool Matches(string pattern, string name) =>
         AllowRule.Matches(pattern, name, OperatingSystem.IsWindows());

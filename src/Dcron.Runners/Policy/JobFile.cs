@@ -23,7 +23,7 @@ public sealed record JobFile(string Description, string Path, bool IsCredential)
     public static JobFile FromField(ConnectorWork work, string field) =>
         new($"work.{field}", work.Fields[field], IsCredential: field != "tls.caFile");
 
-    public static IEnumerable<JobFile> AllIn(WorkSpec work) =>
+    public static IEnumerable<JobFile> GetReferencedFiles(WorkSpec work) =>
         work switch
         {
             HttpWork http when FromTls(http.Tls) is var (ca, certificate, key) => new[]

@@ -8,7 +8,7 @@ namespace Dcron.Runners.Policy;
 public sealed record RunnerOptions
 {
     /// <summary>The node's allow-lists by name, such as <c>urls</c>. A missing list allows everything.</summary>
-    public IReadOnlyDictionary<string, string[]> Allow { get; init; } = new Dictionary<string, string[]>();
+    public IReadOnlyDictionary<string, string[]> AllowListsByName { get; init; } = new Dictionary<string, string[]>();
 
     /// <summary>Additional allow-lists for jobs with a given label.</summary>
     public IReadOnlyList<(string Label, IReadOnlyDictionary<string, string[]> Lists)> AllowByLabel { get; init; } = [];
@@ -16,14 +16,14 @@ public sealed record RunnerOptions
     /// <summary>The node's files and directories that no job may reference.</summary>
     public IReadOnlyList<string> ProtectedPaths { get; init; } = [];
 
-    public bool PrivateOutputFiles { get; init; }
+    public bool AreOutputFilesPrivate { get; init; }
 
-    public bool CompleteOutputFiles { get; init; }
+    public bool HidesOutputFilesUntilComplete { get; init; }
 
     /// <summary>Maximum bytes per output file, or 0 for no limit.</summary>
     public long OutputFileLimit { get; init; } = 1L << 30;
 
-    public IReadOnlyList<string> InheritEnvironment { get; init; } = [AllowRule.Any];
+    public IReadOnlyList<string> InheritEnvironment { get; init; } = [AllowRule.Wildcard];
 
     /// <summary>Patterns of the variables that hold the node's own credentials. Jobs never inherit them.</summary>
     public IReadOnlyList<string> CredentialVariables { get; init; } = [];
@@ -38,5 +38,5 @@ public sealed record RunnerOptions
     public AttemptLimits Limits { get; init; } = AttemptLimits.None;
 
     /// <summary>The parent cgroup of attempts: a directory, <c>auto</c> or <c>off</c>.</summary>
-    public string Cgroup { get; init; } = "auto";
+    public string ParentCgroup { get; init; } = "auto";
 }

@@ -12,7 +12,7 @@ internal static class UrlPattern
     /// Compares each URL component separately. As one string, <c>https://*.example.org/*</c> would also match
     /// <c>https://other.test/.example.org/</c>.
     /// </summary>
-    /// <param name="normalize">Compare the <see cref="Normalized"/> paths.</param>
+    /// <param name="normalize">Compare the <see cref="NormalizePath"/> paths.</param>
     public static bool Matches(string pattern, Uri url, bool normalize)
     {
         if (pattern.Split('/', 4) is not [var scheme, "", var server, .. var path])
@@ -26,13 +26,13 @@ internal static class UrlPattern
             )
             && (path is [] || AllowRule.Matches(Form("/" + path[0]), Form(url.AbsolutePath)));
 
-        string Form(string text) => normalize ? Normalized(text) : text;
+        string Form(string text) => normalize ? NormalizePath(text) : text;
     }
 
     /// <summary>
     /// The path as a lenient proxy routes it: decoded, with dot segments resolved and slashes merged.
     /// </summary>
-    public static string Normalized(string path)
+    public static string NormalizePath(string path)
     {
         for (var i = 0; i < MaxDecodings; i++)
             path = Uri.UnescapeDataString(path);

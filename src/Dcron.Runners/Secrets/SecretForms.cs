@@ -13,10 +13,10 @@ namespace Dcron.Runners.Secrets;
 internal static partial class SecretForms
 {
     /// <summary>Shorter values occur in ordinary text, where masking them would reveal the secret.</summary>
-    public const int MinLength = 8;
+    public const int MinMaskableLength = 8;
 
     // The line widths of base64(1) and openssl.
-    private static readonly int[] LineWidths = [76, 64];
+    private static readonly int[] Base64LineWidths = [76, 64];
 
     public static IEnumerable<string> GetSensitiveValues(IEnumerable<KeyValuePair<string, string>> variables) =>
         from variable in variables
@@ -27,7 +27,7 @@ internal static partial class SecretForms
     {
         var values = secrets
             .SelectMany(secret => SecretParts.ExtractPasswords(secret).Prepend(secret))
-            .Where(value => value.Length >= MinLength)
+            .Where(value => value.Length >= MinMaskableLength)
             .Distinct()
             .ToList();
         var inLatin1 = values
@@ -37,7 +37,7 @@ internal static partial class SecretForms
         [
             .. values
                 .SelectMany(GetEncodings)
-                .Where(form => form.Length >= MinLength)
+                .Where(form => form.Length >= MinMaskableLength)
                 .Distinct()
                 .Select(Encoding.UTF8.GetBytes),
             .. inLatin1,
@@ -59,31 +59,31 @@ internal static partial class SecretForms
         string[] base64 =
         [
             Convert.ToBase64String(bytes),
-            EmbeddedBase64(bytes, 0),
-            EmbeddedBase64(bytes, 1),
-            EmbeddedBase64(bytes, 2),
+            GetBase64AtOffset(bytes, 0),
+            GetBase64AtOffset(bytes, 1),
+            GetBase64AtOffset(bytes, 2),
         ];
         return
         [
             secret,
             .. secret.Split('\n', StringSplitOptions.TrimEntries),
             .. urls,
-            .. urls.Select(form => PercentEscape().Replace(form, escape => escape.Value.ToLowerInvariant())),
-            .. DollarQuoted(secret),
-            .. DollarQuoted(Encoding.Latin1.GetString(bytes), escapeHighBytes: true),
+            .. urls.Select(form => PercentEscapeRegex().Replace(form, escape => escape.Value.ToLowerInvariant())),
+            .. GetAnsiCQuotedForms(secret),
+            .. GetAnsiCQuotedForms(Encoding.Latin1.GetString(bytes), escapeHighBytes: true),
             json,
             json.Replace("/", @"\/", StringComparison.Ordinal),
             JsonEncodedText.Encode(bytes).Value,
             string.Concat(json.Select(c => char.IsAscii(c) ? $"{c}" : $@"\u{(int)c:x4}")),
             .. base64,
             .. base64.Select(form => form.Replace('+', '-').Replace('/', '_')),
-            .. LineWidths.SelectMany(width => base64[1].Chunk(width)).Select(line => new string(line)),
+            .. Base64LineWidths.SelectMany(width => base64[1].Chunk(width)).Select(line => new string(line)),
         ];
     }
 
     // The contents of $'...'. Shells differ in how they write ESC and numeric escapes, and escape non-ASCII bytes only
     // in the C locale.
-    private static IEnumerable<string> DollarQuoted(string text, bool escapeHighBytes = false)
+    private static IEnumerable<string> GetAnsiCQuotedForms(string text, bool escapeHighBytes = false)
     {
         if (!text.Any(NeedsEscape))
             return [];
@@ -114,11 +114,11 @@ internal static partial class SecretForms
     }
 
     [GeneratedRegex("%[0-9A-F]{2}", RegexOptions.None, Timeout.Infinite)]
-    private static partial Regex PercentEscape();
+    private static partial Regex PercentEscapeRegex();
 
     // The base64 characters that depend only on these bytes when they start at this offset in a 3-byte group, as in a
     // "user:password" header.
-    private static string EmbeddedBase64(byte[] bytes, int offset) =>
+    private static string GetBase64AtOffset(byte[] bytes, int offset) =>
         Convert.ToBase64String([.. new byte[offset], .. bytes])[
             ((offset * 8 + 5) / 6)..((offset + bytes.Length) * 8 / 6)
         ];

@@ -17,27 +17,27 @@ internal sealed class SecretMask
     private const int MinUnquotedLength = 4;
 
     // Limits the bytes held back when the start of a secret is followed by endless quotes.
-    private const int MaxQuotingPerByte = 64;
+    private const int MaxQuoteCharsPerSecretByte = 64;
 
     private static readonly byte[] MaskBytes = Encoding.UTF8.GetBytes(SecretNames.Mask);
 
     // Quoting characters of POSIX shells, PowerShell and cmd.exe.
-    private static readonly SearchValues<byte> Quoting = SearchValues.Create("\\'\"$`^"u8);
+    private static readonly SearchValues<byte> QuoteChars = SearchValues.Create("\\'\"$`^"u8);
 
-    private readonly byte[][] exact,
-        unquoted;
+    private readonly byte[][] exactForms,
+        unquotedForms;
 
-    private byte[] held = [];
-    private bool[] heldHidden = [];
-    private bool hiding;
+    private byte[] pendingBytes = [];
+    private bool[] pendingMaskFlags = [];
+    private bool isInMaskedRange;
 
     public SecretMask(byte[][] forms)
     {
         var stripped = forms
-            .Select(form => (Form: form, Unquoted: Array.FindAll(form, b => !Quoting.Contains(b))))
+            .Select(form => (Form: form, Unquoted: Array.FindAll(form, b => !QuoteChars.Contains(b))))
             .ToList();
-        exact = [.. stripped.Where(one => one.Unquoted.Length < one.Form.Length).Select(one => one.Form)];
-        unquoted =
+        exactForms = [.. stripped.Where(one => one.Unquoted.Length < one.Form.Length).Select(one => one.Form)];
+        unquotedForms =
         [
             .. stripped
                 .Select(one => one.Unquoted)
@@ -48,56 +48,56 @@ internal sealed class SecretMask
 
     private SecretMask(SecretMask other)
     {
-        exact = other.exact;
-        unquoted = other.unquoted;
+        exactForms = other.exactForms;
+        unquotedForms = other.unquotedForms;
     }
 
-    public static string Hide(byte[][] forms, string text)
+    public static string MaskText(byte[][] forms, string text)
     {
         var mask = new SecretMask(forms);
-        return Encoding.UTF8.GetString([.. mask.Process(Encoding.UTF8.GetBytes(text)), .. mask.Flush()]);
+        return Encoding.UTF8.GetString([.. mask.MaskChunk(Encoding.UTF8.GetBytes(text)), .. mask.Flush()]);
     }
 
     public SecretMask CreateForNewStream() => new(this);
 
     /// <summary>Processes a chunk and returns the masked bytes that are safe to emit.</summary>
-    public ReadOnlySpan<byte> Process(ReadOnlySpan<byte> piece)
+    public ReadOnlySpan<byte> MaskChunk(ReadOnlySpan<byte> piece)
     {
-        byte[] bytes = [.. held, .. piece];
+        byte[] bytes = [.. pendingBytes, .. piece];
         // Mark first and replace later. Secrets may overlap, and replacing one would expose the rest of the other.
         var hidden = new bool[bytes.Length];
-        heldHidden.CopyTo(hidden, 0);
-        var sure = Math.Min(Mark(exact, bytes, positions: [], hidden), MarkUnquoted(bytes, hidden));
-        held = bytes[sure..];
-        heldHidden = hidden[sure..];
+        pendingMaskFlags.CopyTo(hidden, 0);
+        var sure = Math.Min(MarkMatches(exactForms, bytes, positions: [], hidden), MarkUnquotedMatches(bytes, hidden));
+        pendingBytes = bytes[sure..];
+        pendingMaskFlags = hidden[sure..];
         return ApplyMask(bytes.AsSpan(0, sure), hidden.AsSpan(0, sure));
     }
 
     /// <summary>Returns the held-back bytes. A truncated secret is still masked.</summary>
     public ReadOnlySpan<byte> Flush()
     {
-        if (held.Length >= SecretForms.MinLength)
-            Array.Fill(heldHidden, true);
-        return ApplyMask(held, heldHidden);
+        if (pendingBytes.Length >= SecretForms.MinMaskableLength)
+            Array.Fill(pendingMaskFlags, true);
+        return ApplyMask(pendingBytes, pendingMaskFlags);
     }
 
-    private int MarkUnquoted(byte[] bytes, bool[] hidden)
+    private int MarkUnquotedMatches(byte[] bytes, bool[] hidden)
     {
-        if (!bytes.AsSpan().ContainsAny(Quoting))
-            return Mark(unquoted, bytes, positions: [], hidden);
+        if (!bytes.AsSpan().ContainsAny(QuoteChars))
+            return MarkMatches(unquotedForms, bytes, positions: [], hidden);
         var text = new byte[bytes.Length];
         var positions = ArrayPool<int>.Shared.Rent(bytes.Length);
         var count = 0;
         for (var i = 0; i < bytes.Length; i++)
         {
-            if (Quoting.Contains(bytes[i]))
+            if (QuoteChars.Contains(bytes[i]))
                 continue;
             text[count] = bytes[i];
             positions[count] = i;
             count++;
         }
 
-        var sure = Mark(unquoted, text.AsSpan(0, count), positions, hidden);
+        var sure = MarkMatches(unquotedForms, text.AsSpan(0, count), positions, hidden);
         ArrayPool<int>.Shared.Return(positions);
         return sure;
     }
@@ -105,7 +105,7 @@ internal sealed class SecretMask
     /// <param name="positions">Each text byte's index in <paramref name="hidden"/>, or empty if the indexes are the
     /// same.</param>
     /// <returns>The position from which the bytes may be the start of a form.</returns>
-    private static int Mark(byte[][] forms, ReadOnlySpan<byte> text, int[] positions, bool[] hidden)
+    private static int MarkMatches(byte[][] forms, ReadOnlySpan<byte> text, int[] positions, bool[] hidden)
     {
         var sure = hidden.Length;
         foreach (var form in forms)
@@ -115,7 +115,7 @@ internal sealed class SecretMask
             for (var from = Math.Max(0, text.Length - form.Length + 1); from < text.Length && At(from) < sure; from++)
                 if (
                     form.AsSpan().StartsWith(text[from..])
-                    && hidden.Length - At(from) <= MaxQuotingPerByte * (text.Length - from)
+                    && hidden.Length - At(from) <= MaxQuoteCharsPerSecretByte * (text.Length - from)
                 )
                     sure = At(from);
         }
@@ -133,9 +133,9 @@ internal sealed class SecretMask
             var alike = hidden.IndexOf(!hidden[0]) is var other and >= 0 ? other : bytes.Length;
             if (!hidden[0])
                 shown.Write(bytes[..alike]);
-            else if (!hiding)
+            else if (!isInMaskedRange)
                 shown.Write(MaskBytes);
-            hiding = hidden[0];
+            isInMaskedRange = hidden[0];
             bytes = bytes[alike..];
             hidden = hidden[alike..];
         }

@@ -10,20 +10,24 @@ internal static partial class SecretParts
     // Shorter user information without a password is treated as a user name, not a token.
     private const int MinTokenLength = 20;
 
-    private static readonly string[] ValueEnds = [";", "&", " ", " #", ",", "}", "\""];
+    private static readonly string[] ValueTerminators = [";", "&", " ", " #", ",", "}", "\""];
 
     public static IEnumerable<string> ExtractPasswords(string secret)
     {
         // JSON may escape the slashes of a URL.
-        var inUrls = UserInfo()
+        var inUrls = UrlUserInfoRegex()
             .Matches(secret.Replace(@"\/", "/", StringComparison.Ordinal))
-            .SelectMany(found => Passwords(found.Groups["info"].Value));
-        var named = NamedValue()
+            .SelectMany(found => GetPasswordsFromUserInfo(found.Groups["info"].Value));
+        var named = SecretAssignmentRegex()
             .Matches(secret)
             .Where(found => !SecretNames.IsLocation(found.Groups["name"].Value))
-            .SelectMany(Values);
-        var credential = Credential().Match(secret);
-        string[] whole = [credential.Groups["token"].Value, .. Passwords(credential.Groups["info"].Value)];
+            .SelectMany(GetCandidateValues);
+        var credential = CredentialRegex().Match(secret);
+        string[] whole =
+        [
+            credential.Groups["token"].Value,
+            .. GetPasswordsFromUserInfo(credential.Groups["info"].Value),
+        ];
         return inUrls
             .Concat(named)
             .Concat(whole)
@@ -32,16 +36,16 @@ internal static partial class SecretParts
     }
 
     // The password may contain @, so the user information may end at the first or the last one.
-    private static IEnumerable<string> Passwords(string info) =>
+    private static IEnumerable<string> GetPasswordsFromUserInfo(string info) =>
         from reading in new[] { info.Split('@')[0], info[..Math.Max(0, info.LastIndexOf('@'))], info }
         let colon = reading.IndexOf(':', StringComparison.Ordinal)
         where colon >= 0 || reading.Length >= MinTokenLength
         select reading[(colon + 1)..];
 
-    private static string[] Values(Match found)
+    private static string[] GetCandidateValues(Match found)
     {
         if (found.Groups["bare"] is { Success: true, Value: var bare })
-            return [bare.TrimEnd(), .. ValueEnds.Select(end => bare.Split(end)[0].TrimEnd())];
+            return [bare.TrimEnd(), .. ValueTerminators.Select(end => bare.Split(end)[0].TrimEnd())];
         var quoted = found.Groups["quoted"].Value;
         var inner = quoted[1..^1];
         var closing = quoted[^1..];
@@ -49,11 +53,11 @@ internal static partial class SecretParts
         [
             inner,
             inner.Replace(closing + closing, closing, StringComparison.Ordinal),
-            closing == "\"" ? FromJson(quoted) ?? inner : inner,
+            closing == "\"" ? ParseJsonString(quoted) ?? inner : inner,
         ];
     }
 
-    private static string? FromJson(string quoted)
+    private static string? ParseJsonString(string quoted)
     {
         try
         {
@@ -70,7 +74,7 @@ internal static partial class SecretParts
         RegexOptions.ExplicitCapture,
         Timeout.Infinite
     )]
-    private static partial Regex UserInfo();
+    private static partial Regex UrlUserInfoRegex();
 
     // "user:password", a DSN such as "user:password@tcp(db)/shop", or the value of an Authorization header.
     [GeneratedRegex(
@@ -78,7 +82,7 @@ internal static partial class SecretParts
         RegexOptions.ExplicitCapture,
         Timeout.Infinite
     )]
-    private static partial Regex Credential();
+    private static partial Regex CredentialRegex();
 
     // The value is a lookahead, as an unquoted one may contain more names. ODBC quotes with braces.
     [GeneratedRegex(
@@ -87,5 +91,5 @@ internal static partial class SecretParts
         RegexOptions.ExplicitCapture | RegexOptions.IgnoreCase | RegexOptions.CultureInvariant,
         Timeout.Infinite
     )]
-    private static partial Regex NamedValue();
+    private static partial Regex SecretAssignmentRegex();
 }

@@ -12,16 +12,16 @@ public sealed class SecretSources
 {
     public const string VariablePrefix = "DCRON_SECRET_";
 
-    private const string Section = "dcron.executor.secrets",
+    private const string ConfigSection = "dcron.executor.secrets",
         RequireRuleKey = "dcron.executor.secrets-require-rule";
-    private const int MaxBytes = 64 * 1024;
+    private const int MaxSecretBytes = 64 * 1024;
 
     private static readonly UTF8Encoding StrictUtf8 = new(
         encoderShouldEmitUTF8Identifier: false,
         throwOnInvalidBytes: true
     );
 
-    private readonly Func<string, string?> environment;
+    private readonly Func<string, string?> getEnvironmentVariable;
     private readonly bool requiresRule;
 
     // Keyed by variable name, because db-password and DB_PASSWORD may be the same secret and must share their rules.
@@ -29,7 +29,7 @@ public sealed class SecretSources
 
     public SecretSources(RunnerOptions options, Func<string, string?> environment)
     {
-        this.environment = environment;
+        this.getEnvironmentVariable = environment;
         requiresRule = options.SecretsRequireRule;
         var folder = Path.GetFullPath(options.SecretsFolder);
         Folders = environment("CREDENTIALS_DIRECTORY") is { Length: > 0 } credentials
@@ -37,7 +37,7 @@ public sealed class SecretSources
             : [folder];
         rules = options.SecretRules.ToLookup(
             rule => ToVariableName(rule.Secret.Trim('"')),
-            rule => new AllowRule($"{Section}.{rule.Secret}", [.. rule.Labels])
+            rule => new AllowRule($"{ConfigSection}.{rule.Secret}", [.. rule.Labels])
         );
     }
 
@@ -51,7 +51,7 @@ public sealed class SecretSources
         var variable = ToVariableName(name);
         if (requiresRule && !rules.Contains(variable))
             throw new NotAllowedException(
-                $"{RequireRuleKey} does not allow the secret '{name}', which has no rule in {Section}"
+                $"{RequireRuleKey} does not allow the secret '{name}', which has no rule in {ConfigSection}"
             );
         foreach (var rule in rules[variable])
             rule.CheckLabels(attempt.Labels);
@@ -59,7 +59,7 @@ public sealed class SecretSources
         var value = Folders
             .Select(folder => ReadFile(Path.Combine(folder, name), what))
             .FirstOrDefault(text => text is not null)
-            ?? environment(variable);
+            ?? getEnvironmentVariable(variable);
         return value switch
         {
             null => throw new CannotStartException(
@@ -78,7 +78,7 @@ public sealed class SecretSources
     {
         try
         {
-            using var stream = new MemoryStream(SmallFile.Read(file, MaxBytes));
+            using var stream = new MemoryStream(SmallFile.Read(file, MaxSecretBytes));
             using var reader = new StreamReader(stream, StrictUtf8, detectEncodingFromByteOrderMarks: true);
             var text = reader.ReadToEnd();
             // Strip the trailing newline that editors and echo add to a password. A multi-line key keeps it.

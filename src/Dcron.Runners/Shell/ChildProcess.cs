@@ -24,13 +24,13 @@ internal abstract class ChildProcess : IDisposable
     public abstract bool Terminate();
 
     /// <summary>Call this after <see cref="Terminate"/>. Completes when the whole process tree has exited.</summary>
-    public virtual Task AllEndedAsync() => Exited;
+    public virtual Task WaitForTreeExitAsync() => Exited;
 
     /// <summary>Kills the process tree.</summary>
     public abstract void Kill();
 
     /// <summary>The process tree's memory use in bytes, or null if the system does not report it.</summary>
-    public virtual long? Memory => null;
+    public virtual long? MemoryBytes => null;
 
     /// <summary>Closes the input, and kills the process tree unless the process has exited on its own.</summary>
     public abstract void Dispose();

@@ -34,7 +34,7 @@ public static class FirstProcess
             if (await node.RunAsync(start) is not { } ended)
                 return exitCode;
             exitCode = ended.ExitCode;
-            if (!adopts || node.Stopped.IsCompleted)
+            if (!adopts || node.StopRequested.IsCompleted)
                 return exitCode;
             if (
                 restarts.GetRestartDelay(exitCode, clock.GetElapsedTime(started), ended.WasRestartRequested)
@@ -46,7 +46,7 @@ public static class FirstProcess
             await Console.Error.WriteLineAsync(
                 $"dcrond: the node exited with code {exitCode}. Restarting it in {pause.TotalSeconds:0} s."
             );
-            await Task.WhenAny(node.Stopped, Task.Delay(pause, clock));
+            await Task.WhenAny(node.StopRequested, Task.Delay(pause, clock));
         }
     }
 
@@ -62,7 +62,7 @@ public static class FirstProcess
 
         // SIGINT is forwarded as SIGTERM: a terminal also sends SIGINT to the node, which exits immediately on a second
         // one.
-        private static readonly (PosixSignal Signal, int Number)[] Forwarded =
+        private static readonly (PosixSignal Signal, int Number)[] ForwardedSignals =
         [
             (PosixSignal.SIGTERM, LibC.SigTerm),
             (PosixSignal.SIGINT, LibC.SigTerm),
@@ -73,17 +73,19 @@ public static class FirstProcess
         ];
 
         private readonly Lock gate = new();
-        private readonly TaskCompletionSource stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        private readonly TaskCompletionSource stopRequested = new(TaskCreationOptions.RunContinuationsAsynchronously);
         private readonly List<PosixSignalRegistration> registrations;
         private int? pid;
         private bool isRestartRequested;
 
         public SignalledNode() =>
             registrations = [
-                .. Forwarded.Select(s => PosixSignalRegistration.Create(s.Signal, signal => Forward(signal, s.Number))),
+                .. ForwardedSignals.Select(s =>
+                    PosixSignalRegistration.Create(s.Signal, signal => ForwardSignal(signal, s.Number))
+                ),
             ];
 
-        public Task Stopped => stopped.Task;
+        public Task StopRequested => stopRequested.Task;
 
         /// <summary>Returns null, without starting a node, if the container is stopping.</summary>
         public async Task<(int ExitCode, bool WasRestartRequested)?> RunAsync(ProcessStartInfo start)
@@ -91,7 +93,7 @@ public static class FirstProcess
             using var process = new Process { StartInfo = start };
             lock (gate)
             {
-                if (Stopped.IsCompleted)
+                if (StopRequested.IsCompleted)
                     return null;
                 process.Start();
                 pid = process.Id;
@@ -108,13 +110,13 @@ public static class FirstProcess
 
         public void Dispose() => registrations.ForEach(registration => registration.Dispose());
 
-        private void Forward(PosixSignalContext signal, int number)
+        private void ForwardSignal(PosixSignalContext signal, int number)
         {
             signal.Cancel = true;
             lock (gate)
             {
                 if (number is LibC.SigTerm or SigQuit)
-                    stopped.TrySetResult();
+                    stopRequested.TrySetResult();
                 isRestartRequested |= number == Unix.Current.SigUsr2;
                 if (pid is { } node)
                     _ = LibC.kill(node, number);

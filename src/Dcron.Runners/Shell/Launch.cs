@@ -59,7 +59,7 @@ public sealed record Launch(
     /// </summary>
     public Encoding? CodePage { get; init; }
 
-    public Unix Unix { get; init; } = Unix.Current;
+    public Unix UnixPlatform { get; init; } = Unix.Current;
 
     /// <inheritdoc cref="ShellWork.MarkStderr"/>
     public bool MarkStderr { get; init; }
@@ -68,9 +68,10 @@ public sealed record Launch(
     public ImmutableArray<int> SuccessExitCodes { get; init; } = [];
 
     /// <summary>Null if the program starts without the PAM wrapper.</summary>
-    internal PamRequest? Pam { get; init; }
+    internal PamRequest? PamRequest { get; init; }
 
-    /// <summary>The <see cref="PamProgram.Channel"/>, set only when launching the PAM wrapper itself.</summary>
+    /// <summary>The <see cref="PamProgram.ChannelDescriptor"/>, set only when launching the PAM wrapper
+    /// itself.</summary>
     internal SafeHandle? PamChannel { get; init; }
 
     /// <param name="pamWrapper">The command line of <see cref="PamProgram"/>, or empty if this node cannot use
@@ -85,13 +86,18 @@ public sealed record Launch(
     )
     {
         unix ??= Unix.Current;
-        if (run.Cron is { } cron)
-            work = CronEnvironment.Apply(work, cron);
+        if (run.CronLaunch is { } cron)
+            work = CronEnvironment.ApplyCrontabVariables(work, cron);
         var account = work.User is null ? null : FindAccount(work.User, unix, run.Node);
-        var isLikeCron = run.Cron is not null && account is not null;
+        var isLikeCron = run.CronLaunch is not null && account is not null;
         var pam = PamRequest.ForRun(work, run, account, pamWrapper);
         var (inherited, own) = isLikeCron
-            ? CronEnvironment.Build(work, account!, run.Cron!.Flavor, node.Copy(run.Rules.Inherited))
+            ? CronEnvironment.Build(
+                work,
+                account!,
+                run.CronLaunch!.Flavor,
+                node.CopyInheritedVariables(run.Rules.InheritedVariables)
+            )
             : BuildEnvironment(work, run, account, node);
         if (run.TraceParent is { } trace)
             own.TryAdd("TRACEPARENT", trace);
@@ -99,12 +105,12 @@ public sealed record Launch(
 
         // The wrapper enters the directory as the user, and after PAM, which may create or mount it.
         var (directory, fallback) = WorkingDirectories.Resolve(work, account, isLikeCron);
-        if (isLikeCron && run.Cron!.Flavor.NeedsHome)
+        if (isLikeCron && run.CronLaunch!.Flavor.RequiresHomeDirectory)
             fallback = null;
         if (pam is null)
-            directory = WorkingDirectories.Check(directory, fallback, run.Node);
+            directory = WorkingDirectories.ValidateOrFallBack(directory, fallback, run.Node);
         else
-            pam = pam with { Inherited = TextBlock.Encode(inherited), FallbackDirectory = fallback ?? "" };
+            pam = pam with { InheritedEnvironment = TextBlock.Encode(inherited), FallbackDirectory = fallback ?? "" };
 
         var environment = inherited;
         foreach (var (name, value) in own)
@@ -124,12 +130,12 @@ public sealed record Launch(
             )
             : ForArguments(work.Arguments, directory, environment, run.Node);
         if (pam is not null)
-            launch = launch with { Pam = pam, Environment = own };
+            launch = launch with { PamRequest = pam, Environment = own };
         launch = launch with
         {
-            Program = run.Rules.Allow.CheckLaunch(run.Attempt, work, launch.Program, launch.WorkingDirectory),
+            Program = run.Rules.Policy.CheckLaunch(run.Attempt, work, launch.Program, launch.WorkingDirectory),
         };
-        if (work.MemoryLimit is not null && !unix.HasProc)
+        if (work.MemoryLimit is not null && !unix.HasProcFileSystem)
             throw new CannotStartException(
                 $"node {run.Node} cannot limit memory, which only nodes on Linux can; leave out 'memoryLimit' or target another node"
             );
@@ -139,14 +145,19 @@ public sealed record Launch(
             MemoryLimit = work.MemoryLimit,
             OutputEncoding = GetOutputEncoding(work, run.Node),
         };
-        launch = launch with { MarkStderr = work.MarkStderr, SuccessExitCodes = work.SuccessExitCodes, Unix = unix };
+        launch = launch with
+        {
+            MarkStderr = work.MarkStderr,
+            SuccessExitCodes = work.SuccessExitCodes,
+            UnixPlatform = unix,
+        };
         if (OperatingSystem.IsWindows() && work.OutputEncoding is null)
             launch = launch with { CodePage = ConsoleText.CodePage };
         RejectNulCharacters(launch);
         return ApplyUserAndLimits(launch, account, run.Rules.Limits, isLikeCron, run.Node);
     }
 
-    private static string DefaultShell => OperatingSystem.IsWindows() ? WindowsCommand.Cmd : "/bin/sh";
+    private static string DefaultShell => OperatingSystem.IsWindows() ? WindowsCommand.CmdExePath : "/bin/sh";
 
     // A PAM session's variables override <c>Inherited</c> but not <c>Own</c>.
     private static (Dictionary<string, string> Inherited, Dictionary<string, string> Own) BuildEnvironment(
@@ -156,7 +167,10 @@ public sealed record Launch(
         NodeEnvironment node
     )
     {
-        var inherited = node.Copy(run.Rules.Inherited, isContainer: run.Cron is { InheritsEnvironment: true });
+        var inherited = node.CopyInheritedVariables(
+            run.Rules.InheritedVariables,
+            isContainer: run.CronLaunch is { InheritsEnvironment: true }
+        );
         var own = new Dictionary<string, string>(inherited.Comparer);
         if (!OperatingSystem.IsWindows())
             inherited.TryAdd("PATH", Programs.DefaultPath);
@@ -179,22 +193,22 @@ public sealed record Launch(
     {
         if (OperatingSystem.IsWindows() && limits != AttemptLimits.None)
             throw new CannotStartException(
-                $"node {node} runs on Windows, where {AttemptLimits.Section} cannot be held; take them out of its settings"
+                $"node {node} runs on Windows, where {AttemptLimits.ConfigSection} cannot be held; take them out of its settings"
             );
         // macOS accepts the memory rlimit but does not enforce it.
-        if (limits.Memory > 0 && !launch.Unix.HasProc)
+        if (limits.MemoryBytes > 0 && !launch.UnixPlatform.HasProcFileSystem)
             throw new CannotStartException(
-                $"node {node} runs on macOS, where {AttemptLimits.Section}.memory cannot be held; take it out of its settings"
+                $"node {node} runs on macOS, where {AttemptLimits.ConfigSection}.memory cannot be held; take it out of its settings"
             );
-        var steps = limits.GetShellSteps(keepsLower: launch.Pam is not null).ToList();
+        var steps = limits.GetShellSteps(keepsLower: launch.PamRequest is not null).ToList();
         launch = launch with
         {
             MemoryLimit = limits.GetMonitoredMemoryLimit(launch.MemoryLimit),
             Stdin = limits.Cgroups is null ? launch.Stdin : "\n" + launch.Stdin,
         };
-        if (launch.Pam is null && isLikeCron)
+        if (launch.PamRequest is null && isLikeCron)
             steps.Add("umask 022");
-        if (launch.Pam is null && account is { IsNodeUser: false })
+        if (launch.PamRequest is null && account is { IsNodeUser: false })
             return RunAs.Wrap(launch, account, steps, node);
         return steps.Count == 0 ? launch : Prelude.Wrap(launch, steps);
     }
@@ -305,7 +319,7 @@ public sealed record Launch(
     }
 
     /// <summary>RFC 3339 in UTC, as <c>2026-11-24T07:00:00Z</c>.</summary>
-    public static string FormatDueTime(ExecutionId execution) => Instants.Text(execution.Due);
+    public static string FormatDueTime(ExecutionId execution) => Instants.Format(execution.Due);
 
     private static void RejectNulCharacters(Launch launch)
     {

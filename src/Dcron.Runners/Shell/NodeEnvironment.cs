@@ -46,37 +46,38 @@ public sealed class NodeEnvironment
         foreach (DictionaryEntry entry in variables)
         {
             var name = (string)entry.Key;
-            if (!ConfiguresTheNode(name))
+            if (!IsNodeOnlyVariable(name))
                 this.variables[name] = (string?)entry.Value ?? "";
         }
     }
 
     /// <param name="isContainer">True for <c>dcrond --crontab</c>, whose commands get the whole environment except the
     /// node's credentials.</param>
-    public Dictionary<string, string> Copy(InheritedVariables inherited, bool isContainer = false) =>
-        new(Select(inherited, isContainer).Variables, NameComparer);
+    public Dictionary<string, string> CopyInheritedVariables(InheritedVariables inherited, bool isContainer = false) =>
+        new(GetCachedSelection(inherited, isContainer).Variables, NameComparer);
 
-    /// <summary>The <see cref="SecretForms"/> of the sensitive variables that <see cref="Copy"/> returns.</summary>
+    /// <summary>The <see cref="SecretForms"/> of the sensitive variables that <see cref="CopyInheritedVariables"/>
+    /// returns.</summary>
     internal byte[][] GetSecretForms(InheritedVariables inherited, bool isContainer) =>
-        Select(inherited, isContainer).Secrets;
+        GetCachedSelection(inherited, isContainer).Secrets;
 
     /// <summary>For a shim, which may need any variable that the runtime reads.</summary>
     public Dictionary<string, string> CopyAll() => new(variables, NameComparer);
 
     // Cached, because a selection changes only on a reload.
-    private Selection Select(InheritedVariables rule, bool isContainer)
+    private Selection GetCachedSelection(InheritedVariables rule, bool isContainer)
     {
         ref var cached = ref isContainer ? ref containerSelection : ref jobSelection;
         if (cached is { } known && known.Rule == rule)
             return known;
         var chosen = new Dictionary<string, string>(
-            variables.Where(one => isContainer ? !rule.IsCredential(one.Key) : rule.Includes(one.Key)),
+            variables.Where(one => isContainer ? !rule.IsCredential(one.Key) : rule.IsInherited(one.Key)),
             NameComparer
         );
         return cached = new Selection(rule, chosen, SecretForms.Generate(SecretForms.GetSensitiveValues(chosen)));
     }
 
-    private static bool ConfiguresTheNode(string name) =>
+    private static bool IsNodeOnlyVariable(string name) =>
         name.StartsWith("DCRON__", StringComparison.OrdinalIgnoreCase)
         || name.StartsWith("AKKA__", StringComparison.OrdinalIgnoreCase)
         || name.StartsWith(SecretSources.VariablePrefix, StringComparison.OrdinalIgnoreCase)

@@ -13,21 +13,21 @@ internal sealed class NodeRestarts
     public static readonly TimeSpan RestartDelay = TimeSpan.FromSeconds(2);
 
     /// <summary>A node that has run this long was not part of a crash loop.</summary>
-    public static readonly TimeSpan StableAfter = TimeSpan.FromMinutes(1);
+    public static readonly TimeSpan MinStableUptime = TimeSpan.FromMinutes(1);
 
-    private int failures;
+    private int consecutiveFailures;
 
     /// <param name="wasRequested">Whether the node was sent SIGUSR2.</param>
     /// <returns>The delay before the restart, or null if the container should exit.</returns>
     public TimeSpan? GetRestartDelay(int exitCode, TimeSpan uptime, bool wasRequested)
     {
-        if (uptime >= StableAfter)
-            failures = 0;
+        if (uptime >= MinStableUptime)
+            consecutiveFailures = 0;
         return (NodeExitCode)exitCode switch
         {
             NodeExitCode.Ok => wasRequested ? TimeSpan.Zero : null,
-            NodeExitCode.Usage or NodeExitCode.Configuration or NodeExitCode.Interrupted => null,
-            _ => ++failures < MaxFailures ? RestartDelay : null,
+            NodeExitCode.UsageError or NodeExitCode.ConfigurationError or NodeExitCode.Interrupted => null,
+            _ => ++consecutiveFailures < MaxFailures ? RestartDelay : null,
         };
     }
 }

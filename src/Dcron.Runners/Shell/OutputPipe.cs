@@ -19,8 +19,8 @@ internal sealed class OutputPipe
     private readonly Lock gate = new();
     private readonly TimeProvider clock;
     private readonly OutputFiles? files;
-    private readonly PipeBacklog? own;
-    private readonly PipeBacklog? ahead;
+    private readonly PipeBacklog? ownBacklog;
+    private readonly PipeBacklog? precedingPipeBacklog;
     private EncodedOutput? output;
 
     /// <param name="files">Files that also receive the output. They apply backpressure to reading.</param>
@@ -38,8 +38,8 @@ internal sealed class OutputPipe
         this.output = output;
         this.files = files;
         this.clock = clock;
-        this.own = own;
-        this.ahead = ahead;
+        this.ownBacklog = own;
+        this.precedingPipeBacklog = ahead;
         Closed = ReadAsync(from);
     }
 
@@ -51,7 +51,7 @@ internal sealed class OutputPipe
     {
         lock (gate)
         {
-            output?.End();
+            output?.Complete();
             output = null;
         }
     }
@@ -79,13 +79,13 @@ internal sealed class OutputPipe
             while (
                 (
                     count = await from.ReadAsync(
-                        buffer.AsMemory(0, own?.GetNextReadSize(count, buffer.Length) ?? buffer.Length)
+                        buffer.AsMemory(0, ownBacklog?.GetNextReadSize(count, buffer.Length) ?? buffer.Length)
                     )
                 ) > 0
             )
             {
-                if (ahead is not null)
-                    await ahead.WaitUntilDrainedAsync();
+                if (precedingPipeBacklog is not null)
+                    await precedingPipeBacklog.WaitUntilDrainedAsync();
                 if (!TryCapture(buffer.AsSpan(0, count)))
                     return;
                 if (files is not null)
@@ -101,7 +101,7 @@ internal sealed class OutputPipe
         }
         finally
         {
-            own?.Close();
+            ownBacklog?.Close();
         }
     }
 

@@ -11,11 +11,11 @@ internal sealed class PipeBacklog(Stream stdout)
 {
     // One full pipe plus one read. Anything more was written after the wait began, and endless output must not block
     // stderr.
-    private const int MaxBacklog = 2 * 64 * 1024;
+    private const int MaxBacklogBytes = 2 * 64 * 1024;
 
     private readonly Lock gate = new();
     private TaskCompletionSource? waiter;
-    private int remaining;
+    private int remainingBacklogBytes;
     private bool isReading;
     private bool isClosed;
 
@@ -30,9 +30,9 @@ internal sealed class PipeBacklog(Stream stdout)
         lock (gate)
         {
             isReading = IsReadable;
-            remaining -= added;
-            if (!isReading || (waiter is not null && remaining <= 0))
-                Release();
+            remainingBacklogBytes -= added;
+            if (!isReading || (waiter is not null && remainingBacklogBytes <= 0))
+                ReleaseWaiter();
             // A blocking read takes only one byte. The rest stays in the pipe, where a waiter can see it before that
             // read returns.
             return isReading ? bufferSize : 1;
@@ -45,7 +45,7 @@ internal sealed class PipeBacklog(Stream stdout)
         lock (gate)
         {
             isClosed = true;
-            Release();
+            ReleaseWaiter();
         }
     }
 
@@ -58,12 +58,12 @@ internal sealed class PipeBacklog(Stream stdout)
                 return Task.CompletedTask;
 
             waiter = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            remaining = MaxBacklog;
+            remainingBacklogBytes = MaxBacklogBytes;
             return waiter.Task;
         }
     }
 
-    private void Release()
+    private void ReleaseWaiter()
     {
         waiter?.SetResult();
         waiter = null;

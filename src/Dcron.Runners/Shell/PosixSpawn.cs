@@ -11,7 +11,7 @@ internal static unsafe class PosixSpawn
     private const int SetSignalDefaults = 0x04,
         SetSignalMask = 0x08;
 
-    private static readonly nint Attributes = MakeAttributes();
+    private static readonly nint SpawnAttributes = MakeAttributes();
 
     // Null on musl and before glibc 2.34. On macOS, a spawn flag does the same.
     private static readonly delegate* unmanaged<byte*, int, int> AddCloseFrom = (delegate* unmanaged<byte*, int, int>)(
@@ -29,15 +29,15 @@ internal static unsafe class PosixSpawn
     public static int Start(Launch launch, SafePipeHandle output, SafePipeHandle? errors, SafePipeHandle? input)
     {
         var actions = stackalloc byte[256];
-        Check(LibC.posix_spawn_file_actions_init(actions));
+        ThrowIfError(LibC.posix_spawn_file_actions_init(actions));
         try
         {
             if (input is null)
-                Check(LibC.posix_spawn_file_actions_addopen(actions, 0, "/dev/null", 0, 0));
+                ThrowIfError(LibC.posix_spawn_file_actions_addopen(actions, 0, "/dev/null", 0, 0));
             else
-                Check(LibC.posix_spawn_file_actions_adddup2(actions, GetDescriptor(input), 0));
-            Check(LibC.posix_spawn_file_actions_adddup2(actions, GetDescriptor(output), 1));
-            Check(LibC.posix_spawn_file_actions_adddup2(actions, GetDescriptor(errors ?? output), 2));
+                ThrowIfError(LibC.posix_spawn_file_actions_adddup2(actions, GetDescriptor(input), 0));
+            ThrowIfError(LibC.posix_spawn_file_actions_adddup2(actions, GetDescriptor(output), 1));
+            ThrowIfError(LibC.posix_spawn_file_actions_adddup2(actions, GetDescriptor(errors ?? output), 2));
             if (launch.StreamOwner is var (user, group))
             {
                 _ = LibC.fchown(GetDescriptor(output), user, group);
@@ -51,13 +51,15 @@ internal static unsafe class PosixSpawn
                 AddPamDescriptors(actions, channel);
             // The runtime briefly opens files without close-on-exec, as when it loads an assembly or names a thread.
             if (AddCloseFrom is not null)
-                Check(AddCloseFrom(actions, launch.PamChannel is null ? 3 : PamProgram.LastReserved + 1));
-            Check(LibC.posix_spawn_file_actions_addchdir_np(actions, launch.WorkingDirectory));
+                ThrowIfError(
+                    AddCloseFrom(actions, launch.PamChannel is null ? 3 : PamProgram.LastReservedDescriptor + 1)
+                );
+            ThrowIfError(LibC.posix_spawn_file_actions_addchdir_np(actions, launch.WorkingDirectory));
             var error = Start(launch, actions, out var pid);
             GC.KeepAlive(output);
             GC.KeepAlive(errors);
             GC.KeepAlive(input);
-            return error == 0 ? pid : throw new CannotStartException(Explain(launch, error));
+            return error == 0 ? pid : throw new CannotStartException(DescribeSpawnError(launch, error));
         }
         finally
         {
@@ -68,9 +70,11 @@ internal static unsafe class PosixSpawn
     private static void AddPamDescriptors(byte* actions, SafeHandle channel)
     {
         const int readWrite = 2;
-        Check(LibC.posix_spawn_file_actions_adddup2(actions, GetDescriptor(channel), PamProgram.Channel));
-        for (var reserved = PamProgram.Channel + 1; reserved <= PamProgram.LastReserved; reserved++)
-            Check(LibC.posix_spawn_file_actions_addopen(actions, reserved, "/dev/null", readWrite, 0));
+        ThrowIfError(
+            LibC.posix_spawn_file_actions_adddup2(actions, GetDescriptor(channel), PamProgram.ChannelDescriptor)
+        );
+        for (var reserved = PamProgram.ChannelDescriptor + 1; reserved <= PamProgram.LastReservedDescriptor; reserved++)
+            ThrowIfError(LibC.posix_spawn_file_actions_addopen(actions, reserved, "/dev/null", readWrite, 0));
     }
 
     private static int Start(Launch launch, byte* actions, out int pid)
@@ -83,7 +87,7 @@ internal static unsafe class PosixSpawn
             environment = AllocateStringArray(
                 launch.EncodedEnvironment is { } encoded ? encoded.Span : TextBlock.Encode(launch.Environment)
             );
-            return LibC.posix_spawn(out pid, arguments[0], actions, (byte*)Attributes, arguments, environment);
+            return LibC.posix_spawn(out pid, arguments[0], actions, (byte*)SpawnAttributes, arguments, environment);
         }
         finally
         {
@@ -111,28 +115,28 @@ internal static unsafe class PosixSpawn
     {
         var attributes = (byte*)NativeMemory.AllocZeroed(1024);
         var signals = (byte*)NativeMemory.AllocZeroed(256);
-        Check(LibC.posix_spawnattr_init(attributes));
-        Check(
+        ThrowIfError(LibC.posix_spawnattr_init(attributes));
+        ThrowIfError(
             LibC.posix_spawnattr_setflags(
                 attributes,
                 (short)(SetSignalDefaults | SetSignalMask | Unix.Current.SpawnFlags)
             )
         );
-        Check(LibC.posix_spawnattr_setsigmask(attributes, signals));
+        ThrowIfError(LibC.posix_spawnattr_setsigmask(attributes, signals));
         for (var signal = 1; signal <= Unix.Current.LastSignal; signal++)
         {
             if (signal != LibC.SigKill && signal != Unix.Current.SigStop)
                 signals[(signal - 1) / 8] |= (byte)(1 << ((signal - 1) % 8));
         }
 
-        Check(LibC.posix_spawnattr_setsigdefault(attributes, signals));
+        ThrowIfError(LibC.posix_spawnattr_setsigdefault(attributes, signals));
         NativeMemory.Free(signals);
         return (nint)attributes;
     }
 
     private static int GetDescriptor(SafeHandle handle) => (int)handle.DangerousGetHandle();
 
-    private static void Check(int error)
+    private static void ThrowIfError(int error)
     {
         if (error != 0)
             throw new CannotStartException(
@@ -140,7 +144,7 @@ internal static unsafe class PosixSpawn
             );
     }
 
-    private static string Explain(Launch launch, int error) =>
+    private static string DescribeSpawnError(Launch launch, int error) =>
         error switch
         {
             LibC.ENoExec =>
@@ -150,7 +154,7 @@ internal static unsafe class PosixSpawn
                 $"'{launch.Program}' could not be started in '{launch.WorkingDirectory}': permission denied",
             LibC.E2Big =>
                 "the command with its environment is longer than the system allows; pass long text by standard input",
-            _ when error == launch.Unix.EAgain || error is LibC.ENoMem or LibC.EMFile or LibC.ENFile =>
+            _ when error == launch.UnixPlatform.EAgain || error is LibC.ENoMem or LibC.EMFile or LibC.ENFile =>
                 $"the node is out of resources for another process ({Marshal.GetPInvokeErrorMessage(error)}); raise its limits or its memory, or let it run less at once",
             _ => $"'{launch.Program}' could not be started: {Marshal.GetPInvokeErrorMessage(error)}",
         };

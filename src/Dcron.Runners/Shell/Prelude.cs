@@ -9,10 +9,10 @@ namespace Dcron.Runners.Shell;
 internal static class Prelude
 {
     /// <summary>The shell's $0, which prefixes its error messages.</summary>
-    public const string Name = "dcron-run-as";
+    public const string ShellProcessName = "dcron-run-as";
 
-    private const string Sh = "/bin/sh";
-    private const string DeferredPrefix = "DCRON_HELD_";
+    private const string ShellPath = "/bin/sh";
+    private const string DeferredVariablePrefix = "DCRON_HELD_";
 
     /// <param name="steps">Shell commands, which must not contain job-supplied text. If one fails, the job does not
     /// start.</param>
@@ -29,20 +29,20 @@ internal static class Prelude
         )
         {
             environment.Remove(name);
-            environment[DeferredPrefix + name] = value;
-            script.Add($"export {name}=\"${DeferredPrefix}{name}\" && unset {DeferredPrefix}{name}");
+            environment[DeferredVariablePrefix + name] = value;
+            script.Add($"export {name}=\"${DeferredVariablePrefix}{name}\" && unset {DeferredVariablePrefix}{name}");
         }
 
-        return script.Count == 0 && launch.Program == Sh
+        return script.Count == 0 && launch.Program == ShellPath
             ? launch
             : launch with
             {
-                Program = Sh,
+                Program = ShellPath,
                 Arguments =
                 [
                     "-c",
                     string.Join(" && ", [.. script, "exec \"$@\""]),
-                    Name,
+                    ShellProcessName,
                     launch.Program,
                     .. launch.Arguments,
                 ],

@@ -23,7 +23,7 @@ internal static class Programs
         if (name.Contains('\0'))
             throw new CannotStartException("the program's name contains a NUL character");
         if (OperatingSystem.IsWindows())
-            return WindowsCommand.Find(name, directory, environment.GetValueOrDefault("PATH", ""), node);
+            return WindowsCommand.FindProgram(name, directory, environment.GetValueOrDefault("PATH", ""), node);
         if (name.Contains('/'))
             return EnsureExecutable(Path.GetFullPath(name, directory), node);
 

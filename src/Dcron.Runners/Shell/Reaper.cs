@@ -13,30 +13,30 @@ namespace Dcron.Runners.Shell;
 internal static class Reaper
 {
     private static readonly ConcurrentDictionary<int, UnixChild> Children = new();
-    private static PosixSignalRegistration? signal;
+    private static PosixSignalRegistration? sigchldRegistration;
 
     /// <summary>Call this before starting the first child.</summary>
-    public static void Prepare()
+    public static void EnsureInitialized()
     {
-        if (Volatile.Read(ref signal) is not null)
+        if (Volatile.Read(ref sigchldRegistration) is not null)
             return;
-        var mine = PosixSignalRegistration.Create(PosixSignal.SIGCHLD, static _ => CollectEnded());
-        if (Interlocked.CompareExchange(ref signal, mine, null) is not null)
+        var mine = PosixSignalRegistration.Create(PosixSignal.SIGCHLD, static _ => ReapExitedChildren());
+        if (Interlocked.CompareExchange(ref sigchldRegistration, mine, null) is not null)
             mine.Dispose();
         else if (Session.CanListProcesses)
             _ = SampleMemoryAsync();
     }
 
-    public static void Watch(UnixChild child)
+    public static void RegisterChild(UnixChild child)
     {
         Children[child.Pid] = child;
         // The child may have exited before it was registered, in which case its SIGCHLD was missed.
-        Collect(child);
+        TryReapAndUnregister(child);
     }
 
     private static async Task SampleMemoryAsync()
     {
-        using var timer = new PeriodicTimer(Supervisor.MemoryInterval, TimeProvider.System);
+        using var timer = new PeriodicTimer(Supervisor.MemorySampleInterval, TimeProvider.System);
         while (await timer.WaitForNextTickAsync().ConfigureAwait(false))
         {
             if (!Children.Any(child => child.Value.SamplesMemory))
@@ -44,7 +44,7 @@ internal static class Reaper
             try
             {
                 foreach (var (session, bytes) in Session.MeasureMemory(Children.ContainsKey))
-                    Children.GetValueOrDefault(session)?.RecordMemory(bytes);
+                    Children.GetValueOrDefault(session)?.RecordMemorySample(bytes);
             }
             catch (IOException)
             {
@@ -54,21 +54,21 @@ internal static class Reaper
     }
 
     // Signals coalesce, so one SIGCHLD may cover many children.
-    private static void CollectEnded()
+    private static void ReapExitedChildren()
     {
         while (LibC.FindExitedChild() is var pid and not 0)
         {
-            if (Children.TryGetValue(pid, out var child) && Collect(child))
+            if (Children.TryGetValue(pid, out var child) && TryReapAndUnregister(child))
                 continue;
             // An unregistered child hides the others from waitid, so check each registered one.
             foreach (var other in Children.Values)
-                Collect(other);
+                TryReapAndUnregister(other);
             return;
         }
     }
 
     /// <summary>Reaps and unregisters the child if it has exited.</summary>
-    public static bool Collect(UnixChild child)
+    public static bool TryReapAndUnregister(UnixChild child)
     {
         if (!child.TryReap())
             return false;

@@ -10,7 +10,7 @@ namespace Dcron.Runners.Shell;
 internal static class RunAs
 {
     /// <summary>Prefixes of the errors that setpriv and the prelude shell print before the job starts.</summary>
-    private static readonly string[] ErrorPrefixes = ["setpriv: ", $"{Prelude.Name}: "];
+    private static readonly string[] ErrorPrefixes = ["setpriv: ", $"{Prelude.ShellProcessName}: "];
 
     private static readonly string[] SetprivPaths =
     [
@@ -59,9 +59,9 @@ internal static class RunAs
     /// <summary>Returns the error message if setpriv or the prelude failed, or null if the job itself did.</summary>
     public static string? FindLaunchError(ChildExit exit, OutputBuffer output)
     {
-        if (exit.Code is not (1 or 2 or 126 or 127) || output.Written > 4096)
+        if (exit.Code is not (1 or 2 or 126 or 127) || output.BytesWritten > 4096)
             return null;
-        var text = output.ToText().Replace(ShellWork.StderrMark, "", StringComparison.Ordinal);
+        var text = output.ToText().Replace(ShellWork.StderrLinePrefix, "", StringComparison.Ordinal);
         var complaint = ErrorPrefixes.FirstOrDefault(c => text.StartsWith(c, StringComparison.Ordinal));
         return complaint is null ? null : text[complaint.Length..].Trim();
     }

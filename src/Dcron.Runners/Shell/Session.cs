@@ -9,15 +9,15 @@ namespace Dcron.Runners.Shell;
 /// </summary>
 public static class Session
 {
-    private const int MaxPasses = 20;
+    private const int MaxKillPasses = 20;
 
     private static readonly TimeSpan CacheLifetime = TimeSpan.FromMilliseconds(100);
     private static readonly Lock Gate = new();
-    private static Dictionary<int, long>? pages;
+    private static Dictionary<int, long>? cachedPagesBySession;
     private static long pagesReadAt;
 
     /// <summary>Whether processes that left the session leader's process group can be found.</summary>
-    public static bool CanListProcesses => Unix.Current.HasProc;
+    public static bool CanListProcesses => Unix.Current.HasProcFileSystem;
 
     /// <summary>The session's recent memory use in bytes. Shared pages count once per process.</summary>
     public static long GetCachedMemory(int session) =>
@@ -26,47 +26,47 @@ public static class Session
     /// <summary>The current memory use in bytes of the selected sessions.</summary>
     public static IEnumerable<KeyValuePair<int, long>> MeasureMemory(Func<int, bool> isWanted) =>
         EnumerateProcesses(isWanted)
-            .AggregateBy(p => p.Session, 0L, (bytes, p) => bytes + (p.Pages * Environment.SystemPageSize));
+            .AggregateBy(p => p.SessionId, 0L, (bytes, p) => bytes + (p.ResidentPages * Environment.SystemPageSize));
 
-    public static bool HasProcesses(int session) => Processes(session).Any(p => p.IsRunning);
+    public static bool HasProcesses(int session) => GetSessionProcesses(session).Any(p => p.IsRunning);
 
     /// <summary>
     /// Whether the leader or any other process of its session still runs. The leader's pid cannot be reused while this
     /// is true.
     /// </summary>
-    public static bool HasSurvivors(ProcessIdentity first, Unix unix) =>
-        ProcessIdentity.Find(first.Pid, unix) == first || (unix.HasProc && OutlivesLeader(first.Pid, unix));
+    public static bool HasLiveLeaderOrMembers(ProcessIdentity first, Unix unix) =>
+        ProcessIdentity.Find(first.Pid, unix) == first || (unix.HasProcFileSystem && OutlivesLeader(first.Pid, unix));
 
     /// <summary>
     /// Whether a session still has processes after its leader has exited. A new process with the leader's pid proves
     /// that it has none.
     /// </summary>
     public static bool OutlivesLeader(int session, Unix unix) =>
-        unix.HasProc
+        unix.HasProcFileSystem
             ? ProcessStat.Find(session) is not { IsRunning: true } && HasProcesses(session)
             : LibC.kill(session, 0) != 0 && LibC.kill(-session, 0) == 0;
 
     /// <summary>
     /// All running session leaders on this machine. Empty if <see cref="CanListProcesses"/> is false.
     /// </summary>
-    public static IEnumerable<ProcessStat> Leaders() =>
-        CanListProcesses ? EnumerateProcesses().Where(p => p.Pid == p.Session && p.IsRunning) : [];
+    public static IEnumerable<ProcessStat> GetSessionLeaders() =>
+        CanListProcesses ? EnumerateProcesses().Where(p => p.Pid == p.SessionId && p.IsRunning) : [];
 
     /// <summary>Signals all processes of the session. The caller must ensure that the id has not been reused.</summary>
     /// <param name="session">The session leader's pid.</param>
     public static void Signal(int session, int signal, Unix unix)
     {
         _ = LibC.kill(-session, signal);
-        if (unix.HasProc)
+        if (unix.HasProcFileSystem)
             SignalOtherGroups(session, signal);
     }
 
     private static void SignalOtherGroups(int session, int signal)
     {
         // Repeat SIGKILL, because a process may have forked since the list was read. Other signals are sent once.
-        for (var pass = 0; pass < (signal == LibC.SigKill ? MaxPasses : 1); pass++)
+        for (var pass = 0; pass < (signal == LibC.SigKill ? MaxKillPasses : 1); pass++)
         {
-            var others = Processes(session).Where(p => p.Group != session && p.IsRunning).ToList();
+            var others = GetSessionProcesses(session).Where(p => p.ProcessGroupId != session && p.IsRunning).ToList();
             if (others.Count == 0)
                 return;
             foreach (var process in others)
@@ -74,8 +74,8 @@ public static class Session
         }
     }
 
-    private static IEnumerable<ProcessStat> Processes(int session) =>
-        EnumerateProcesses(its => its == session).Where(p => p.Session == session);
+    private static IEnumerable<ProcessStat> GetSessionProcesses(int session) =>
+        EnumerateProcesses(its => its == session).Where(p => p.SessionId == session);
 
     // Filters with getsid first, which is much cheaper than reading a /proc file per process. A run that replaces an
     // overlapping one waits for this scan.
@@ -97,11 +97,13 @@ public static class Session
     {
         lock (Gate)
         {
-            if (pages is not null && TimeProvider.System.GetElapsedTime(pagesReadAt) < CacheLifetime)
-                return pages;
-            pages = EnumerateProcesses().GroupBy(p => p.Session).ToDictionary(g => g.Key, g => g.Sum(p => p.Pages));
+            if (cachedPagesBySession is not null && TimeProvider.System.GetElapsedTime(pagesReadAt) < CacheLifetime)
+                return cachedPagesBySession;
+            cachedPagesBySession = EnumerateProcesses()
+                .GroupBy(p => p.SessionId)
+                .ToDictionary(g => g.Key, g => g.Sum(p => p.ResidentPages));
             pagesReadAt = TimeProvider.System.GetTimestamp();
-            return pages;
+            return cachedPagesBySession;
         }
     }
 }

@@ -14,14 +14,14 @@ public sealed class ShellRunner(Shims? shims = null) : IWorkRunner
 {
     public string Kind => ShellWork.KindName;
 
-    internal NodeEnvironment Variables { get; init; } = new(Environment.GetEnvironmentVariables());
+    internal NodeEnvironment NodeVariables { get; init; } = new(Environment.GetEnvironmentVariables());
 
     internal Unix Unix { get; init; } = Unix.Current;
 
     /// <summary>The command line of the PAM wrapper, or empty if this node cannot open PAM sessions.</summary>
-    internal ImmutableArray<string> PamWrapper { get; init; } =
-        OperatingSystem.IsLinux() && Account.NodeIsRoot && shims?.Program is [.. var program, ShimProgram.Verb]
-            ? program.Add(PamProgram.Verb)
+    internal ImmutableArray<string> PamWrapperCommandLine { get; init; } =
+        OperatingSystem.IsLinux() && Account.NodeIsRoot && shims?.ShimCommandLine is [.. var program, ShimProgram.Verb]
+            ? program.Add(PamProgram.SubcommandName)
             : [];
 
     public async ValueTask<RunEnd> RunAsync(Run run, CancellationToken stop)
@@ -38,8 +38,8 @@ public sealed class ShellRunner(Shims? shims = null) : IWorkRunner
                 OnProcessStarted = run.OnProcessStarted,
                 OnResourceUsage = run.OnResourceUsage,
             };
-            var end = await supervisor.RunAsync(stop, run.Kill);
-            await supervisor.MailAsync(end, run.Kill);
+            var end = await supervisor.RunAsync(stop, run.KillToken);
+            await supervisor.MailOutputAsync(end, run.KillToken);
             return end;
         }
         catch (CannotStartException fault)
@@ -51,14 +51,14 @@ public sealed class ShellRunner(Shims? shims = null) : IWorkRunner
     /// <summary>
     /// The secrets that this run inherits from the node, for masking. A run with cron's environment inherits none.
     /// </summary>
-    internal byte[][] InheritedSecrets(Run run) =>
-        run.Cron is { InheritsEnvironment: false }
+    internal byte[][] GetInheritedSecrets(Run run) =>
+        run.CronLaunch is { InheritsEnvironment: false }
             ? []
-            : Variables.GetSecretForms(run.Rules.Inherited, isContainer: run.Cron is not null);
+            : NodeVariables.GetSecretForms(run.Rules.InheritedVariables, isContainer: run.CronLaunch is not null);
 
     private Command CreateCommand(Run run) =>
         new(
-            Launch.Create((ShellWork)run.Attempt.Work, run, Variables, Unix, PamWrapper),
+            Launch.Create((ShellWork)run.Attempt.Work, run, NodeVariables, Unix, PamWrapperCommandLine),
             run.Rules.Limits,
             run.Attempt.KillGrace
         )

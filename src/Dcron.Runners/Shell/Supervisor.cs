@@ -19,16 +19,16 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
     /// How long to capture output after the main process exits, if a background process keeps the pipe open. Later
     /// output is read and discarded, so that the background process does not get SIGPIPE.
     /// </summary>
-    public static readonly TimeSpan OutputGrace = TimeSpan.FromSeconds(1);
+    public static readonly TimeSpan OutputGracePeriod = TimeSpan.FromSeconds(1);
 
-    public static readonly TimeSpan MemoryInterval = TimeSpan.FromSeconds(1);
+    public static readonly TimeSpan MemorySampleInterval = TimeSpan.FromSeconds(1);
 
     // A .NET timer supports at most about 49 days.
     private static readonly TimeSpan MaxKillGrace = TimeSpan.FromDays(40);
 
     // Without sendmail, one byte is enough: it only matters whether there was any output.
     private readonly OutputSpool? mailBody = command.Mail is { } mail
-        ? new(mail.Sendmail is null ? 1 : mail.Limit)
+        ? new(mail.SendmailLaunch is null ? 1 : mail.MaxOutputBytes)
         : null;
 
     /// <inheritdoc cref="Run.OnProcessStarted"/>
@@ -49,16 +49,16 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
     /// <param name="kill">Ends the grace period of a stopped command.</param>
     public async Task<RunEnd> RunAsync(CancellationToken stop, CancellationToken kill)
     {
-        output.StreamTo(command.OutputFiles, clock);
+        output.StartStreamingToFiles(command.OutputFiles, clock);
         output.Spool = mailBody;
         if (command.Masking is not null)
-            output.BeginMasking(new SecretMask(command.Masking.Forms));
-        var end = await StartAsync(stop, kill);
+            output.BeginMasking(new SecretMask(command.Masking.EncodedSecrets));
+        var end = await RunProcessAsync(stop, kill);
         output.EndMasking();
         output.Spool = null;
         if (command.Masking is not { } masking)
             return end;
-        output.Append(masking.Notice);
+        output.Append(masking.UnmaskedSecretsNotice);
         return end with { Reason = MaskSecrets(end.Reason) };
     }
 
@@ -66,53 +66,54 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
     /// Mails the output. It is separate from the run, so that sendmail affects neither the outcome nor the end time.
     /// </summary>
     /// <param name="hurry">Ends the wait, but not the delivery.</param>
-    public async Task MailAsync(RunEnd end, CancellationToken hurry)
+    public async Task MailOutputAsync(RunEnd end, CancellationToken hurry)
     {
         if (mailBody is not { IsEmpty: false })
             return;
         // Starting a process blocks its thread.
-        var sending = Task.Run(() => SendAsync(command.Mail!, end), CancellationToken.None);
+        var sending = Task.Run(() => SendMailAsync(command.Mail!, end), CancellationToken.None);
         OutputClosed = Task.WhenAll(OutputClosed, sending);
         await ((Task)sending)
-            .WaitAsync(MailDelivery.ResultWait, clock, hurry)
+            .WaitAsync(MailDelivery.MaxResultDelay, clock, hurry)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!sending.IsCompleted)
-            output.Append($"\n{OutputNotes.MailPending}sendmail is still running; check the mail log]\n");
+            output.Append($"\n{OutputNotes.MailPendingPrefix}sendmail is still running; check the mail log]\n");
         else if (await sending is { } problem)
-            output.Append($"\n{OutputNotes.NotMailed}{MaskSecrets(problem)}]\n");
+            output.Append($"\n{OutputNotes.NotMailedPrefix}{MaskSecrets(problem)}]\n");
     }
 
-    private async Task<string?> SendAsync(CronMail mail, RunEnd end)
+    private async Task<string?> SendMailAsync(CronMail mail, RunEnd end)
     {
         using var body = mailBody!;
-        if (mail.OnlyFailures && end.Outcome == Outcome.Succeeded)
+        if (mail.MailsOnlyFailures && end.Outcome == Outcome.Succeeded)
             return null;
-        return mail.Sendmail is { } sendmail
+        return mail.SendmailLaunch is { } sendmail
             ? await MailDelivery.SendAsync(sendmail, MaskSecrets(mail.Headers), body, clock)
             : mail.Problem;
     }
 
     private string MaskSecrets(string text) =>
-        command.Masking is { } masking ? SecretMask.Hide(masking.Forms, text) : text;
+        command.Masking is { } masking ? SecretMask.MaskText(masking.EncodedSecrets, text) : text;
 
-    private async Task<RunEnd> StartAsync(CancellationToken stop, CancellationToken kill)
+    private async Task<RunEnd> RunProcessAsync(CancellationToken stop, CancellationToken kill)
     {
         if (stop.IsCancellationRequested)
             return RunEnd.Failed("stopped before it was started");
         try
         {
             using var child =
-                command.Launch.Pam is { } pam && !OperatingSystem.IsWindows()
+                command.Launch.PamRequest is { } pam && !OperatingSystem.IsWindows()
                     ? await PamWrapper.StartAsync(command.Launch, pam, stop)
                     : ChildProcess.Start(command.Launch);
             OnProcessStarted?.Invoke(child.Pid);
-            using var cgroup = Confine(child, command.Limits);
+            using var cgroup = ConfineToCgroup(child, command.Limits);
             var end = await SuperviseAsync(child, stop, kill);
             if (stop.IsCancellationRequested && end.Outcome != Outcome.Succeeded)
                 cgroup?.Kill();
             return
                 end.Outcome == Outcome.Failed
-                && (cgroup?.ExceededLimit ?? DescribeExceededCpuTime(await child.Exited, command.Limits)) is { } limit
+                && (cgroup?.ExceededLimitMessage ?? DescribeExceededCpuTime(await child.Exited, command.Limits))
+                    is { } limit
                 ? end with
                 {
                     Reason = $"{end.Reason}: {limit}",
@@ -125,11 +126,11 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
         }
     }
 
-    private static AttemptCgroup? Confine(ChildProcess child, AttemptLimits limits)
+    private static AttemptCgroup? ConfineToCgroup(ChildProcess child, AttemptLimits limits)
     {
         try
         {
-            return limits.Cgroups?.Confine(child.Pid, limits);
+            return limits.Cgroups?.MoveToNewCgroup(child.Pid, limits);
         }
         catch (CannotStartException)
         {
@@ -142,25 +143,25 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
     // A shell reports its command's fatal signal as exit code 128 + signal.
     private static string? DescribeExceededCpuTime(ChildExit exit, AttemptLimits limits) =>
         limits.CpuSeconds > 0 && exit is { Signal: LibC.SigXCpu } or { Code: 128 + LibC.SigXCpu }
-            ? $"it used up the {limits.CpuSeconds} s of {AttemptLimits.Section}.cpu-time"
+            ? $"it used up the {limits.CpuSeconds} s of {AttemptLimits.ConfigSection}.cpu-time"
             : null;
 
     private async Task<RunEnd> SuperviseAsync(ChildProcess child, CancellationToken stop, CancellationToken kill)
     {
         var launch = command.Launch;
         using var ended = new CancellationTokenSource();
-        var pipes = StartReading(child, launch);
+        var pipes = StartReadingOutput(child, launch);
         OutputClosed = pipes is [var only] ? only.Closed : Task.WhenAll(pipes.Select(pipe => pipe.Closed));
         var watching = WatchMemoryAsync(child, launch.MemoryLimit, clock, ended.Token);
         var feeding = child.Input is { } input
             ? WriteInputAsync(input, launch.Stdin!, ended.Token)
             : Task.CompletedTask;
 
-        var stopped = await WaitAsync(child, stop, kill);
+        var stopped = await WaitForExitAsync(child, stop, kill);
         var exit = await child.Exited;
         if (exit.Usage is { } usage)
             OnResourceUsage?.Invoke(usage);
-        await FinishReadingAsync(pipes);
+        await FinishReadingOutputAsync(pipes);
         await ended.CancelAsync();
         await feeding;
         // A command that succeeded just before the memory kill still counts as successful.
@@ -169,7 +170,7 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
             : ToResult(exit, stopped, launch, output);
     }
 
-    private List<OutputPipe> StartReading(ChildProcess child, Launch launch)
+    private List<OutputPipe> StartReadingOutput(ChildProcess child, Launch launch)
     {
         var backlog = child.Output.Count > 1 && !OperatingSystem.IsWindows() ? new PipeBacklog(child.Output[0]) : null;
         List<OutputPipe> pipes =
@@ -184,9 +185,11 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
     private EncodedOutput CreateStreamOutput(Launch launch, bool isStderr) =>
         new(launch.OutputEncoding, launch.MarkStderr ? [] : [output])
         {
-            Lines = launch.MarkStderr ? new MarkedLines(output, isStderr ? ShellWork.StderrMark : "") : null,
+            MarkedLineWriter = launch.MarkStderr
+                ? new MarkedLines(output, isStderr ? ShellWork.StderrLinePrefix : "")
+                : null,
             Mask = output.NewMask(),
-            Console = launch.CodePage is { } codePage ? new ConsoleText(codePage) : null,
+            ConsoleDecoder = launch.CodePage is { } codePage ? new ConsoleText(codePage) : null,
         };
 
     /// <summary>
@@ -202,12 +205,12 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
     {
         if (limit is not { } most)
             return null;
-        using var timer = new PeriodicTimer(MemoryInterval, clock);
+        using var timer = new PeriodicTimer(MemorySampleInterval, clock);
         try
         {
             while (await timer.WaitForNextTickAsync(ended))
             {
-                if (child.Memory is not { } held || held <= most)
+                if (child.MemoryBytes is not { } held || held <= most)
                     continue;
                 child.Kill();
                 return $"killed: it held {held / (1 << 20)} MiB of memory, and its limit is {ByteSizeText.Format(most)}";
@@ -225,7 +228,7 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
     /// Waits for the main process or, after a stop request, for the whole tree. Returns how it was stopped, or null if
     /// it exited on its own.
     /// </summary>
-    private async Task<string?> WaitAsync(ChildProcess child, CancellationToken stop, CancellationToken kill)
+    private async Task<string?> WaitForExitAsync(ChildProcess child, CancellationToken stop, CancellationToken kill)
     {
         await Task.WhenAny(child.Exited, WhenCanceled(stop, out var registration));
         await registration.DisposeAsync();
@@ -235,7 +238,7 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
         var grace = command.KillGrace < MaxKillGrace ? command.KillGrace : MaxKillGrace;
         try
         {
-            await child.AllEndedAsync().WaitAsync(grace, clock, kill);
+            await child.WaitForTreeExitAsync().WaitAsync(grace, clock, kill);
         }
         catch (Exception late) when (late is TimeoutException or OperationCanceledException)
         {
@@ -258,11 +261,11 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
         return asked.Task;
     }
 
-    private async Task FinishReadingAsync(List<OutputPipe> pipes)
+    private async Task FinishReadingOutputAsync(List<OutputPipe> pipes)
     {
         output.Files?.PrepareForFinalOutput();
         // A background process may keep the pipe open, but the attempt has ended.
-        await OutputClosed.WaitCountedAsync(OutputGrace, clock);
+        await OutputClosed.WaitWithPauseTolerantTimeoutAsync(OutputGracePeriod, clock);
         foreach (var pipe in pipes)
             pipe.StopCapturing();
     }

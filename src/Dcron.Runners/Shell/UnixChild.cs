@@ -15,13 +15,15 @@ internal sealed class UnixChild : ChildProcess
     private static readonly TimeSpan MaxPollInterval = TimeSpan.FromMilliseconds(200);
 
     private readonly Lock gate = new();
-    private readonly TaskCompletionSource<ChildExit> exited = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<ChildExit> exitSource = new(
+        TaskCreationOptions.RunContinuationsAsynchronously
+    );
     private readonly AnonymousPipeServerStream? input;
     private readonly Unix unix;
     private Stream output;
-    private Stream? errors;
+    private Stream? errorOutput;
     private long peakMemory;
-    private bool reaped;
+    private bool isReaped;
     private bool isStopping;
     private bool isGrandchild;
 
@@ -37,15 +39,16 @@ internal sealed class UnixChild : ChildProcess
     public bool SamplesMemory { get; private init; }
 
     public override int Pid { get; }
-    public override IReadOnlyList<Stream> Output => this.errors is null ? [this.output] : [this.output, this.errors];
+    public override IReadOnlyList<Stream> Output =>
+        this.errorOutput is null ? [this.output] : [this.output, this.errorOutput];
     public override Stream? Input => this.input;
-    public override Task<ChildExit> Exited => exited.Task;
+    public override Task<ChildExit> Exited => exitSource.Task;
 
-    public override long? Memory => unix.HasProc ? Session.GetCachedMemory(Pid) : null;
+    public override long? MemoryBytes => unix.HasProcFileSystem ? Session.GetCachedMemory(Pid) : null;
 
     public static new UnixChild Start(Launch launch)
     {
-        Reaper.Prepare();
+        Reaper.EnsureInitialized();
         AnonymousPipeServerStream? output = null,
             errors = null,
             input = null;
@@ -55,12 +58,12 @@ internal sealed class UnixChild : ChildProcess
             errors = launch.MarkStderr ? new AnonymousPipeServerStream(PipeDirection.In) : null;
             input = launch.Stdin is null ? null : new AnonymousPipeServerStream(PipeDirection.Out);
             var pid = Spawn(launch, output, errors, input);
-            var child = new UnixChild(pid, output, input, launch.Unix)
+            var child = new UnixChild(pid, output, input, launch.UnixPlatform)
             {
-                errors = errors,
+                errorOutput = errors,
                 SamplesMemory = launch.SamplesMemory,
             };
-            Reaper.Watch(child);
+            Reaper.RegisterChild(child);
             if (child.Exited.IsCompleted)
                 child.output = DrainIfClosed(output);
             output = null;
@@ -112,32 +115,32 @@ internal sealed class UnixChild : ChildProcess
 
     /// <summary>
     /// Transfers the streams to a child of this process that leads its own session. Its exit must be reported through
-    /// <see cref="ReportEnd"/>.
+    /// <see cref="ReportExit"/>.
     /// </summary>
     public UnixChild TrackGrandchild(int pid)
     {
         var child = new UnixChild(pid, output, input, unix)
         {
-            errors = errors,
+            errorOutput = errorOutput,
             SamplesMemory = true,
             isGrandchild = true,
         };
-        Reaper.Watch(child);
+        Reaper.RegisterChild(child);
         return child;
     }
 
-    public void ReportEnd(ChildExit exit, Rusage? used)
+    public void ReportExit(ChildExit exit, Rusage? used)
     {
         lock (gate)
         {
-            reaped = true;
+            isReaped = true;
             exit = exit with { Usage = used is { } known ? ToResourceUsage(known) : null };
         }
-        Reaper.Collect(this);
-        exited.TrySetResult(exit);
+        Reaper.TryReapAndUnregister(this);
+        exitSource.TrySetResult(exit);
     }
 
-    public void RecordMemory(long bytes)
+    public void RecordMemorySample(long bytes)
     {
         lock (gate)
             peakMemory = Math.Max(peakMemory, bytes);
@@ -147,7 +150,7 @@ internal sealed class UnixChild : ChildProcess
     {
         lock (gate)
         {
-            if (reaped || (isGrandchild ? ProcessStat.Find(Pid) is null : LibC.HasEnded(Pid)))
+            if (isReaped || (isGrandchild ? ProcessStat.Find(Pid) is null : LibC.HasChildExited(Pid)))
                 return false;
             isStopping = true;
             Session.Signal(Pid, LibC.SigTerm, unix);
@@ -158,7 +161,7 @@ internal sealed class UnixChild : ChildProcess
 
     // Polls, because no signal reports a grandchild's exit. A shell dies of SIGTERM immediately while its script may
     // still be cleaning up.
-    public override async Task AllEndedAsync()
+    public override async Task WaitForTreeExitAsync()
     {
         await Exited;
         for (
@@ -174,7 +177,7 @@ internal sealed class UnixChild : ChildProcess
         lock (gate)
         {
             // The session id cannot be reused while its leader is unreaped or any of its processes is alive.
-            if (!reaped || IsStillStopping())
+            if (!isReaped || IsStillStopping())
                 Session.Signal(Pid, LibC.SigKill, unix);
             isStopping = false;
         }
@@ -194,12 +197,12 @@ internal sealed class UnixChild : ChildProcess
         ChildExit exit;
         lock (gate)
         {
-            if (reaped || isGrandchild)
-                return reaped;
+            if (isReaped || isGrandchild)
+                return isReaped;
             var answer = LibC.wait4(Pid, out var status, LibC.NoHang, out var used);
             if (answer == 0)
                 return false;
-            reaped = true;
+            isReaped = true;
             exit =
                 answer == Pid
                     ? ChildExit.FromWaitStatus(status) with
@@ -209,12 +212,12 @@ internal sealed class UnixChild : ChildProcess
                     : ChildExit.Unknown;
         }
 
-        exited.TrySetResult(exit);
+        exitSource.TrySetResult(exit);
         return true;
     }
 
     private ResourceUsage ToResourceUsage(Rusage used) =>
-        new(used.Cpu, Math.Max(peakMemory, used.GetChildPeakMemory(unix)) is > 0 and var peak ? peak : null);
+        new(used.CpuTime, Math.Max(peakMemory, used.GetChildPeakMemory(unix)) is > 0 and var peak ? peak : null);
 
     public override void Dispose()
     {

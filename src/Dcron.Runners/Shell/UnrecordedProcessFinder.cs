@@ -9,20 +9,21 @@ namespace Dcron.Runners.Shell;
 /// </summary>
 public sealed class UnrecordedProcessFinder
 {
-    private readonly Lazy<Dictionary<AttemptId, ProcessIdentity>> sessions = new(ScanProcesses);
+    private readonly Lazy<Dictionary<AttemptId, ProcessIdentity>> sessionLeadersByAttempt = new(ScanProcesses);
 
     /// <summary>
     /// Returns the attempt's session leader, or null if it never started, has exited or cannot be found on this system.
     /// </summary>
-    public ProcessIdentity? Find(AttemptId id) => sessions.Value.TryGetValue(id, out var process) ? process : null;
+    public ProcessIdentity? Find(AttemptId id) =>
+        sessionLeadersByAttempt.Value.TryGetValue(id, out var process) ? process : null;
 
     // The oldest process wins, because a daemon that the job started in its own session has the same environment.
     private static Dictionary<AttemptId, ProcessIdentity> ScanProcesses()
     {
         var found = new Dictionary<AttemptId, ProcessIdentity>();
-        foreach (var process in Session.Leaders().OrderByDescending(p => p.Started))
+        foreach (var process in Session.GetSessionLeaders().OrderByDescending(p => p.StartTicks))
             if (ReadAttemptId(process.Pid) is { } id)
-                found[id] = new ProcessIdentity(process.Pid, process.Started);
+                found[id] = new ProcessIdentity(process.Pid, process.StartTicks);
         return found;
     }
 

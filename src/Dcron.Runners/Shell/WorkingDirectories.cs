@@ -11,17 +11,18 @@ internal static class WorkingDirectories
     /// fails to start.</returns>
     public static (string Directory, string? Fallback) Resolve(ShellWork work, Account? account, bool isLikeCron)
     {
-        var asked = work.WorkingDirectory ?? (account is null ? Environment.CurrentDirectory : ShellWork.HomeDirectory);
+        var asked = work.WorkingDirectory
+            ?? (account is null ? Environment.CurrentDirectory : ShellWork.HomeDirectoryAlias);
         // Like login, fall back to the root directory if the home directory does not exist, as for the user "nobody".
         var fallback =
             isLikeCron ? CronEnvironment.FallbackDirectory
-            : asked == ShellWork.HomeDirectory ? "/"
+            : asked == ShellWork.HomeDirectoryAlias ? "/"
             : null;
-        if (asked == ShellWork.HomeDirectory)
-            return (HomeOf(account) is var home && Path.IsPathFullyQualified(home) ? home : "/", fallback);
+        if (asked == ShellWork.HomeDirectoryAlias)
+            return (GetHomeDirectory(account) is var home && Path.IsPathFullyQualified(home) ? home : "/", fallback);
 
         if (asked is ['~', var next, ..] && (next == '/' || next == Path.DirectorySeparatorChar))
-            asked = HomeOf(account) + asked[1..];
+            asked = GetHomeDirectory(account) + asked[1..];
         return (
             isLikeCron ? Path.GetFullPath(asked, CronEnvironment.FallbackDirectory) : Path.GetFullPath(asked),
             fallback
@@ -30,7 +31,7 @@ internal static class WorkingDirectories
 
     /// <summary>Checks the directory with the node's permissions, and returns the one to use.</summary>
     /// <exception cref="CannotStartException"/>
-    public static string Check(string directory, string? fallback, string node)
+    public static string ValidateOrFallBack(string directory, string? fallback, string node)
     {
         if (fallback is not null)
             return Array.Find([directory, fallback], Directory.Exists) ?? "/";
@@ -45,7 +46,7 @@ internal static class WorkingDirectories
         return directory;
     }
 
-    private static string HomeOf(Account? account)
+    private static string GetHomeDirectory(Account? account)
     {
         if (OperatingSystem.IsWindows())
             return Environment.GetFolderPath(Environment.SpecialFolder.UserProfile);

@@ -24,7 +24,7 @@ public sealed class SidecarProcess
     {
         this.identity = identity;
         this.pidFile = pidFile;
-        Mark = mark;
+        ConfigurationFingerprint = mark;
     }
 
     public int Pid => identity.Pid;
@@ -32,9 +32,9 @@ public sealed class SidecarProcess
     public bool IsAlive => identity.IsAlive;
 
     /// <summary>A caller-defined value that lets a later node process detect an outdated configuration.</summary>
-    public string Mark { get; }
+    public string ConfigurationFingerprint { get; }
 
-    private static string Boot => BootId.Current(TimeProvider.System, new BootClock());
+    private static string CurrentBootId => BootId.GetCurrent(TimeProvider.System, new BootClock());
 
     /// <summary>Returns the server that an earlier process left running, or null.</summary>
     public static SidecarProcess? Find(string pidFile)
@@ -43,7 +43,11 @@ public sealed class SidecarProcess
             return null;
         if (File.ReadAllText(pidFile).Split(' ', 4) is not [var number, var time, var boot, var mark])
             return null;
-        if (!int.TryParse(number, out var pid) || !long.TryParse(time, out var started) || !BootId.AreSame(boot, Boot))
+        if (
+            !int.TryParse(number, out var pid)
+            || !long.TryParse(time, out var started)
+            || !BootId.AreSame(boot, CurrentBootId)
+        )
             return null;
         var identity = new ProcessIdentity(pid, started);
         return identity.IsAlive ? new SidecarProcess(identity, pidFile, mark) : null;
@@ -89,10 +93,10 @@ public sealed class SidecarProcess
     public async Task StopAsync(TimeSpan grace, TimeProvider clock)
     {
         var began = clock.GetTimestamp();
-        Signal(LibC.SigTerm);
+        SendSignal(LibC.SigTerm);
         while (IsAlive && clock.GetElapsedTime(began) < grace)
             await Task.Delay(PollInterval, clock);
-        Signal(LibC.SigKill);
+        SendSignal(LibC.SigKill);
         while (IsAlive)
             await Task.Delay(PollInterval, clock);
         File.Delete(pidFile);
@@ -101,11 +105,11 @@ public sealed class SidecarProcess
     private static SidecarProcess WritePidFile(int pid, string pidFile, string mark)
     {
         var identity = ProcessIdentity.Find(pid) ?? new ProcessIdentity(pid, 0);
-        PrivateFile.Write(pidFile, $"{pid} {identity.Started} {Boot} {mark}");
+        PrivateFile.Write(pidFile, $"{pid} {identity.StartTicks} {CurrentBootId} {mark}");
         return new SidecarProcess(identity, pidFile, mark);
     }
 
-    private void Signal(int signal)
+    private void SendSignal(int signal)
     {
         if (!IsAlive)
             return;

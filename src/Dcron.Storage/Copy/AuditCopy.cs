@@ -6,16 +6,21 @@ using Dcron.Storage.Options;
 namespace Dcron.Storage.Copy;
 
 /// <summary>Copies the audit log, which is kept in the same store as the journal.</summary>
-internal sealed class AuditCopy(StorageOptions to) : ICopyPart
+internal sealed class AuditCopy(StorageOptions targetOptions) : ICopyPart
 {
     private const int PageSize = 50;
 
-    private readonly IAuditStore source = AuditStore.Create(to with { Journal = new SqlStore(SqlStore.Sqlite, "") });
-    private readonly IAuditStore target = AuditStore.Create(to);
+    private readonly IAuditStore source = AuditStore.Create(
+        targetOptions with
+        {
+            Journal = new SqlStore(SqlStore.SqliteProviderPrefix, ""),
+        }
+    );
+    private readonly IAuditStore target = AuditStore.Create(targetOptions);
 
     public string Name => "audit";
 
-    public async Task WriteAsync(CancellationToken cancel)
+    public async Task CopyAsync(CancellationToken cancel)
     {
         for (
             string? last = null;
@@ -25,7 +30,7 @@ internal sealed class AuditCopy(StorageOptions to) : ICopyPart
             await target.WriteAsync(page, cancel);
     }
 
-    public async Task<string> CheckAsync(CancellationToken cancel)
+    public async Task<string> VerifyAsync(CancellationToken cancel)
     {
         var count = 0L;
         for (
@@ -36,7 +41,7 @@ internal sealed class AuditCopy(StorageOptions to) : ICopyPart
         {
             var found = await target.ReadAsync(null, last, PageSize, cancel);
             if (JsonSerializer.Serialize(found) != JsonSerializer.Serialize(page))
-                throw ICopyPart.VerificationFailed($"the audit log from {page[^1].Id} to {page[0].Id}");
+                throw ICopyPart.CreateMismatchException($"the audit log from {page[^1].Id} to {page[0].Id}");
             count += page.Count;
         }
 

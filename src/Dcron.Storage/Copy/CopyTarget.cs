@@ -16,7 +16,7 @@ internal abstract class CopyTarget
     /// <summary>The server's location for messages, without a password.</summary>
     public abstract string Location { get; }
 
-    public abstract string HowToEmpty { get; }
+    public abstract string RemedyIfNotEmpty { get; }
 
     /// <summary>Returns the journal's server, followed by the history's if it is different.</summary>
     public static IReadOnlyList<CopyTarget> ForStorage(StorageOptions config, bool withHistory)
@@ -32,29 +32,29 @@ internal abstract class CopyTarget
     }
 
     /// <summary>Returns null if there is no marker.</summary>
-    public abstract Task<string?> ReadMarkAsync(CancellationToken cancel);
+    public abstract Task<string?> ReadCopyMarkerAsync(CancellationToken cancel);
 
     public abstract Task<bool> IsEmptyAsync(CancellationToken cancel);
 
     /// <summary>Writes the marker unless one exists.</summary>
-    public abstract Task MarkAsync(string source, CancellationToken cancel);
+    public abstract Task WriteCopyMarkerAsync(string source, CancellationToken cancel);
 
     /// <summary>Deletes all Dcron data except the marker.</summary>
     public abstract Task ClearAsync(CancellationToken cancel);
 
-    public abstract Task UnmarkAsync(CancellationToken cancel);
+    public abstract Task DeleteCopyMarkerAsync(CancellationToken cancel);
 
     private sealed class EtcdTarget(EtcdSettings settings) : CopyTarget
     {
-        private readonly ByteString all = ByteString.CopyFromUtf8(settings.KeyPrefix);
-        private readonly ByteString mark = ByteString.CopyFromUtf8(settings.KeyPrefix + "copy");
+        private readonly ByteString keyPrefix = ByteString.CopyFromUtf8(settings.KeyPrefix);
+        private readonly ByteString markerKey = ByteString.CopyFromUtf8(settings.KeyPrefix + "copy");
 
         public override string Location => settings.ToString();
 
-        public override string HowToEmpty => $"Use a different {EtcdStore.Section}.key-prefix";
+        public override string RemedyIfNotEmpty => $"Use a different {EtcdStore.Section}.key-prefix";
 
-        public override async Task<string?> ReadMarkAsync(CancellationToken cancel) =>
-            (await RunTransactionAsync(r => r.Read(new RangeRequest { Key = mark }), cancel))
+        public override async Task<string?> ReadCopyMarkerAsync(CancellationToken cancel) =>
+            (await RunTransactionAsync(r => r.Read(new RangeRequest { Key = markerKey }), cancel))
                 .Responses[0]
                 .ResponseRange.Kvs.SingleOrDefault()
                 ?.Value.ToStringUtf8();
@@ -63,19 +63,19 @@ internal abstract class CopyTarget
         {
             var count = new RangeRequest
             {
-                Key = all,
-                RangeEnd = EtcdHistoryKeys.PrefixEnd(all),
+                Key = keyPrefix,
+                RangeEnd = EtcdHistoryKeys.GetPrefixRangeEnd(keyPrefix),
                 CountOnly = true,
             };
             return (await RunTransactionAsync(r => r.Read(count), cancel)).Responses[0].ResponseRange.Count == 0;
         }
 
-        public override Task MarkAsync(string source, CancellationToken cancel) =>
+        public override Task WriteCopyMarkerAsync(string source, CancellationToken cancel) =>
             RunTransactionAsync(
                 request =>
                 {
-                    request.RequireRevision(mark, 0);
-                    request.Put(mark, ByteString.CopyFromUtf8(source));
+                    request.RequireRevision(markerKey, 0);
+                    request.Put(markerKey, ByteString.CopyFromUtf8(source));
                 },
                 cancel
             );
@@ -84,14 +84,14 @@ internal abstract class CopyTarget
             RunTransactionAsync(
                 request =>
                 {
-                    request.Delete(all, mark);
-                    request.Delete(EtcdHistoryKeys.After(mark), EtcdHistoryKeys.PrefixEnd(all));
+                    request.Delete(keyPrefix, markerKey);
+                    request.Delete(EtcdHistoryKeys.GetNextKey(markerKey), EtcdHistoryKeys.GetPrefixRangeEnd(keyPrefix));
                 },
                 cancel
             );
 
-        public override Task UnmarkAsync(CancellationToken cancel) =>
-            RunTransactionAsync(request => request.Delete(mark), cancel);
+        public override Task DeleteCopyMarkerAsync(CancellationToken cancel) =>
+            RunTransactionAsync(request => request.Delete(markerKey), cancel);
 
         private async Task<TxnResponse> RunTransactionAsync(Action<TxnRequest> fill, CancellationToken cancel)
         {
@@ -104,24 +104,24 @@ internal abstract class CopyTarget
 
     private sealed class PostgreSqlTarget(string connectionString) : CopyTarget
     {
-        private const string Tables = """
+        private const string ListDcronTablesSql = """
             SELECT quote_ident(tablename) FROM pg_tables WHERE schemaname = current_schema() AND tablename <> 'dcron_copy'
             AND (tablename IN ('journal', 'journal_metadata', 'snapshot') OR starts_with(tablename, 'dcron_'))
             """;
 
-        public override string Location => $"PostgreSQL ({Redaction.HideInConnectionString(connectionString)})";
+        public override string Location => $"PostgreSQL ({Redaction.RedactConnectionString(connectionString)})";
 
-        public override string HowToEmpty => "Use a new database ('createdb -E UTF8 -T template0 NAME')";
+        public override string RemedyIfNotEmpty => "Use a new database ('createdb -E UTF8 -T template0 NAME')";
 
-        public override async Task<string?> ReadMarkAsync(CancellationToken cancel) =>
+        public override async Task<string?> ReadCopyMarkerAsync(CancellationToken cancel) =>
             await QueryAsync("SELECT 'there' WHERE to_regclass('dcron_copy') IS NOT NULL", cancel) is []
                 ? null
                 : (await QueryAsync("SELECT source FROM dcron_copy", cancel)).FirstOrDefault();
 
         public override async Task<bool> IsEmptyAsync(CancellationToken cancel) =>
-            await QueryAsync(Tables, cancel) is [];
+            await QueryAsync(ListDcronTablesSql, cancel) is [];
 
-        public override Task MarkAsync(string source, CancellationToken cancel) =>
+        public override Task WriteCopyMarkerAsync(string source, CancellationToken cancel) =>
             QueryAsync(
                 "CREATE TABLE IF NOT EXISTS dcron_copy AS SELECT @source::text AS source",
                 cancel,
@@ -130,11 +130,11 @@ internal abstract class CopyTarget
 
         public override async Task ClearAsync(CancellationToken cancel)
         {
-            if (await QueryAsync(Tables, cancel) is { Count: > 0 } tables)
+            if (await QueryAsync(ListDcronTablesSql, cancel) is { Count: > 0 } tables)
                 await QueryAsync($"DROP TABLE {string.Join(", ", tables)}", cancel);
         }
 
-        public override Task UnmarkAsync(CancellationToken cancel) =>
+        public override Task DeleteCopyMarkerAsync(CancellationToken cancel) =>
             QueryAsync("DROP TABLE IF EXISTS dcron_copy", cancel);
 
         private async Task<List<string>> QueryAsync(

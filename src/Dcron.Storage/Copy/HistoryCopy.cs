@@ -12,13 +12,13 @@ namespace Dcron.Storage.Copy;
 
 /// <summary>Copies attempts with their output, skips, and each job's trim point (the due time up to which its history
 /// was deleted). Without the trim point, old due times would appear to have no result.</summary>
-internal sealed class HistoryCopy(StorageOptions to) : ICopyPart
+internal sealed class HistoryCopy(StorageOptions targetOptions) : ICopyPart
 {
     private const int PageSize = 100;
 
-    private readonly SqliteHistory source = new(to.DataDir);
-    private readonly IRowStore target = HistoryStore.Create(to).Rows;
-    private int shortened;
+    private readonly SqliteHistory source = new(targetOptions.DataDir);
+    private readonly IRowStore target = HistoryStore.Create(targetOptions).Rows;
+    private int shortenedRequestCount;
 
     public string Name => "history";
 
@@ -50,19 +50,19 @@ internal sealed class HistoryCopy(StorageOptions to) : ICopyPart
         if (to.History is not null || bytes <= to.Etcd!.HistoryMaxBytes)
             return;
         throw new StartException(
-            NodeExitCode.Configuration,
+            NodeExitCode.ConfigurationError,
             $"The history is about {(bytes >> 20) + 1} MiB, but the limit in etcd is {to.Etcd.HistoryMaxBytes >> 20} MiB, so the oldest entries would be lost. "
                 + "Raise dcron.history.etcd.max-size (to at most a quarter of etcd's quota), or keep the history in PostgreSQL (dcron.history.store = sql)."
         );
     }
 
-    public async Task WriteAsync(CancellationToken cancel)
+    public async Task CopyAsync(CancellationToken cancel)
     {
         await target.InitializeAsync(cancel);
         await target.RaiseFormatAsync(await HistorySchema.ReadFormatAsync(source, cancel), cancel);
         await ForEachPageAsync<AttemptRow>(page => target.WriteAsync([.. page.Select(ToRecord)], [], cancel), cancel);
         await ForEachPageAsync<SkipRow>(
-            page => target.WriteAsync([], [.. page.Select(s => s.ToRecord(JobId.Of(s.Job)))], cancel),
+            page => target.WriteAsync([], [.. page.Select(s => s.ToRecord(JobId.Parse(s.Job)))], cancel),
             cancel
         );
         await ForEachPageAsync<TrimmedRow>(
@@ -73,29 +73,32 @@ internal sealed class HistoryCopy(StorageOptions to) : ICopyPart
             cancel
         );
         var packs = new SqlPackStore(source);
-        if (await packs.HorizonAsync(cancel) is { } horizon)
-            await target.Packs.ExtendHorizonAsync(horizon, cancel);
+        if (await packs.ReadDueTimeUpperBoundAsync(cancel) is { } horizon)
+            await target.Packs.RaiseDueTimeUpperBoundAsync(horizon, cancel);
         await foreach (var some in ReadAllPacksAsync(packs, cancel).Chunk(PageSize).WithCancellation(cancel))
             await target.Packs.ReplaceAsync([], some, cancel);
     }
 
-    public async Task<string> CheckAsync(CancellationToken cancel)
+    public async Task<string> VerifyAsync(CancellationToken cancel)
     {
         var several = new ParallelOptions { MaxDegreeOfParallelism = 4, CancellationToken = cancel };
         var attempts = await ForEachPageAsync<AttemptRow>(
-            page => Parallel.ForEachAsync(page, several, CheckAsync),
+            page => Parallel.ForEachAsync(page, several, VerifyAttemptAsync),
             cancel
         );
-        var skips = await ForEachPageAsync<SkipRow>(page => Parallel.ForEachAsync(page, several, CheckAsync), cancel);
-        await ForEachPageAsync<TrimmedRow>(page => Parallel.ForEachAsync(page, several, CheckAsync), cancel);
+        var skips = await ForEachPageAsync<SkipRow>(
+            page => Parallel.ForEachAsync(page, several, VerifySkipAsync),
+            cancel
+        );
+        await ForEachPageAsync<TrimmedRow>(page => Parallel.ForEachAsync(page, several, VerifyTrimPointAsync), cancel);
         var packs = await GetFingerprintsAsync(new SqlPackStore(source), cancel);
         if (!packs.SetEquals(await GetFingerprintsAsync(target.Packs, cancel)))
-            throw ICopyPart.VerificationFailed("an execution pack");
+            throw ICopyPart.CreateMismatchException("an execution pack");
         return $"attempts with output {attempts}, skips {skips}"
             + (packs.Count > 0 ? $", execution packs {packs.Count}" : "")
             + (
-                shortened > 0
-                    ? $"; manual runs copied without their arguments and environment (too large for etcd): {shortened}"
+                shortenedRequestCount > 0
+                    ? $"; manual runs copied without their arguments and environment (too large for etcd): {shortenedRequestCount}"
                     : ""
             );
     }
@@ -111,10 +114,10 @@ internal sealed class HistoryCopy(StorageOptions to) : ICopyPart
         [EnumeratorCancellation] CancellationToken cancel
     )
     {
-        if (await packs.HorizonAsync(cancel) is not { } horizon)
+        if (await packs.ReadDueTimeUpperBoundAsync(cancel) is not { } horizon)
             yield break;
         for (var shelf = 0; shelf < Shelves.Count; shelf++)
-            await foreach (var pack in packs.ReadAsync(shelf, Pack.Earliest, horizon, cancel))
+            await foreach (var pack in packs.ReadAsync(shelf, Pack.MinDueTime, horizon, cancel))
                 yield return pack;
     }
 
@@ -122,13 +125,16 @@ internal sealed class HistoryCopy(StorageOptions to) : ICopyPart
     {
         var prints = new HashSet<string>();
         await foreach (var p in ReadAllPacksAsync(packs, cancel))
-            prints.Add($"{p.Shelf} {p.First} {p.Last} {Convert.ToBase64String(SHA256.HashData(p.Data.Span))}");
+            prints.Add(
+                $"{p.Shelf} {p.FirstDueTime} {p.LastDueTime} {Convert.ToBase64String(SHA256.HashData(p.Data.Span))}"
+            );
         return prints;
     }
 
-    private static AttemptRecord ToRecord(AttemptRow row) => AttemptRow.Group([row]).Single().Attempts[0];
+    private static AttemptRecord ToRecord(AttemptRow row) =>
+        AttemptRow.GroupSortedByExecution([row]).Single().Attempts[0];
 
-    private async ValueTask CheckAsync(AttemptRow row, CancellationToken cancel)
+    private async ValueTask VerifyAttemptAsync(AttemptRow row, CancellationToken cancel)
     {
         var record = ToRecord(row);
         var wanted = AttemptRow.From(record);
@@ -138,29 +144,32 @@ internal sealed class HistoryCopy(StorageOptions to) : ICopyPart
             .FirstOrDefault();
         if (found == wanted)
             return;
-        if (wanted.Request is null || found != wanted with { Request = StoredRequest.Shorten(wanted.Request) })
-            throw ICopyPart.VerificationFailed($"the execution {record.Id.Execution}");
-        Interlocked.Increment(ref shortened);
+        if (
+            wanted.Request is null
+            || found != wanted with { Request = StoredRequest.ReplaceOverridesWithPlaceholder(wanted.Request) }
+        )
+            throw ICopyPart.CreateMismatchException($"the execution {record.Id.Execution}");
+        Interlocked.Increment(ref shortenedRequestCount);
     }
 
-    private async ValueTask CheckAsync(SkipRow row, CancellationToken cancel)
+    private async ValueTask VerifySkipAsync(SkipRow row, CancellationToken cancel)
     {
         if (!(await ReadTargetAroundAsync(row.Job, row.Through, cancel)).Skips.Select(SkipRow.From).Contains(row))
-            throw ICopyPart.VerificationFailed($"a skip of {row.Job}");
+            throw ICopyPart.CreateMismatchException($"a skip of {row.Job}");
     }
 
-    private async ValueTask CheckAsync(TrimmedRow row, CancellationToken cancel)
+    private async ValueTask VerifyTrimPointAsync(TrimmedRow row, CancellationToken cancel)
     {
         if (
             (await ReadTargetAroundAsync(row.Job, row.Through, cancel)).TrimmedThrough?.ToUnixTimeMilliseconds()
             != row.Through
         )
-            throw ICopyPart.VerificationFailed($"the start of the history of {row.Job}");
+            throw ICopyPart.CreateMismatchException($"the start of the history of {row.Job}");
     }
 
     private Task<RecordedRange> ReadTargetAroundAsync(string job, long millis, CancellationToken cancel) =>
         target.ReadRangeAsync(
-            JobId.Of(job),
+            JobId.Parse(job),
             DateTimeOffset.FromUnixTimeMilliseconds(millis - 1),
             DateTimeOffset.FromUnixTimeMilliseconds(millis + 1),
             cancel

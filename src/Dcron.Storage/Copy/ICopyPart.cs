@@ -7,13 +7,13 @@ internal interface ICopyPart : IAsyncDisposable
 {
     string Name { get; }
 
-    Task WriteAsync(CancellationToken cancel);
+    Task CopyAsync(CancellationToken cancel);
 
     /// <summary>Reads all copied data back and compares it with the source.</summary>
     /// <returns>A summary of the amount copied.</returns>
     /// <exception cref="StoreUnavailableException">The copy differs from the source.</exception>
-    Task<string> CheckAsync(CancellationToken cancel);
+    Task<string> VerifyAsync(CancellationToken cancel);
 
-    static StoreUnavailableException VerificationFailed(string what) =>
+    static StoreUnavailableException CreateMismatchException(string what) =>
         new($"Verification failed: {what} differs between SQLite and the new store.");
 }

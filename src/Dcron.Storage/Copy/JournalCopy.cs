@@ -7,34 +7,37 @@ using Microsoft.Data.Sqlite;
 namespace Dcron.Storage.Copy;
 
 /// <summary>Copies all streams and snapshots, preserving their bytes, sequence numbers and writer ids.</summary>
-internal sealed class JournalCopy(SqliteConnection source, StorageOptions to) : ICopyPart
+internal sealed class JournalCopy(SqliteConnection source, StorageOptions targetOptions) : ICopyPart
 {
     private const int PageSize = 200;
 
-    private readonly TargetJournal target = new(to);
+    private readonly TargetJournal target = new(targetOptions);
 
     public string Name => "journal";
 
-    public async Task WriteAsync(CancellationToken cancel)
+    public async Task CopyAsync(CancellationToken cancel)
     {
         foreach (var (id, first, deleted, _) in ReadStreams())
         {
             // The etcd plugin requires a stream to start at event 1. This placeholder is deleted below, like the
             // original.
             if (first > 1)
-                await target.WriteAsync([new Persistent(new RawPayload("", []), 1, id, writerGuid: "copy")], cancel);
+                await target.WriteEventsAsync(
+                    [new Persistent(new RawPayload("", []), 1, id, writerGuid: "copy")],
+                    cancel
+                );
             // Includes the last deleted event, which preserves the sequence number of an otherwise empty stream.
             foreach (var page in ReadEvents(id, after: 0).Chunk(PageSize))
-                await target.WriteAsync(page, cancel);
+                await target.WriteEventsAsync(page, cancel);
             if (deleted > 0)
-                await target.DeleteAsync(id, deleted, cancel);
+                await target.DeleteEventsAsync(id, deleted, cancel);
         }
 
         foreach (var snapshot in ReadSnapshots())
-            await target.SaveAsync(snapshot, cancel);
+            await target.SaveSnapshotAsync(snapshot, cancel);
     }
 
-    public async Task<string> CheckAsync(CancellationToken cancel)
+    public async Task<string> VerifyAsync(CancellationToken cancel)
     {
         var streams = 0;
         var events = 0L;
@@ -44,18 +47,18 @@ internal sealed class JournalCopy(SqliteConnection source, StorageOptions to) : 
             var from = 1L;
             foreach (var page in ReadEvents(id, deleted).Chunk(PageSize))
             {
-                var (found, _) = await target.ReadAsync(id, from, page[^1].SequenceNr, cancel);
+                var (found, _) = await target.ReadEventsAsync(id, from, page[^1].SequenceNr, cancel);
                 if (found.Count != page.Length || page.Zip(found, AreSame).Contains(false))
-                    throw ICopyPart.VerificationFailed($"the stream '{id}' from event {from}");
+                    throw ICopyPart.CreateMismatchException($"the stream '{id}' from event {from}");
                 from = page[^1].SequenceNr + 1;
                 events = events + page.Length;
             }
 
             if (
-                (await target.ReadAsync(id, from, long.MaxValue, cancel)).Events.Count > 0
-                || (await target.ReadAsync(id, 0, 0, cancel)).Highest != highest
+                (await target.ReadEventsAsync(id, from, long.MaxValue, cancel)).Events.Count > 0
+                || (await target.ReadEventsAsync(id, 0, 0, cancel)).Highest != highest
             )
-                throw ICopyPart.VerificationFailed($"the end of the stream '{id}'");
+                throw ICopyPart.CreateMismatchException($"the end of the stream '{id}'");
             streams++;
         }
 
@@ -63,9 +66,9 @@ internal sealed class JournalCopy(SqliteConnection source, StorageOptions to) : 
         {
             var id = snapshot.Metadata.PersistenceId;
             var number = snapshot.Metadata.SequenceNr;
-            var found = await target.LoadAsync(id, number, cancel);
+            var found = await target.LoadSnapshotAsync(id, number, cancel);
             if (found?.Metadata.SequenceNr != number || !((RawPayload)snapshot.Snapshot).IsSameAs(found.Snapshot))
-                throw ICopyPart.VerificationFailed($"snapshot {number} of '{id}'");
+                throw ICopyPart.CreateMismatchException($"snapshot {number} of '{id}'");
             snapshots++;
         }
 
@@ -81,7 +84,7 @@ internal sealed class JournalCopy(SqliteConnection source, StorageOptions to) : 
 
     // Expects serializer, manifest and bytes as the first three columns.
     private static RawPayload ReadPayload(SqliteDataReader row) =>
-        row.GetInt32(0) == DcronSerializer.Number
+        row.GetInt32(0) == DcronSerializer.SerializerId
             ? new RawPayload(row.GetString(1), row.GetFieldValue<byte[]>(2))
             : throw new StoreUnavailableException(
                 $"The SQLite journal contains an entry that Dcron did not write: '{row.GetValue(1)}' (serializer {row.GetInt32(0)})."

@@ -26,7 +26,7 @@ internal sealed record RawPayload(string Manifest, byte[] Bytes)
 /// <summary>Replaces <see cref="DcronSerializer"/> during a copy, and passes the bytes through unchanged.</summary>
 internal sealed class RawPayloadSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
-    public override int Identifier => DcronSerializer.Number;
+    public override int Identifier => DcronSerializer.SerializerId;
 
     public override string Manifest(object o) => ((RawPayload)o).Manifest;
 
@@ -54,11 +54,11 @@ internal sealed class TargetJournal : IAsyncDisposable
         akka.persistence.etcd.compaction.interval = off
         """;
 
-    private readonly Channel<object> answers = Channel.CreateUnbounded<object>();
+    private readonly Channel<object> replies = Channel.CreateUnbounded<object>();
     private readonly ActorSystem system;
     private readonly IActorRef journal,
-        snapshots,
-        listener;
+        snapshotStore,
+        replyListener;
     private readonly NpgsqlDataSource? database;
 
     public TargetJournal(StorageOptions config)
@@ -71,15 +71,15 @@ internal sealed class TargetJournal : IAsyncDisposable
         system = ActorSystem.Create("copy", BootstrapSetup.Create().WithConfig(hocon).And(client));
         var plugins = Persistence.Instance.Apply(system);
         journal = plugins.JournalFor("");
-        snapshots = plugins.SnapshotStoreFor("");
-        listener = system.ActorOf(Props.Create(() => new Listener(answers.Writer)));
+        snapshotStore = plugins.SnapshotStoreFor("");
+        replyListener = system.ActorOf(Props.Create(() => new Listener(replies.Writer)));
         database = config.Journal is { } sql ? NpgsqlDataSource.Create(sql.ConnectionString) : null;
     }
 
     /// <param name="events">Events of a single stream.</param>
-    public async Task WriteAsync(IReadOnlyList<IPersistentRepresentation> events, CancellationToken cancel)
+    public async Task WriteEventsAsync(IReadOnlyList<IPersistentRepresentation> events, CancellationToken cancel)
     {
-        journal.Tell(new WriteMessages([.. events.Select(e => new AtomicWrite(e))], listener, 1), listener);
+        journal.Tell(new WriteMessages([.. events.Select(e => new AtomicWrite(e))], replyListener, 1), replyListener);
         for (var written = 0; written < events.Count; )
             if (await ReceiveReplyAsync(cancel) is WriteMessageSuccess)
                 written++;
@@ -102,10 +102,10 @@ internal sealed class TargetJournal : IAsyncDisposable
         }
     }
 
-    public Task DeleteAsync(string id, long through, CancellationToken cancel) =>
-        AskAsync(journal, new DeleteMessagesTo(id, through, listener), cancel);
+    public Task DeleteEventsAsync(string id, long through, CancellationToken cancel) =>
+        AskAsync(journal, new DeleteMessagesTo(id, through, replyListener), cancel);
 
-    public async Task<(List<IPersistentRepresentation> Events, long Highest)> ReadAsync(
+    public async Task<(List<IPersistentRepresentation> Events, long Highest)> ReadEventsAsync(
         string id,
         long from,
         long through,
@@ -113,19 +113,23 @@ internal sealed class TargetJournal : IAsyncDisposable
     )
     {
         var events = new List<IPersistentRepresentation>();
-        var answer = await AskAsync(journal, new ReplayMessages(from, through, long.MaxValue, id, listener), cancel);
+        var answer = await AskAsync(
+            journal,
+            new ReplayMessages(from, through, long.MaxValue, id, replyListener),
+            cancel
+        );
         for (; answer is ReplayedMessage replayed; answer = await ReceiveReplyAsync(cancel))
             events.Add(replayed.Persistent);
         return (events, ((RecoverySuccess)answer).HighestSequenceNr);
     }
 
-    public Task SaveAsync(SelectedSnapshot snapshot, CancellationToken cancel) =>
-        AskAsync(snapshots, new SaveSnapshot(snapshot.Metadata, snapshot.Snapshot), cancel);
+    public Task SaveSnapshotAsync(SelectedSnapshot snapshot, CancellationToken cancel) =>
+        AskAsync(snapshotStore, new SaveSnapshot(snapshot.Metadata, snapshot.Snapshot), cancel);
 
-    public async Task<SelectedSnapshot?> LoadAsync(string id, long number, CancellationToken cancel) =>
+    public async Task<SelectedSnapshot?> LoadSnapshotAsync(string id, long number, CancellationToken cancel) =>
         (
             (LoadSnapshotResult)
-                await AskAsync(snapshots, new LoadSnapshot(id, SnapshotSelectionCriteria.Latest, number), cancel)
+                await AskAsync(snapshotStore, new LoadSnapshot(id, SnapshotSelectionCriteria.Latest, number), cancel)
         ).Snapshot;
 
     public async ValueTask DisposeAsync()
@@ -137,13 +141,13 @@ internal sealed class TargetJournal : IAsyncDisposable
 
     private Task<object> AskAsync(IActorRef plugin, object question, CancellationToken cancel)
     {
-        plugin.Tell(question, listener);
+        plugin.Tell(question, replyListener);
         return ReceiveReplyAsync(cancel);
     }
 
     private async Task<object> ReceiveReplyAsync(CancellationToken cancel)
     {
-        var answer = await answers
+        var answer = await replies
             .Reader.ReadAsync(cancel)
             .AsTask()
             .WaitAsync(ReplyTimeout, TimeProvider.System, cancel);

@@ -14,8 +14,8 @@ namespace Dcron.Storage.Etcd;
 /// </summary>
 internal sealed class EtcdAuditStore(EtcdSettings settings, TimeProvider clock) : IAuditStore
 {
-    private const string Operation = "Audit",
-        Entries = "e/";
+    private const string OperationName = "Audit",
+        EntriesPrefix = "e/";
 
     // etcd allows 128 operations per transaction.
     private const int EntriesPerTransaction = 50;
@@ -39,15 +39,15 @@ internal sealed class EtcdAuditStore(EtcdSettings settings, TimeProvider clock) 
     )
     {
         if (thing is null)
-            return (await ReadValuesAsync(Entries, before, limit, cancel)).Values.ConvertAll(AuditJson.Read);
-        var (ids, revision) = await ReadValuesAsync(ResourcePrefix(thing), before, limit, cancel);
+            return (await ReadValuesAsync(EntriesPrefix, before, limit, cancel)).Values.ConvertAll(AuditJson.Read);
+        var (ids, revision) = await ReadValuesAsync(GetResourceIndexPrefix(thing), before, limit, cancel);
         var found = new List<AuditEntry>();
         foreach (var some in ids.Chunk(EntriesPerTransaction))
         {
             var read = new TxnRequest();
             foreach (var id in some)
-                read.Read(new RangeRequest { Key = Key(Entries, id), Revision = revision });
-            var answers = (await connection.Value.TxnAsync(Operation, read, cancel)).Responses;
+                read.Read(new RangeRequest { Key = BuildKey(EntriesPrefix, id), Revision = revision });
+            var answers = (await connection.Value.TxnAsync(OperationName, read, cancel)).Responses;
             found.AddRange(
                 answers
                     .SelectMany(answer => answer.ResponseRange.Kvs)
@@ -58,7 +58,7 @@ internal sealed class EtcdAuditStore(EtcdSettings settings, TimeProvider clock) 
         return found;
     }
 
-    public async Task TrimAsync(DateTimeOffset before, CancellationToken cancel)
+    public async Task DeleteOlderThanAsync(DateTimeOffset before, CancellationToken cancel)
     {
         while (
             await ReadAsync(null, AuditEntry.GetIdPrefix(before), EntriesPerTransaction, cancel) is { Count: > 0 } old
@@ -73,29 +73,29 @@ internal sealed class EtcdAuditStore(EtcdSettings settings, TimeProvider clock) 
         return ValueTask.CompletedTask;
     }
 
-    private static string ResourcePrefix(string resource) => $"t/{Uri.EscapeDataString(resource)}/";
+    private static string GetResourceIndexPrefix(string resource) => $"t/{Uri.EscapeDataString(resource)}/";
 
     private TxnRequest BuildPut(AuditEntry entry)
     {
         var put = new TxnRequest();
         if (entry.Outcome == AuditOutcome.Unknown)
-            put.RequireRevision(Key(Entries, entry.Id), 0);
-        put.Put(Key(Entries, entry.Id), ByteString.CopyFromUtf8(AuditJson.ToText(entry)));
-        put.Put(Key(ResourcePrefix(entry.Thing), entry.Id), ByteString.CopyFromUtf8(entry.Id));
+            put.RequireRevision(BuildKey(EntriesPrefix, entry.Id), 0);
+        put.Put(BuildKey(EntriesPrefix, entry.Id), ByteString.CopyFromUtf8(AuditJson.Serialize(entry)));
+        put.Put(BuildKey(GetResourceIndexPrefix(entry.Thing), entry.Id), ByteString.CopyFromUtf8(entry.Id));
         return put;
     }
 
     private TxnRequest BuildDelete(AuditEntry entry)
     {
         var removal = new TxnRequest();
-        removal.Delete(Key(Entries, entry.Id));
-        removal.Delete(Key(ResourcePrefix(entry.Thing), entry.Id));
+        removal.Delete(BuildKey(EntriesPrefix, entry.Id));
+        removal.Delete(BuildKey(GetResourceIndexPrefix(entry.Thing), entry.Id));
         return removal;
     }
 
     private Task<TxnResponse> CommitAsync(IEnumerable<TxnRequest> parts, CancellationToken cancel) =>
         connection.Value.TxnAsync(
-            Operation,
+            OperationName,
             new TxnRequest { Success = { parts.Select(part => new RequestOp { RequestTxn = part }) } },
             cancel
         );
@@ -110,15 +110,15 @@ internal sealed class EtcdAuditStore(EtcdSettings settings, TimeProvider clock) 
         // An inverted NUL is the highest byte, so it sorts after all keys with that prefix.
         var range = new RangeRequest
         {
-            Key = Key(folder, before is null ? "" : before + '\0'),
-            RangeEnd = Key(folder, "\0"),
+            Key = BuildKey(folder, before is null ? "" : before + '\0'),
+            RangeEnd = BuildKey(folder, "\0"),
             Limit = limit,
         };
-        var answer = await connection.Value.RangeAsync(Operation, range, cancel);
+        var answer = await connection.Value.RangeAsync(OperationName, range, cancel);
         return ([.. answer.Kvs.Select(found => found.Value.ToStringUtf8())], answer.Header.Revision);
     }
 
-    private ByteString Key(string folder, string id) =>
+    private ByteString BuildKey(string folder, string id) =>
         ByteString.CopyFrom([
             .. Encoding.UTF8.GetBytes($"{settings.KeyPrefix}audit/{folder}"),
             .. Encoding.ASCII.GetBytes(id).Select(b => (byte)(255 - b)),

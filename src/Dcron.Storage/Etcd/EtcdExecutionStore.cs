@@ -67,11 +67,11 @@ public sealed class EtcdExecutionStore : IRowStore
     public Task InitializeAsync(CancellationToken cancel) =>
         WrapErrorsAsync(async () =>
         {
-            var found = await schema.OpenAsync(cancel);
-            return EtcdSchema.FormatOf(found)
+            var found = await schema.ReadOrCreateVersionAsync(cancel);
+            return EtcdSchema.ToStoreFormat(found)
                 ?? throw new StoreUnavailableException(
                     $"The history in {settings} has schema version {found}, written by a newer dcrond. "
-                        + $"This release supports version {EtcdSchema.VersionOf(StoreFormat.V3)}. "
+                        + $"This release supports version {EtcdSchema.ToSchemaVersion(StoreFormat.V3)}. "
                         + "Run the newer release, or use a different akka.persistence.etcd.key-prefix."
                 );
         });
@@ -80,7 +80,7 @@ public sealed class EtcdExecutionStore : IRowStore
         WrapErrorsAsync(() => schema.ReadFormatAsync(cancel));
 
     public Task RaiseFormatAsync(StoreFormat format, CancellationToken cancel) =>
-        WrapErrorsAsync(() => schema.RaiseAsync(format, cancel));
+        WrapErrorsAsync(() => schema.RaiseFormatAsync(format, cancel));
 
     public async Task WriteAsync(
         IReadOnlyCollection<AttemptRecord> attempts,
@@ -94,13 +94,13 @@ public sealed class EtcdExecutionStore : IRowStore
             {
                 var attemptRows = attempts
                     .GroupBy(a => a.Id)
-                    .Select(g => AttemptRow.From(g.Aggregate(Evidence.ChooseBetter)));
+                    .Select(g => AttemptRow.From(g.Aggregate(Evidence.ChooseMoreReliable)));
                 var skipRows = skips
                     .GroupBy(s => (s.Job, s.After, s.Through, s.Suffix))
                     .Select(g => SkipRow.From(g.Last()))
                     .ToList();
                 bytesSinceMeasurement += await writer.WriteAsync(attemptRows, skipRows, cancel);
-                if (bytesSinceMeasurement + packs.Bytes - packBytesAtMeasurement > sizeLimit.Slack)
+                if (bytesSinceMeasurement + packs.LastMeasuredBytes - packBytesAtMeasurement > sizeLimit.HeadroomBytes)
                     await EnforceSizeLimitAsync(cancel);
                 return true;
             });
@@ -161,7 +161,7 @@ public sealed class EtcdExecutionStore : IRowStore
             return true;
         });
 
-    public Task<List<RecordedExecution>> ReadDueTimesAsync(
+    public Task<List<RecordedExecution>> ReadExecutionsAtDueTimesAsync(
         IReadOnlyCollection<ExecutionId> dueTimes,
         CancellationToken cancel
     ) =>
@@ -174,10 +174,10 @@ public sealed class EtcdExecutionStore : IRowStore
             foreach (var transactions in ranges.Chunk(JobsPerTransaction * 2).Chunk(MaxParallelRequests))
             foreach (var response in await Task.WhenAll(transactions.Select(t => reader.ReadRangesAsync(t, cancel))))
                 rows.AddRange(response.SelectMany(kvs => kvs).Select(EtcdHistoryReader.ParseWithoutOutput));
-            return AttemptRow.GroupUnsorted(rows);
+            return AttemptRow.SortAndGroupByExecution(rows);
         });
 
-    public Task<HashSet<ExecutionId>> ListIdsAsync(
+    public Task<HashSet<ExecutionId>> ListExecutionIdsAsync(
         IReadOnlyCollection<JobId>? jobs,
         long from,
         long through,
@@ -189,12 +189,12 @@ public sealed class EtcdExecutionStore : IRowStore
             {
                 var ranges = jobs.Select(job => AttemptRange(job, from, through, keysOnly: true));
                 var attempts = await ReadJobRangesAsync(ranges, cancel);
-                return [.. attempts.Select(kv => EtcdHistoryKeys.ParseExecutionId(keys.PathOfAttempt(kv.Key)))];
+                return [.. attempts.Select(kv => EtcdHistoryKeys.ParseExecutionId(keys.GetPathFromAttemptKey(kv.Key)))];
             }
 
             var ids = new HashSet<ExecutionId>();
-            var start = keys.IndexFrom(through);
-            var end = keys.IndexFrom(from - 1);
+            var start = keys.GetIndexRangeStart(through);
+            var end = keys.GetIndexRangeStart(from - 1);
             await foreach (
                 var kv in reader.ScanAsync(start, end, descending: false, cancel, EtcdHistoryReader.LargePageSize)
             )
@@ -208,12 +208,12 @@ public sealed class EtcdExecutionStore : IRowStore
         CancellationToken cancel
     )
     {
-        var ranges = jobs.Select(job => EtcdHistoryReader.PrefixRange(keys.Skips(job.Value)));
+        var ranges = jobs.Select(job => EtcdHistoryReader.PrefixRange(keys.GetJobSkipsPrefix(job.Value)));
         var skips = await WrapErrorsAsync(() => ReadJobRangesAsync(ranges, cancel));
         return skips
             .Select(kv => EtcdHistoryValues.ParseSkip(kv.Value))
             .GroupBy(skip => skip.Job, skip => skip.At)
-            .ToDictionary(job => JobId.Of(job.Key), job => (job.Count(), job.Min()));
+            .ToDictionary(job => JobId.Parse(job.Key), job => (job.Count(), job.Min()));
     }
 
     public Task<RecordedExecution?> FindAsync(ExecutionId id, CancellationToken cancel) =>
@@ -234,7 +234,7 @@ public sealed class EtcdExecutionStore : IRowStore
     ) => WrapErrorsAsync(() => trimming.TrimAsync(jobs, now, maxRows, cancel));
 
     public Task<int> TrimOlderAsync(DateTimeOffset before, int maxRows, CancellationToken cancel) =>
-        WrapErrorsAsync(() => trimming.TrimOlderAsync(before, maxRows, cancel));
+        WrapErrorsAsync(() => trimming.TrimOlderThanAsync(before, maxRows, cancel));
 
     public Task<IReadOnlyCollection<JobId>> TrimThroughAsync(
         IReadOnlyCollection<ExecutionId> newest,
@@ -255,8 +255,8 @@ public sealed class EtcdExecutionStore : IRowStore
     private RangeRequest AttemptRange(JobId job, long from, long through, bool keysOnly = false) =>
         new()
         {
-            Key = keys.AttemptsFrom(job.Value, from),
-            RangeEnd = keys.AttemptsFrom(job.Value, through + 1),
+            Key = keys.GetAttemptRangeStart(job.Value, from),
+            RangeEnd = keys.GetAttemptRangeStart(job.Value, through + 1),
             KeysOnly = keysOnly,
         };
 
@@ -270,8 +270,8 @@ public sealed class EtcdExecutionStore : IRowStore
 
     private async Task EnforceSizeLimitAsync(CancellationToken cancel)
     {
-        var rowBudget = sizeLimit.Bytes - packs.Bytes;
-        if (await eviction.EvictAsync(rowBudget, rowBudget - sizeLimit.Slack, cancel) is [_, ..] jobs)
+        var rowBudget = sizeLimit.Bytes - packs.LastMeasuredBytes;
+        if (await eviction.EvictAsync(rowBudget, rowBudget - sizeLimit.HeadroomBytes, cancel) is [_, ..] jobs)
             LastEviction = HistoryEviction.ForJobs(clock.GetUtcNow(), sizeLimit, jobs);
         bytesSinceMeasurement = 0;
         packBytesAtMeasurement = sizeLimit.Bytes - rowBudget;

@@ -10,22 +10,22 @@ namespace Dcron.Storage.Etcd;
 internal sealed class EtcdHistoryEviction(
     EtcdConnection connection,
     EtcdHistoryKeys keys,
-    EtcdHistoryScan scan,
+    EtcdHistoryScan indexScan,
     EtcdHistoryTrimming trimming,
     HistoryLimit limit
 )
 {
-    private const string Operation = "Trimming the history";
+    private const string OperationName = "Trimming the history";
 
     // An index entry has only the total size. Until the record is read, a large entry is assumed to be a typical record
     // plus output.
-    private const int LargeEntry = 1_500,
-        UsualRecord = 500;
+    private const int LargeEntryThresholdBytes = 1_500,
+        TypicalRecordBytes = 500;
 
     // Each row takes three operations and may be 128 KiB, so transactions are also limited by size.
     private const int RowsPerTransaction = 40,
         BytesPerTransaction = 1_000_000;
-    private const int RowsPerStep = 2_000;
+    private const int RowsPerDeleteBatch = 2_000;
 
     /// <summary>
     /// Reduces the history to <paramref name="targetBytes"/> bytes if it exceeds <paramref name="maxBytes"/> bytes.
@@ -33,7 +33,7 @@ internal sealed class EtcdHistoryEviction(
     /// <returns>The trimmed jobs, ordered by bytes removed, largest first.</returns>
     public async Task<IReadOnlyList<string>> EvictAsync(long maxBytes, long targetBytes, CancellationToken cancel)
     {
-        var jobs = await MeasureAsync(cancel);
+        var jobs = await MeasureJobSizesAsync(cancel);
         if (jobs.Sum(job => job.Bytes) <= maxBytes)
             return [];
         var before = jobs.ToDictionary(job => job.Name, job => job.Bytes, StringComparer.Ordinal);
@@ -43,20 +43,24 @@ internal sealed class EtcdHistoryEviction(
         {
             var toDelete = new List<ByteString>();
             var withOutput = new List<(JobHistory Job, int Index)>();
-            foreach (var (job, cut) in jobs.Zip(HistoryShares.Plan([.. jobs.Select(job => job.Entries)], targetBytes)))
+            foreach (
+                var (job, cut) in jobs.Zip(
+                    HistoryShares.PlanRetention([.. jobs.Select(job => job.Entries)], targetBytes)
+                )
+            )
             {
-                toDelete.AddRange(job.Keys.Skip(cut.Records).Reverse());
-                job.Keys.RemoveRange(cut.Records, job.Keys.Count - cut.Records);
-                job.Entries.RemoveRange(cut.Records, job.Entries.Count - cut.Records);
+                toDelete.AddRange(job.Keys.Skip(cut.KeptRecordCount).Reverse());
+                job.Keys.RemoveRange(cut.KeptRecordCount, job.Keys.Count - cut.KeptRecordCount);
+                job.Entries.RemoveRange(cut.KeptRecordCount, job.Entries.Count - cut.KeptRecordCount);
                 withOutput.AddRange(
                     Enumerable
-                        .Range(cut.Outputs, cut.Records - cut.Outputs)
+                        .Range(cut.KeptOutputCount, cut.KeptRecordCount - cut.KeptOutputCount)
                         .Where(i => job.Entries[i].OutputBytes > 0)
                         .Select(i => (job, i))
                 );
             }
 
-            foreach (var some in toDelete.Chunk(RowsPerStep))
+            foreach (var some in toDelete.Chunk(RowsPerDeleteBatch))
                 await trimming.DeleteEntriesAsync(some, cancel);
             foreach (var some in withOutput.Chunk(RowsPerTransaction))
                 await RemoveOutputAsync(some, cancel);
@@ -70,19 +74,21 @@ internal sealed class EtcdHistoryEviction(
         ];
     }
 
-    private async Task<List<JobHistory>> MeasureAsync(CancellationToken cancel)
+    private async Task<List<JobHistory>> MeasureJobSizesAsync(CancellationToken cancel)
     {
         var jobs = new Dictionary<string, JobHistory>(StringComparer.Ordinal);
-        await foreach (var kv in scan.ReadAllEntriesAsync(cancel))
+        await foreach (var kv in indexScan.ReadAllEntriesAsync(cancel))
         {
             var (isSkip, path) = keys.ParseIndexKey(kv.Key);
             var (name, due) = EtcdHistoryKeys.ParseJobAndDueTime(isSkip, path);
             var size = EtcdHistoryValues.ParseSizeAndEndTime(kv.Value).Size;
             if (!jobs.TryGetValue(name, out var job))
                 jobs[name] = job = new JobHistory(name);
-            var output = !isSkip && size > LargeEntry ? size - UsualRecord : 0;
+            var output = !isSkip && size > LargeEntryThresholdBytes ? size - TypicalRecordBytes : 0;
             job.Keys.Add(kv.Key);
-            job.Entries.Add(new HistoryEntry(due / 1000, !isSkip, size - output + KeyBytes(kv.Key), output));
+            job.Entries.Add(
+                new HistoryEntry(due / 1000, !isSkip, size - output + EstimateKeyOverheadBytes(kv.Key), output)
+            );
         }
 
         return [.. jobs.Values];
@@ -94,8 +100,8 @@ internal sealed class EtcdHistoryEviction(
         var read = new TxnRequest();
         var write = new TxnRequest();
         foreach (var (job, index) in entries)
-            read.Read(new RangeRequest { Key = keys.Attempt(keys.ParseIndexKey(job.Keys[index]).Path) });
-        var found = await connection.TxnAsync(Operation, read, cancel);
+            read.Read(new RangeRequest { Key = keys.GetAttemptKey(keys.ParseIndexKey(job.Keys[index]).Path) });
+        var found = await connection.TxnAsync(OperationName, read, cancel);
         foreach (var ((job, index), response) in entries.Zip(found.Responses))
         {
             var key = job.Keys[index];
@@ -104,35 +110,35 @@ internal sealed class EtcdHistoryEviction(
             if (response.ResponseRange.Kvs is not [var kv])
                 continue;
 
-            var size = entry.RecordBytes + entry.OutputBytes - KeyBytes(key);
+            var size = entry.RecordBytes + entry.OutputBytes - EstimateKeyOverheadBytes(key);
             if (size > kv.Value.Length)
-                size = AddRemoval(write, key, kv, size - kv.Value.Length);
-            job.Entries[index] = entry with { RecordBytes = size + KeyBytes(key), OutputBytes = 0 };
+                size = AddOutputRemoval(write, key, kv, size - kv.Value.Length);
+            job.Entries[index] = entry with { RecordBytes = size + EstimateKeyOverheadBytes(key), OutputBytes = 0 };
             if (write.CalculateSize() <= BytesPerTransaction)
                 continue;
-            await connection.TxnAsync(Operation, write, cancel);
+            await connection.TxnAsync(OperationName, write, cancel);
             write = new TxnRequest();
         }
 
         if (write.Success.Count > 0)
-            await connection.TxnAsync(Operation, write, cancel);
+            await connection.TxnAsync(OperationName, write, cancel);
     }
 
     /// <returns>The size of the remaining record.</returns>
-    private int AddRemoval(TxnRequest request, ByteString entry, Mvccpb.KeyValue record, long outputBytes)
+    private int AddOutputRemoval(TxnRequest request, ByteString entry, Mvccpb.KeyValue record, long outputBytes)
     {
         var row = EtcdHistoryValues.ParseAttempt(record.Value);
         row = row with { Output = limit.OutputRemovedNote, OutputCut = row.OutputCut + outputBytes };
         var value = EtcdHistoryValues.Serialize(row).Value;
-        var outputs = keys.Outputs(EtcdHistoryKeys.Path(row) + "/");
+        var outputs = keys.GetOutputPrefix(EtcdHistoryKeys.GetRecordPath(row) + "/");
         request.RequireRevision(record.Key, record.ModRevision);
         request.Put(record.Key, value);
         request.Put(entry, EtcdHistoryValues.FormatIndexEntry(row, value.Length));
-        request.Delete(outputs, EtcdHistoryKeys.PrefixEnd(outputs));
+        request.Delete(outputs, EtcdHistoryKeys.GetPrefixRangeEnd(outputs));
         return value.Length;
     }
 
-    private static int KeyBytes(ByteString key) => 3 * key.Length;
+    private static int EstimateKeyOverheadBytes(ByteString key) => 3 * key.Length;
 
     /// <summary>The index entries of one job and their keys, newest first.</summary>
     private sealed class JobHistory(string name)

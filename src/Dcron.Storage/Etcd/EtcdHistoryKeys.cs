@@ -15,83 +15,86 @@ namespace Dcron.Storage.Etcd;
 internal sealed class EtcdHistoryKeys(string prefix)
 {
     // Offset that makes all timestamps non-negative.
-    private const long SecondsToEpoch = 62_135_596_800;
+    private const long UnixEpochOffsetSeconds = 62_135_596_800;
     private const long MaxEncodedDue = 999_999_999_999;
 
-    public ByteString Version => Key("version");
+    public ByteString SchemaVersionKey => BuildKey("version");
 
-    public ByteString Horizon => Key("horizon");
+    public ByteString PackedDueTimeUpperBoundKey => BuildKey("horizon");
 
-    public ByteString PackHead(Pack pack) => Key($"p/{pack.Shelf:D3}/{EncodeDescending(pack.Last)}/{pack.Id:x}");
+    public ByteString GetPackHeaderKey(Pack pack) =>
+        BuildKey($"p/{pack.Shelf:D3}/{EncodeDescending(pack.LastDueTime)}/{pack.Id:x}");
 
-    public ByteString PackData(Pack pack) => Key($"d/{pack.Shelf:D3}/{EncodeDescending(pack.Last)}/{pack.Id:x}");
+    public ByteString GetPackDataKey(Pack pack) =>
+        BuildKey($"d/{pack.Shelf:D3}/{EncodeDescending(pack.LastDueTime)}/{pack.Id:x}");
 
     /// <summary>The first header key of a shelf's packs whose last due time is at or before this time.</summary>
-    public ByteString PackHeadsFrom(int shelf, long due) =>
-        Key($"p/{shelf:D3}/{EncodeDescending(Math.Max(due, Pack.Earliest))}");
+    public ByteString GetPackHeaderRangeStart(int shelf, long due) =>
+        BuildKey($"p/{shelf:D3}/{EncodeDescending(Math.Max(due, Pack.MinDueTime))}");
 
-    public string PathOfAttempt(ByteString key) => key.ToStringUtf8()[(prefix.Length + "a/".Length)..];
+    public string GetPathFromAttemptKey(ByteString key) => key.ToStringUtf8()[(prefix.Length + "a/".Length)..];
 
     public static ExecutionId ParseExecutionId(string path)
     {
         var (job, due) = ParseJobAndDueTime(isSkip: false, path);
         return new ExecutionId(
-            JobId.Of(job),
+            JobId.Parse(job),
             DateTimeOffset.FromUnixTimeMilliseconds(due),
             path.Split('/')[1].Split('.')[1]
         );
     }
 
-    public static string Path(AttemptRow row) =>
+    public static string GetRecordPath(AttemptRow row) =>
         string.Create(
             CultureInfo.InvariantCulture,
-            $"{ExecutionPrefix(row.Job, row.Due, row.Suffix)}{row.Node}/{row.Number:D6}"
+            $"{GetExecutionPathPrefix(row.Job, row.Due, row.Suffix)}{row.Node}/{row.Number:D6}"
         );
 
     /// <summary>The common path prefix of an execution's attempts.</summary>
-    public static string ExecutionPrefix(string job, long due, string suffix) =>
+    public static string GetExecutionPathPrefix(string job, long due, string suffix) =>
         string.Create(CultureInfo.InvariantCulture, $"{job}/{EncodeSeconds(due)}.{suffix}/");
 
-    public static string Path(SkipRow skip) =>
+    public static string GetRecordPath(SkipRow skip) =>
         string.Create(
             CultureInfo.InvariantCulture,
             $"{skip.Job}/{EncodeMillis(skip.Through)}/{EncodeMillis(skip.After)}{(skip.Suffix.Length > 0 ? "/" : "")}{skip.Suffix}"
         );
 
-    public ByteString Attempt(string path) => Key("a/" + path);
+    public ByteString GetAttemptKey(string path) => BuildKey("a/" + path);
 
     /// <summary>The job's first attempt key at or after this due time.</summary>
-    public ByteString AttemptsFrom(string job, long due) => Key($"a/{job}/{EncodeSeconds(due)}");
+    public ByteString GetAttemptRangeStart(string job, long due) => BuildKey($"a/{job}/{EncodeSeconds(due)}");
 
-    public ByteString Attempts(string job) => Key($"a/{job}/");
+    public ByteString GetJobAttemptsPrefix(string job) => BuildKey($"a/{job}/");
 
-    public ByteString Output(string path, int chunk) =>
-        Key(string.Create(CultureInfo.InvariantCulture, $"o/{path}/{chunk:D3}"));
+    public ByteString GetOutputChunkKey(string path, int chunk) =>
+        BuildKey(string.Create(CultureInfo.InvariantCulture, $"o/{path}/{chunk:D3}"));
 
-    public ByteString Outputs(string path) => Key($"o/{path}");
+    public ByteString GetOutputPrefix(string path) => BuildKey($"o/{path}");
 
-    public ByteString Skip(string path) => Key("s/" + path);
+    public ByteString GetSkipKey(string path) => BuildKey("s/" + path);
 
-    public ByteString AllSkips => Key("s/");
+    public ByteString AllSkipsPrefix => BuildKey("s/");
 
-    public ByteString Skips(string job) => Key($"s/{job}/");
+    public ByteString GetJobSkipsPrefix(string job) => BuildKey($"s/{job}/");
 
-    public ByteString SkipsFrom(string job, long throughMillis) => Key($"s/{job}/{EncodeMillis(throughMillis)}");
+    public ByteString GetSkipRangeStart(string job, long throughMillis) =>
+        BuildKey($"s/{job}/{EncodeMillis(throughMillis)}");
 
-    public ByteString Trimmed(string job) => Key("t/" + job);
+    public ByteString GetTrimPointKey(string job) => BuildKey("t/" + job);
 
     /// <summary>
     /// Prefix of the index of all attempts and skips, newest first, because etcd loads a whole range to read it
     /// backwards.
     /// </summary>
-    public ByteString IndexPrefix => field ??= Key("n/");
+    public ByteString IndexPrefix => field ??= BuildKey("n/");
 
     /// <summary>The first index key at or before this due time.</summary>
-    public ByteString IndexFrom(long due) => Key($"n/{EncodeDescending(due)}");
+    public ByteString GetIndexRangeStart(long due) => BuildKey($"n/{EncodeDescending(due)}");
 
     /// <summary>The index key of an attempt or a skip. A skip is indexed by its end time.</summary>
-    public ByteString IndexKey(bool isSkip, string path) =>
-        Key($"n/{EncodeDescending(ParseJobAndDueTime(isSkip, path).Due / 1000)}/{(isSkip ? 's' : 'a')}/{path}");
+    public ByteString GetIndexKey(bool isSkip, string path) =>
+        BuildKey($"n/{EncodeDescending(ParseJobAndDueTime(isSkip, path).Due / 1000)}/{(isSkip ? 's' : 'a')}/{path}");
 
     /// <summary>Returns the attempt or skip that an index key refers to.</summary>
     public (bool IsSkip, string Path) ParseIndexKey(ByteString key)
@@ -102,9 +105,11 @@ internal sealed class EtcdHistoryKeys(string prefix)
 
     /// <summary>Parses the due time in Unix seconds from an index key without its prefix.</summary>
     public static long ParseIndexDueTime(ReadOnlySpan<byte> rest) =>
-        MaxEncodedDue - long.Parse(rest[..12], NumberStyles.None, CultureInfo.InvariantCulture) - SecondsToEpoch;
+        MaxEncodedDue
+        - long.Parse(rest[..12], NumberStyles.None, CultureInfo.InvariantCulture)
+        - UnixEpochOffsetSeconds;
 
-    public string PathOfOutput(ByteString key)
+    public string GetPathFromOutputKey(ByteString key)
     {
         var text = key.ToStringUtf8()[(prefix.Length + "o/".Length)..];
         return text[..text.LastIndexOf('/')];
@@ -119,10 +124,10 @@ internal sealed class EtcdHistoryKeys(string prefix)
             NumberStyles.None,
             CultureInfo.InvariantCulture
         );
-        return (parts[0], isSkip ? number - (SecondsToEpoch * 1000) : (number - SecondsToEpoch) * 1000);
+        return (parts[0], isSkip ? number - (UnixEpochOffsetSeconds * 1000) : (number - UnixEpochOffsetSeconds) * 1000);
     }
 
-    /// <summary>Returns an <see cref="Attempt"/> key without its node and attempt number.</summary>
+    /// <summary>Returns an <see cref="GetAttemptKey"/> key without its node and attempt number.</summary>
     public static string GetExecutionKey(ByteString key)
     {
         var text = key.ToStringUtf8();
@@ -130,7 +135,7 @@ internal sealed class EtcdHistoryKeys(string prefix)
     }
 
     /// <summary>The exclusive end of the range of keys with this prefix.</summary>
-    public static ByteString PrefixEnd(ByteString start)
+    public static ByteString GetPrefixRangeEnd(ByteString start)
     {
         var end = start.ToByteArray();
         end[^1]++;
@@ -138,16 +143,16 @@ internal sealed class EtcdHistoryKeys(string prefix)
     }
 
     /// <summary>The smallest key after this one.</summary>
-    public static ByteString After(ByteString key) => ByteString.CopyFrom([.. key.Span, 0]);
+    public static ByteString GetNextKey(ByteString key) => ByteString.CopyFrom([.. key.Span, 0]);
 
     private static string EncodeSeconds(long seconds) =>
-        (seconds + SecondsToEpoch).ToString("D12", CultureInfo.InvariantCulture);
+        (seconds + UnixEpochOffsetSeconds).ToString("D12", CultureInfo.InvariantCulture);
 
     private static string EncodeDescending(long seconds) =>
-        (MaxEncodedDue - seconds - SecondsToEpoch).ToString("D12", CultureInfo.InvariantCulture);
+        (MaxEncodedDue - seconds - UnixEpochOffsetSeconds).ToString("D12", CultureInfo.InvariantCulture);
 
     private static string EncodeMillis(long millis) =>
-        (millis + (SecondsToEpoch * 1000)).ToString("D15", CultureInfo.InvariantCulture);
+        (millis + (UnixEpochOffsetSeconds * 1000)).ToString("D15", CultureInfo.InvariantCulture);
 
-    private ByteString Key(string rest) => ByteString.CopyFrom(prefix + rest, Encoding.UTF8);
+    private ByteString BuildKey(string rest) => ByteString.CopyFrom(prefix + rest, Encoding.UTF8);
 }

@@ -12,7 +12,7 @@ namespace Dcron.Storage.Etcd;
 /// <summary>Reads the history of one job from etcd, page by page.</summary>
 internal sealed class EtcdHistoryReader(EtcdConnection connection, EtcdHistoryKeys keys)
 {
-    private const string Operation = "Reading the history";
+    private const string OperationName = "Reading the history";
     public const int PageSize = 500;
 
     /// <summary>
@@ -27,10 +27,12 @@ internal sealed class EtcdHistoryReader(EtcdConnection connection, EtcdHistoryKe
         CancellationToken cancel
     )
     {
-        var start = keys.Attempts(job.Value);
+        var start = keys.GetJobAttemptsPrefix(job.Value);
         var end = cursor is { } behind
-            ? keys.Attempt(EtcdHistoryKeys.ExecutionPrefix(job.Value, behind.Due.ToUnixTimeSeconds(), behind.Suffix))
-            : EtcdHistoryKeys.PrefixEnd(start);
+            ? keys.GetAttemptKey(
+                EtcdHistoryKeys.GetExecutionPathPrefix(job.Value, behind.Due.ToUnixTimeSeconds(), behind.Suffix)
+            )
+            : EtcdHistoryKeys.GetPrefixRangeEnd(start);
         var executions = await ReadExecutionsAsync(start, end, limit + 1, newestFirst: true, cancel);
         var shown = executions.Take(limit).ToImmutableArray();
         return new Page<RecordedExecution>(
@@ -41,12 +43,17 @@ internal sealed class EtcdHistoryReader(EtcdConnection connection, EtcdHistoryKe
 
     public async Task<RecordedExecution?> FindAsync(ExecutionId id, CancellationToken cancel)
     {
-        var execution = EtcdHistoryKeys.ExecutionPrefix(id.Job.Value, id.Due.ToUnixTimeSeconds(), id.Suffix ?? "");
+        var execution = EtcdHistoryKeys.GetExecutionPathPrefix(
+            id.Job.Value,
+            id.Due.ToUnixTimeSeconds(),
+            id.Suffix ?? ""
+        );
         var ranges = await ReadRangesAsync(
-            [PrefixRange(keys.Attempt(execution)), PrefixRange(keys.Outputs(execution))],
+            [PrefixRange(keys.GetAttemptKey(execution)), PrefixRange(keys.GetOutputPrefix(execution))],
             cancel
         );
-        var outputs = ranges[1].ToLookup(kv => keys.PathOfOutput(kv.Key), kv => kv.Value, StringComparer.Ordinal);
+        var outputs = ranges[1]
+            .ToLookup(kv => keys.GetPathFromOutputKey(kv.Key), kv => kv.Value, StringComparer.Ordinal);
         var rows = ranges[0]
             .Select(kv => EtcdHistoryValues.ParseAttempt(kv.Value))
             .Select(r =>
@@ -54,10 +61,10 @@ internal sealed class EtcdHistoryReader(EtcdConnection connection, EtcdHistoryKe
                     ? r
                     : r with
                     {
-                        Output = EtcdHistoryValues.JoinOutput(outputs[EtcdHistoryKeys.Path(r)]),
+                        Output = EtcdHistoryValues.JoinOutput(outputs[EtcdHistoryKeys.GetRecordPath(r)]),
                     }
             );
-        return Group(rows).SingleOrDefault();
+        return GroupIntoExecutions(rows).SingleOrDefault();
     }
 
     public async Task<RecordedRange> ReadRangeAsync(
@@ -68,8 +75,8 @@ internal sealed class EtcdHistoryReader(EtcdConnection connection, EtcdHistoryKe
     )
     {
         const int most = Accounting.MaxEntries + 1;
-        var from = keys.AttemptsFrom(job.Value, after.ToUnixTimeSeconds() + 1);
-        var end = keys.AttemptsFrom(job.Value, through.ToUnixTimeSeconds() + 1);
+        var from = keys.GetAttemptRangeStart(job.Value, after.ToUnixTimeSeconds() + 1);
+        var end = keys.GetAttemptRangeStart(job.Value, through.ToUnixTimeSeconds() + 1);
         var executions = await ReadExecutionsAsync(from, end, most, newestFirst: false, cancel);
         var skips = await ReadSkipsAsync(
             job,
@@ -95,7 +102,10 @@ internal sealed class EtcdHistoryReader(EtcdConnection connection, EtcdHistoryKe
         CancellationToken cancel
     )
     {
-        var ranges = await ReadRangesAsync(jobs.Select(job => new RangeRequest { Key = keys.Trimmed(job) }), cancel);
+        var ranges = await ReadRangesAsync(
+            jobs.Select(job => new RangeRequest { Key = keys.GetTrimPointKey(job) }),
+            cancel
+        );
         return ranges.ConvertAll<(long, long)?>(kvs =>
             kvs is [var kv] ? (long.Parse(kv.Value.ToStringUtf8(), CultureInfo.InvariantCulture), kv.ModRevision) : null
         );
@@ -110,12 +120,12 @@ internal sealed class EtcdHistoryReader(EtcdConnection connection, EtcdHistoryKe
         var request = new TxnRequest();
         foreach (var range in ranges)
             request.Read(range);
-        var response = await connection.TxnAsync(Operation, request, cancel);
+        var response = await connection.TxnAsync(OperationName, request, cancel);
         return [.. response.Responses.Select(r => r.ResponseRange.Kvs)];
     }
 
     public static RangeRequest PrefixRange(ByteString prefix) =>
-        new() { Key = prefix, RangeEnd = EtcdHistoryKeys.PrefixEnd(prefix) };
+        new() { Key = prefix, RangeEnd = EtcdHistoryKeys.GetPrefixRangeEnd(prefix) };
 
     public static AttemptRow ParseWithoutOutput(KeyValue kv) =>
         EtcdHistoryValues.ParseAttempt(kv.Value) with
@@ -141,7 +151,7 @@ internal sealed class EtcdHistoryReader(EtcdConnection connection, EtcdHistoryKe
             rows.Add(row);
         }
 
-        var grouped = Group(rows);
+        var grouped = GroupIntoExecutions(rows);
         return newestFirst
             ? [.. grouped.OrderByDescending(e => e.Id.Due).ThenByDescending(e => e.Id.Suffix, StringComparer.Ordinal)]
             : [.. grouped];
@@ -158,8 +168,8 @@ internal sealed class EtcdHistoryReader(EtcdConnection connection, EtcdHistoryKe
         var skips = new List<SkipRecord>();
         await foreach (
             var kv in ScanAsync(
-                keys.SkipsFrom(job.Value, after + 1),
-                EtcdHistoryKeys.PrefixEnd(keys.Skips(job.Value)),
+                keys.GetSkipRangeStart(job.Value, after + 1),
+                EtcdHistoryKeys.GetPrefixRangeEnd(keys.GetJobSkipsPrefix(job.Value)),
                 descending: false,
                 cancel
             )
@@ -199,7 +209,7 @@ internal sealed class EtcdHistoryReader(EtcdConnection connection, EtcdHistoryKe
         }
         while (true)
         {
-            var found = await connection.RangeAsync(Operation, request, cancel);
+            var found = await connection.RangeAsync(OperationName, request, cancel);
             foreach (var kv in found.Kvs)
                 yield return kv;
             if (!found.More)
@@ -207,10 +217,11 @@ internal sealed class EtcdHistoryReader(EtcdConnection connection, EtcdHistoryKe
             if (descending)
                 request.RangeEnd = found.Kvs[^1].Key;
             else
-                request.Key = EtcdHistoryKeys.After(found.Kvs[^1].Key);
+                request.Key = EtcdHistoryKeys.GetNextKey(found.Kvs[^1].Key);
         }
     }
 
     // Sorts first, because key order differs from node name order: "n/" sorts after "n-1/".
-    internal static List<RecordedExecution> Group(IEnumerable<AttemptRow> rows) => AttemptRow.GroupUnsorted([.. rows]);
+    internal static List<RecordedExecution> GroupIntoExecutions(IEnumerable<AttemptRow> rows) =>
+        AttemptRow.SortAndGroupByExecution([.. rows]);
 }

@@ -35,22 +35,25 @@ internal sealed class EtcdHistoryScan(EtcdConnection connection, EtcdHistoryKeys
             if (entry is { Outcome: Outcome.Succeeded, HasSuffix: false })
                 summary.RecordSuccess(job, entry.Due);
             else
-                summary.RecordOther(job, entry.Due);
+                summary.RecordOtherAttempt(job, entry.Due);
         }
 
-        await foreach (var kv in ScanPrefixAsync(keys.AllSkips, EtcdHistoryReader.PageSize * 4, cancel))
+        await foreach (var kv in ScanPrefixAsync(keys.AllSkipsPrefix, EtcdHistoryReader.PageSize * 4, cancel))
             if (EtcdHistoryValues.ParseSkip(kv.Value) is var skip)
-                summary.Add(skip.ToRecord(JobId.Of(skip.Job)));
-        await foreach (var kv in ScanPrefixAsync(keys.Trimmed(""), PageSize, cancel))
+                summary.Add(skip.ToRecord(JobId.Parse(skip.Job)));
+        await foreach (var kv in ScanPrefixAsync(keys.GetTrimPointKey(""), PageSize, cancel))
         {
             var through = DateTimeOffset.FromUnixTimeMilliseconds(
                 long.Parse(kv.Value.Span, CultureInfo.InvariantCulture)
             );
-            summary.RecordTrimmedThrough(Encoding.UTF8.GetString(kv.Key.Span[keys.Trimmed("").Length..]), through);
+            summary.RecordTrimmedThrough(
+                Encoding.UTF8.GetString(kv.Key.Span[keys.GetTrimPointKey("").Length..]),
+                through
+            );
         }
     }
 
-    public async Task CountAsync(ChartBuilder chart, ReadChart asked, CancellationToken cancel)
+    public async Task CountExecutionsAsync(ChartBuilder chart, ReadChart asked, CancellationToken cancel)
     {
         var from = asked.From.ToUnixTimeSeconds();
         var step = (long)asked.Step.TotalSeconds;
@@ -69,7 +72,7 @@ internal sealed class EtcdHistoryScan(EtcdConnection connection, EtcdHistoryKeys
                 if (attempts.Count > 0)
                     Count();
                 attempts.Clear();
-                if ((length = Entry.LengthOfExecution(kv.Key.Span, prefix)) == 0)
+                if ((length = Entry.GetExecutionPrefixLength(kv.Key.Span, prefix)) == 0)
                     continue;
             }
 
@@ -87,11 +90,11 @@ internal sealed class EtcdHistoryScan(EtcdConnection connection, EtcdHistoryKeys
                 && !exceptDue.Contains(only.Due)
             )
             {
-                chart.Add((int)((only.Due - from) / step), only.Outcome, only.Lateness, 1);
+                chart.Add((int)((only.Due - from) / step), only.Outcome, only.StartDelayMs, 1);
                 return;
             }
 
-            var execution = AttemptRow.GroupUnsorted(
+            var execution = AttemptRow.SortAndGroupByExecution(
                 attempts.ConvertAll(kv => EtcdHistoryValues.ParseIndexEntry(keys.ParseIndexKey(kv.Key).Path, kv.Value))
             )[0];
             if (!except.Contains(execution.Id))
@@ -109,7 +112,7 @@ internal sealed class EtcdHistoryScan(EtcdConnection connection, EtcdHistoryKeys
             .SelectMany(page => page);
 
     private IAsyncEnumerable<KeyValue> ScanPrefixAsync(ByteString start, int page, CancellationToken cancel) =>
-        reader.ScanAsync(start, EtcdHistoryKeys.PrefixEnd(start), descending: false, cancel, page);
+        reader.ScanAsync(start, EtcdHistoryKeys.GetPrefixRangeEnd(start), descending: false, cancel, page);
 
     // For each page, etcd walks its index to the end of the requested range, so requesting the whole remainder would
     // take quadratic time. Each request therefore spans only as many seconds as the previous page did. The next page is
@@ -124,7 +127,7 @@ internal sealed class EtcdHistoryScan(EtcdConnection connection, EtcdHistoryKeys
             yield break;
         var newest = through;
         var seconds = 1L;
-        for (var next = FetchAsync(keys.IndexFrom(through)); next is not null; )
+        for (var next = FetchAsync(keys.GetIndexRangeStart(through)); next is not null; )
         {
             var found = await next;
             var oldest = Oldest();
@@ -133,13 +136,13 @@ internal sealed class EtcdHistoryScan(EtcdConnection connection, EtcdHistoryKeys
                 var reached = EtcdHistoryKeys.ParseIndexDueTime(found.Kvs[^1].Key.Span[keys.IndexPrefix.Length..]);
                 seconds = newest - reached + 1;
                 newest = reached;
-                next = FetchAsync(EtcdHistoryKeys.After(found.Kvs[^1].Key));
+                next = FetchAsync(EtcdHistoryKeys.GetNextKey(found.Kvs[^1].Key));
             }
             else
             {
                 newest = oldest - 1;
                 seconds = found.Kvs.Count < PageSize / 2 ? seconds * 2 : seconds;
-                next = newest < from ? null : FetchAsync(keys.IndexFrom(newest));
+                next = newest < from ? null : FetchAsync(keys.GetIndexRangeStart(newest));
             }
 
             yield return found.Kvs;
@@ -153,7 +156,7 @@ internal sealed class EtcdHistoryScan(EtcdConnection connection, EtcdHistoryKeys
                 new RangeRequest
                 {
                     Key = start,
-                    RangeEnd = keys.IndexFrom(Oldest() - 1),
+                    RangeEnd = keys.GetIndexRangeStart(Oldest() - 1),
                     Limit = PageSize,
                 },
                 cancel
@@ -167,8 +170,8 @@ internal sealed class EtcdHistoryScan(EtcdConnection connection, EtcdHistoryKeys
     private readonly ref struct Entry
     {
         private const int KindOffset = 13,
-            JobStart = 15,
-            DueLength = 13;
+            JobNameOffset = 15,
+            DueTimeFieldLength = 13;
 
         private readonly ReadOnlySpan<byte> key,
             value;
@@ -177,19 +180,22 @@ internal sealed class EtcdHistoryScan(EtcdConnection connection, EtcdHistoryKeys
         {
             this.key = key;
             this.value = value;
-            Job = key[JobStart..][..key[JobStart..].IndexOf((byte)'/')];
+            Job = key[JobNameOffset..][..key[JobNameOffset..].IndexOf((byte)'/')];
         }
 
         public ReadOnlySpan<byte> Job { get; }
 
         public long Due => EtcdHistoryKeys.ParseIndexDueTime(key);
 
-        public bool HasSuffix => key[JobStart + Job.Length + 1 + DueLength] != '/';
+        public bool HasSuffix => key[JobNameOffset + Job.Length + 1 + DueTimeFieldLength] != '/';
 
-        public Outcome Outcome => (Outcome)Field(2)!.Value;
+        public Outcome Outcome => (Outcome)ParseValueField(2)!.Value;
 
         /// <summary>The start delay as charts compute it for an execution with a single attempt.</summary>
-        public long? Lateness => Field(3) == (long)Trigger.Backfill ? null : Field(4) - (Field(5) ?? Due * 1000);
+        public long? StartDelayMs =>
+            ParseValueField(3) == (long)Trigger.Backfill
+                ? null
+                : ParseValueField(4) - (ParseValueField(5) ?? Due * 1000);
 
         /// <returns>False if the entry is a skip.</returns>
         public static bool TryRead(KeyValue kv, int prefix, out Entry entry)
@@ -200,15 +206,15 @@ internal sealed class EtcdHistoryScan(EtcdConnection connection, EtcdHistoryKeys
         }
 
         /// <returns>The length of the key prefix that all attempts of the execution share, or 0 for a skip.</returns>
-        public static int LengthOfExecution(ReadOnlySpan<byte> key, int prefix)
+        public static int GetExecutionPrefixLength(ReadOnlySpan<byte> key, int prefix)
         {
             if (key[prefix + KindOffset] != 'a')
                 return 0;
-            var due = prefix + JobStart + key[(prefix + JobStart)..].IndexOf((byte)'/') + 1;
+            var due = prefix + JobNameOffset + key[(prefix + JobNameOffset)..].IndexOf((byte)'/') + 1;
             return due + key[due..].IndexOf((byte)'/') + 1;
         }
 
-        private long? Field(int number)
+        private long? ParseValueField(int number)
         {
             foreach (var range in value.Split((byte)' '))
                 if (number-- == 0)

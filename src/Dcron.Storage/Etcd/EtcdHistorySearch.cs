@@ -67,7 +67,7 @@ internal sealed class EtcdHistorySearch(EtcdHistoryKeys keys, EtcdHistoryReader 
     {
         if (request.Job is null)
         {
-            await scan.CountAsync(chart, request, cancel);
+            await scan.CountExecutionsAsync(chart, request, cancel);
             return chart;
         }
 
@@ -96,7 +96,7 @@ internal sealed class EtcdHistorySearch(EtcdHistoryKeys keys, EtcdHistoryReader 
         {
             if (attempts is [var first, ..] && (first.Job, first.Due, first.Suffix) != (row.Job, row.Due, row.Suffix))
             {
-                yield return EtcdHistoryReader.Group(attempts)[0];
+                yield return EtcdHistoryReader.GroupIntoExecutions(attempts)[0];
                 attempts.Clear();
             }
 
@@ -104,7 +104,7 @@ internal sealed class EtcdHistorySearch(EtcdHistoryKeys keys, EtcdHistoryReader 
         }
 
         if (attempts.Count > 0)
-            yield return EtcdHistoryReader.Group(attempts)[0];
+            yield return EtcdHistoryReader.GroupIntoExecutions(attempts)[0];
     }
 
     private async IAsyncEnumerable<AttemptRow> ScanIndexAsync(
@@ -115,12 +115,13 @@ internal sealed class EtcdHistorySearch(EtcdHistoryKeys keys, EtcdHistoryReader 
     )
     {
         var start =
-            startAfter is { } execution ? EtcdHistoryKeys.PrefixEnd(keys.IndexKey(isSkip: false, GetKeyPath(execution)))
-            : to is { } latest ? keys.IndexFrom(latest.ToUnixTimeSeconds())
+            startAfter is { } execution
+                ? EtcdHistoryKeys.GetPrefixRangeEnd(keys.GetIndexKey(isSkip: false, GetKeyPath(execution)))
+            : to is { } latest ? keys.GetIndexRangeStart(latest.ToUnixTimeSeconds())
             : keys.IndexPrefix;
         var end = from is { } earliest
-            ? keys.IndexFrom(earliest.ToUnixTimeSeconds() - 1)
-            : EtcdHistoryKeys.PrefixEnd(keys.IndexPrefix);
+            ? keys.GetIndexRangeStart(earliest.ToUnixTimeSeconds() - 1)
+            : EtcdHistoryKeys.GetPrefixRangeEnd(keys.IndexPrefix);
         await foreach (var kv in reader.ScanAsync(start, end, descending: false, cancel))
         {
             var (isSkip, path) = keys.ParseIndexKey(kv.Key);
@@ -137,11 +138,13 @@ internal sealed class EtcdHistorySearch(EtcdHistoryKeys keys, EtcdHistoryReader 
         [EnumeratorCancellation] CancellationToken cancel
     )
     {
-        var start = from is { } earliest ? keys.AttemptsFrom(job, earliest.ToUnixTimeSeconds()) : keys.Attempts(job);
+        var start = from is { } earliest
+            ? keys.GetAttemptRangeStart(job, earliest.ToUnixTimeSeconds())
+            : keys.GetJobAttemptsPrefix(job);
         var end =
-            startAfter is { } execution ? keys.Attempt(GetKeyPath(execution))
-            : to is { } latest ? keys.AttemptsFrom(job, latest.ToUnixTimeSeconds() + 1)
-            : EtcdHistoryKeys.PrefixEnd(keys.Attempts(job));
+            startAfter is { } execution ? keys.GetAttemptKey(GetKeyPath(execution))
+            : to is { } latest ? keys.GetAttemptRangeStart(job, latest.ToUnixTimeSeconds() + 1)
+            : EtcdHistoryKeys.GetPrefixRangeEnd(keys.GetJobAttemptsPrefix(job));
         await foreach (var kv in reader.ScanAsync(start, end, descending: true, cancel))
             yield return EtcdHistoryValues.ParseAttempt(kv.Value);
     }
@@ -154,16 +157,18 @@ internal sealed class EtcdHistorySearch(EtcdHistoryKeys keys, EtcdHistoryReader 
         var loaded = new List<RecordedExecution>();
         foreach (var chunk in executions.Chunk(ExecutionsPerTransaction))
         {
-            var ranges = chunk.Select(e => EtcdHistoryReader.PrefixRange(keys.Attempt(GetKeyPath(e.Id))));
+            var ranges = chunk.Select(e => EtcdHistoryReader.PrefixRange(keys.GetAttemptKey(GetKeyPath(e.Id))));
 
             // A range is empty if its execution was trimmed concurrently.
             foreach (var kvs in await reader.ReadRangesAsync(ranges, cancel))
-                loaded.AddRange(EtcdHistoryReader.Group(kvs.Select(EtcdHistoryReader.ParseWithoutOutput)));
+                loaded.AddRange(
+                    EtcdHistoryReader.GroupIntoExecutions(kvs.Select(EtcdHistoryReader.ParseWithoutOutput))
+                );
         }
 
         return loaded;
     }
 
     private static string GetKeyPath(ExecutionId id) =>
-        EtcdHistoryKeys.ExecutionPrefix(id.Job.Value, id.Due.ToUnixTimeSeconds(), id.Suffix);
+        EtcdHistoryKeys.GetExecutionPathPrefix(id.Job.Value, id.Due.ToUnixTimeSeconds(), id.Suffix);
 }

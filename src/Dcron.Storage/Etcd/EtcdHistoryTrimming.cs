@@ -12,9 +12,9 @@ namespace Dcron.Storage.Etcd;
 /// due time up to which its history is deleted.</summary>
 internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistoryKeys keys, EtcdHistoryReader reader)
 {
-    private const string Operation = "Trimming the history";
+    private const string OperationName = "Trimming the history";
     private const int RowsPerTransaction = 40;
-    private const int MarksPerTransaction = 100;
+    private const int TrimPointsPerTransaction = 100;
     private const int JobsPerTransaction = 20;
     private const int MaxParallelRequests = 4;
     private const int MaxTries = 10;
@@ -37,7 +37,7 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
             var toDelete = new List<TrimCandidate>();
             foreach (
                 var ((job, keep), contents) in some.Zip(
-                    await ReadContentsAsync(some.Select(job => job.Key.Value), cancel)
+                    await ReadFirstKeysPerJobAsync(some.Select(job => job.Key.Value), cancel)
                 )
             )
             {
@@ -65,10 +65,12 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
         var more = new List<JobId>();
         foreach (var id in newest)
         {
-            var end = EtcdHistoryKeys.PrefixEnd(
-                keys.Attempt(EtcdHistoryKeys.ExecutionPrefix(id.Job.Value, id.Due.ToUnixTimeSeconds(), id.Suffix))
+            var end = EtcdHistoryKeys.GetPrefixRangeEnd(
+                keys.GetAttemptKey(
+                    EtcdHistoryKeys.GetExecutionPathPrefix(id.Job.Value, id.Due.ToUnixTimeSeconds(), id.Suffix)
+                )
             );
-            var ofJob = await FindAttemptsAsync(keys.Attempts(id.Job.Value), end, _ => true, most, cancel);
+            var ofJob = await FindAttemptsAsync(keys.GetJobAttemptsPrefix(id.Job.Value), end, _ => true, most, cancel);
             if (ofJob.Count >= most)
                 more.Add(id.Job);
             toDelete.AddRange(ofJob);
@@ -80,13 +82,13 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
 
     /// <summary>Deletes rows of all jobs that were due and ended before this time.</summary>
     /// <returns>The number of deleted rows.</returns>
-    public async Task<int> TrimOlderAsync(DateTimeOffset before, int most, CancellationToken cancel)
+    public async Task<int> TrimOlderThanAsync(DateTimeOffset before, int most, CancellationToken cancel)
     {
         var toDelete = new List<TrimCandidate>();
         await foreach (
             var kv in reader.ScanAsync(
-                keys.IndexFrom(before.ToUnixTimeSeconds()),
-                EtcdHistoryKeys.PrefixEnd(keys.IndexPrefix),
+                keys.GetIndexRangeStart(before.ToUnixTimeSeconds()),
+                EtcdHistoryKeys.GetPrefixRangeEnd(keys.IndexPrefix),
                 descending: false,
                 cancel
             )
@@ -106,17 +108,20 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
     public Task DeleteEntriesAsync(IEnumerable<ByteString> entries, CancellationToken cancel) =>
         DeleteAsync([.. entries.Select(entry => ToCandidate(entry))], cancel);
 
-    private async Task<IEnumerable<Contents>> ReadContentsAsync(IEnumerable<string> jobs, CancellationToken cancel)
+    private async Task<IEnumerable<Contents>> ReadFirstKeysPerJobAsync(
+        IEnumerable<string> jobs,
+        CancellationToken cancel
+    )
     {
         var names = jobs.ToList();
         var request = new TxnRequest();
         foreach (var job in names)
         {
-            request.Read(FirstKeys(keys.Attempts(job), EtcdHistoryReader.PageSize));
-            request.Read(FirstKeys(keys.Skips(job), 1));
+            request.Read(FirstKeys(keys.GetJobAttemptsPrefix(job), EtcdHistoryReader.PageSize));
+            request.Read(FirstKeys(keys.GetJobSkipsPrefix(job), 1));
         }
 
-        var found = (await connection.TxnAsync(Operation, request, cancel)).Responses;
+        var found = (await connection.TxnAsync(OperationName, request, cancel)).Responses;
         return names.Select(
             (job, i) =>
                 new Contents(job, found[2 * i].ResponseRange, HasSkips: found[(2 * i) + 1].ResponseRange.Kvs.Count > 0)
@@ -126,7 +131,7 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
             new()
             {
                 Key = start,
-                RangeEnd = EtcdHistoryKeys.PrefixEnd(start),
+                RangeEnd = EtcdHistoryKeys.GetPrefixRangeEnd(start),
                 Limit = limit,
                 KeysOnly = true,
             };
@@ -147,8 +152,8 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
             return toDelete;
 
         var hasOldAttempts =
-            contents.FirstAttempts.Kvs is [var oldest, ..]
-            && EtcdHistoryKeys.ParseExecutionId(keys.PathOfAttempt(oldest.Key)).Due < now - age;
+            contents.FirstAttemptKeysPage.Kvs is [var oldest, ..]
+            && EtcdHistoryKeys.ParseExecutionId(keys.GetPathFromAttemptKey(oldest.Key)).Due < now - age;
         if (hasOldAttempts || contents.HasSkips)
             toDelete.AddRange(await FindTooOldAsync(contents.Job, now - age, toDelete, most - toDelete.Count, cancel));
         return toDelete;
@@ -162,11 +167,11 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
         CancellationToken cancel
     )
     {
-        var attempts = contents.FirstAttempts.Kvs.Select(kv => kv.Key).ToList();
-        if (contents.FirstAttempts.More)
+        var attempts = contents.FirstAttemptKeysPage.Kvs.Select(kv => kv.Key).ToList();
+        if (contents.FirstAttemptKeysPage.More)
         {
-            var start = EtcdHistoryKeys.After(attempts[^1]);
-            var end = EtcdHistoryKeys.PrefixEnd(keys.Attempts(contents.Job));
+            var start = EtcdHistoryKeys.GetNextKey(attempts[^1]);
+            var end = EtcdHistoryKeys.GetPrefixRangeEnd(keys.GetJobAttemptsPrefix(contents.Job));
             await foreach (
                 var kv in reader.ScanAsync(
                     start,
@@ -188,8 +193,8 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
         return
         [
             .. excess
-                .Select(keys.PathOfAttempt)
-                .Select(path => new TrimCandidate(false, path, keys.IndexKey(false, path))),
+                .Select(keys.GetPathFromAttemptKey)
+                .Select(path => new TrimCandidate(false, path, keys.GetIndexKey(false, path))),
         ];
     }
 
@@ -200,9 +205,11 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
         CancellationToken cancel
     )
     {
-        var start = keys.Skips(job);
+        var start = keys.GetJobSkipsPrefix(job);
         var skips = new List<TrimCandidate>();
-        await foreach (var kv in reader.ScanAsync(start, EtcdHistoryKeys.PrefixEnd(start), descending: false, cancel))
+        await foreach (
+            var kv in reader.ScanAsync(start, EtcdHistoryKeys.GetPrefixRangeEnd(start), descending: false, cancel)
+        )
             skips.Add(ToCandidate(EtcdHistoryValues.ParseSkip(kv.Value)));
         return [.. skips.Take(Math.Min(most, skips.Count - keep))];
     }
@@ -218,16 +225,16 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
         var millis = before.ToUnixTimeMilliseconds();
         var paths = already.Select(d => d.Path).ToHashSet(StringComparer.Ordinal);
         var toDelete = await FindAttemptsAsync(
-            keys.Attempts(job),
-            keys.AttemptsFrom(job, before.ToUnixTimeSeconds()),
-            r => r.Finished < millis && !paths.Contains(EtcdHistoryKeys.Path(r)),
+            keys.GetJobAttemptsPrefix(job),
+            keys.GetAttemptRangeStart(job, before.ToUnixTimeSeconds()),
+            r => r.Finished < millis && !paths.Contains(EtcdHistoryKeys.GetRecordPath(r)),
             most,
             cancel
         );
         await foreach (
             var kv in reader.ScanAsync(
-                keys.Skips(job),
-                EtcdHistoryKeys.PrefixEnd(keys.Skips(job)),
+                keys.GetJobSkipsPrefix(job),
+                EtcdHistoryKeys.GetPrefixRangeEnd(keys.GetJobSkipsPrefix(job)),
                 descending: false,
                 cancel
             )
@@ -236,7 +243,7 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
             if (toDelete.Count >= most)
                 break;
             var skip = EtcdHistoryValues.ParseSkip(kv.Value);
-            if (skip.At < millis && !paths.Contains(EtcdHistoryKeys.Path(skip)))
+            if (skip.At < millis && !paths.Contains(EtcdHistoryKeys.GetRecordPath(skip)))
                 toDelete.Add(ToCandidate(skip));
         }
 
@@ -259,7 +266,11 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
             var row = EtcdHistoryValues.ParseAttempt(kv.Value);
             if (which(row))
                 toDelete.Add(
-                    new TrimCandidate(false, EtcdHistoryKeys.Path(row), keys.IndexKey(false, EtcdHistoryKeys.Path(row)))
+                    new TrimCandidate(
+                        false,
+                        EtcdHistoryKeys.GetRecordPath(row),
+                        keys.GetIndexKey(false, EtcdHistoryKeys.GetRecordPath(row))
+                    )
                 );
         }
 
@@ -267,7 +278,7 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
     }
 
     private TrimCandidate ToCandidate(SkipRow skip) =>
-        new(true, EtcdHistoryKeys.Path(skip), keys.IndexKey(true, EtcdHistoryKeys.Path(skip)));
+        new(true, EtcdHistoryKeys.GetRecordPath(skip), keys.GetIndexKey(true, EtcdHistoryKeys.GetRecordPath(skip)));
 
     private TrimCandidate ToCandidate(ByteString entry)
     {
@@ -282,7 +293,7 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
             .GroupBy(d => d.Job, d => d.Due, StringComparer.Ordinal)
             .Select(g => (Job: g.Key, Through: g.Max()));
         var options = new ParallelOptions { MaxDegreeOfParallelism = MaxParallelRequests, CancellationToken = cancel };
-        await Parallel.ForEachAsync(marks.Chunk(MarksPerTransaction), options, async (some, c) =>
+        await Parallel.ForEachAsync(marks.Chunk(TrimPointsPerTransaction), options, async (some, c) =>
             await AdvanceTrimPointsAsync(some, c)
         );
         await Parallel.ForEachAsync(toDelete.Chunk(RowsPerTransaction), options, async (some, c) =>
@@ -290,16 +301,16 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
             var request = new TxnRequest();
             foreach (var row in some)
             {
-                request.Delete(row.Entry);
-                request.Delete(row.IsSkip ? keys.Skip(row.Path) : keys.Attempt(row.Path));
+                request.Delete(row.IndexKey);
+                request.Delete(row.IsSkip ? keys.GetSkipKey(row.Path) : keys.GetAttemptKey(row.Path));
                 if (!row.IsSkip)
                     request.Delete(
-                        keys.Outputs(row.Path + "/"),
-                        EtcdHistoryKeys.PrefixEnd(keys.Outputs(row.Path + "/"))
+                        keys.GetOutputPrefix(row.Path + "/"),
+                        EtcdHistoryKeys.GetPrefixRangeEnd(keys.GetOutputPrefix(row.Path + "/"))
                     );
             }
 
-            await connection.TxnAsync(Operation, request, c);
+            await connection.TxnAsync(OperationName, request, c);
         });
     }
 
@@ -314,12 +325,12 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
             {
                 if (before[i]?.Through >= marks[i].Through)
                     continue;
-                var key = keys.Trimmed(marks[i].Job);
+                var key = keys.GetTrimPointKey(marks[i].Job);
                 request.RequireRevision(key, before[i]?.Revision ?? 0);
                 request.Put(key, ByteString.CopyFromUtf8(marks[i].Through.ToString(CultureInfo.InvariantCulture)));
             }
 
-            if (request.Success.Count == 0 || (await connection.TxnAsync(Operation, request, cancel)).Succeeded)
+            if (request.Success.Count == 0 || (await connection.TxnAsync(OperationName, request, cancel)).Succeeded)
                 return;
         }
 
@@ -328,7 +339,7 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
         );
     }
 
-    private sealed record Contents(string Job, RangeResponse FirstAttempts, bool HasSkips);
+    private sealed record Contents(string Job, RangeResponse FirstAttemptKeysPage, bool HasSkips);
 
-    private readonly record struct TrimCandidate(bool IsSkip, string Path, ByteString Entry);
+    private readonly record struct TrimCandidate(bool IsSkip, string Path, ByteString IndexKey);
 }

@@ -14,7 +14,7 @@ namespace Dcron.Storage.Etcd;
 internal static class EtcdHistoryValues
 {
     /// <summary>Well below etcd's request limit of 1.5 MiB.</summary>
-    public const int ChunkSize = 512 * 1024;
+    public const int OutputChunkBytes = 512 * 1024;
 
     // Output up to this size is stored in the row instead of in separate keys.
     private const int MaxInlineOutputBytes = 512;
@@ -25,13 +25,18 @@ internal static class EtcdHistoryValues
     public static (ByteString Value, List<ByteString> Chunks) Serialize(AttemptRow row)
     {
         // A manual run's request may exceed the value size limit, which would block the whole batch.
-        if (row.Request is { Length: > ChunkSize / 4 } request)
-            row = row with { Request = StoredRequest.Shorten(request) };
+        if (row.Request is { Length: > OutputChunkBytes / 4 } request)
+            row = row with { Request = StoredRequest.ReplaceOverridesWithPlaceholder(request) };
         if (Encoding.UTF8.GetByteCount(row.Output) <= MaxInlineOutputBytes)
             return (ToJson(row), []);
         return (
             ToJson(row with { Output = "" }),
-            [.. Encoding.UTF8.GetBytes(row.Output).Chunk(ChunkSize).Select(c => UnsafeByteOperations.UnsafeWrap(c))]
+            [
+                .. Encoding
+                    .UTF8.GetBytes(row.Output)
+                    .Chunk(OutputChunkBytes)
+                    .Select(c => UnsafeByteOperations.UnsafeWrap(c)),
+            ]
         );
     }
 

@@ -11,16 +11,16 @@ namespace Dcron.Storage.Etcd;
 internal sealed class EtcdHistoryWriter(EtcdConnection connection, EtcdHistoryKeys keys)
 {
     // etcd allows 128 operations per transaction.
-    private const int MaxOperations = 126;
+    private const int MaxOperationsPerTransaction = 126;
 
     // Replacing a record takes up to four operations.
-    private const int ReplacedPerTransaction = MaxOperations / 4;
-    private const int SkipsPerTransaction = MaxOperations / 2;
+    private const int ReplacementsPerTransaction = MaxOperationsPerTransaction / 4;
+    private const int SkipsPerTransaction = MaxOperationsPerTransaction / 2;
     private const int BytesPerTransaction = 1_000_000;
     private const int MaxParallelRequests = 4;
 
     // Estimated bytes for a skip's names, times and schedule.
-    private const long SkipSize = 250;
+    private const long EstimatedSkipBytes = 250;
     private const int MaxRetries = 10;
 
     /// <returns>The approximate number of bytes written.</returns>
@@ -32,22 +32,22 @@ internal sealed class EtcdHistoryWriter(EtcdConnection connection, EtcdHistoryKe
     {
         var pending = attempts.Select(Pending.FromRow).ToList();
         var options = new ParallelOptions { MaxDegreeOfParallelism = MaxParallelRequests, CancellationToken = cancel };
-        await Parallel.ForEachAsync(pending.Where(p => p.Chunks.Count > 1), options, async (p, c) =>
+        await Parallel.ForEachAsync(pending.Where(p => p.OutputChunks.Count > 1), options, async (p, c) =>
             await WriteExtraChunksAsync(p, c)
         );
         await Parallel.ForEachAsync(SplitIntoBatches(pending), options, async (pack, c) => await UpsertAsync(pack, c));
         await Parallel.ForEachAsync(skips.Chunk(SkipsPerTransaction), options, async (pack, c) =>
             await UpsertAsync(pack, c)
         );
-        return pending.Sum(p => (long)p.Size) + skips.Sum(s => SkipSize + s.Reason.Length);
+        return pending.Sum(p => (long)p.SizeBytes) + skips.Sum(s => EstimatedSkipBytes + s.Reason.Length);
     }
 
     // These chunks are invisible to readers until the record is written, which happens together with the first chunk.
     private async Task WriteExtraChunksAsync(Pending pending, CancellationToken cancel)
     {
-        for (var n = 1; n < pending.Chunks.Count; n++)
+        for (var n = 1; n < pending.OutputChunks.Count; n++)
         {
-            var put = new PutRequest { Key = keys.Output(pending.Path, n), Value = pending.Chunks[n] };
+            var put = new PutRequest { Key = keys.GetOutputChunkKey(pending.Path, n), Value = pending.OutputChunks[n] };
             await connection.CallAsync("Writing the history", (e, o) => e.Kv.PutAsync(put, o), cancel);
         }
     }
@@ -58,7 +58,7 @@ internal sealed class EtcdHistoryWriter(EtcdConnection connection, EtcdHistoryKe
         for (var turn = 0; turn < MaxRetries && left.Count > 0; turn++)
         {
             var still = new List<Pending>();
-            foreach (var some in left.Chunk(ReplacedPerTransaction))
+            foreach (var some in left.Chunk(ReplacementsPerTransaction))
                 still.AddRange(await TryUpsertAsync(some, cancel));
             left = still;
         }
@@ -74,31 +74,31 @@ internal sealed class EtcdHistoryWriter(EtcdConnection connection, EtcdHistoryKe
     {
         var request = new TxnRequest();
         foreach (var pending in pack)
-            Add(request, pending);
+            AddUpsertOperations(request, pending);
         var answer = await connection.TxnAsync("Writing the history", request, cancel);
         if (answer.Succeeded)
             return [];
         return
         [
             .. pack.Select((p, i) => p.WithStoredRow(answer.Responses[i].ResponseRange))
-                .Where(p => p.Before is null || p.Row.Evidence >= p.Before.Evidence),
+                .Where(p => p.StoredRow is null || p.Row.Evidence >= p.StoredRow.Evidence),
         ];
     }
 
-    private void Add(TxnRequest request, Pending pending)
+    private void AddUpsertOperations(TxnRequest request, Pending pending)
     {
         var row = pending.Row;
         var path = pending.Path;
-        request.RequireRevision(keys.Attempt(path), pending.Revision);
-        request.ReadOnFailure(keys.Attempt(path));
-        request.Put(keys.Attempt(path), pending.Value);
-        request.Put(keys.IndexKey(isSkip: false, path), EtcdHistoryValues.FormatIndexEntry(row, pending.Size));
-        if (pending.Chunks.Count > 0)
-            request.Put(keys.Output(path, 0), pending.Chunks[0]);
-        if (pending.Before is not null)
+        request.RequireRevision(keys.GetAttemptKey(path), pending.StoredRevision);
+        request.ReadOnFailure(keys.GetAttemptKey(path));
+        request.Put(keys.GetAttemptKey(path), pending.SerializedRow);
+        request.Put(keys.GetIndexKey(isSkip: false, path), EtcdHistoryValues.FormatIndexEntry(row, pending.SizeBytes));
+        if (pending.OutputChunks.Count > 0)
+            request.Put(keys.GetOutputChunkKey(path, 0), pending.OutputChunks[0]);
+        if (pending.StoredRow is not null)
             request.Delete(
-                keys.Output(path, pending.Chunks.Count),
-                EtcdHistoryKeys.PrefixEnd(keys.Outputs(path + "/"))
+                keys.GetOutputChunkKey(path, pending.OutputChunks.Count),
+                EtcdHistoryKeys.GetPrefixRangeEnd(keys.GetOutputPrefix(path + "/"))
             );
     }
 
@@ -108,10 +108,10 @@ internal sealed class EtcdHistoryWriter(EtcdConnection connection, EtcdHistoryKe
         var request = new TxnRequest();
         foreach (var skip in skips)
         {
-            var path = EtcdHistoryKeys.Path(skip);
+            var path = EtcdHistoryKeys.GetRecordPath(skip);
             var value = EtcdHistoryValues.Serialize(skip);
-            request.Put(keys.Skip(path), value);
-            request.Put(keys.IndexKey(isSkip: true, path), EtcdHistoryValues.FormatIndexEntry(skip, value.Length));
+            request.Put(keys.GetSkipKey(path), value);
+            request.Put(keys.GetIndexKey(isSkip: true, path), EtcdHistoryValues.FormatIndexEntry(skip, value.Length));
         }
 
         return connection.TxnAsync("Writing the history", request, cancel);
@@ -124,12 +124,15 @@ internal sealed class EtcdHistoryWriter(EtcdConnection connection, EtcdHistoryKe
         var operations = 0;
         foreach (var pending in all)
         {
-            var puts = pending.Chunks.Count > 0 ? 3 : 2;
+            var puts = pending.OutputChunks.Count > 0 ? 3 : 2;
             var size =
-                pending.Value.Length
-                + (pending.Chunks.Count > 0 ? pending.Chunks[0].Length : 0)
+                pending.SerializedRow.Length
+                + (pending.OutputChunks.Count > 0 ? pending.OutputChunks[0].Length : 0)
                 + (4 * pending.Path.Length);
-            if (operations + puts > MaxOperations || (pack.Count > 0 && bytes + size > BytesPerTransaction))
+            if (
+                operations + puts > MaxOperationsPerTransaction
+                || (pack.Count > 0 && bytes + size > BytesPerTransaction)
+            )
             {
                 yield return pack;
                 pack = [];
@@ -146,16 +149,16 @@ internal sealed class EtcdHistoryWriter(EtcdConnection connection, EtcdHistoryKe
             yield return pack;
     }
 
-    /// <param name="Before">Null if there is no stored row or it has not been read.</param>
-    /// <param name="Revision">0 if there is no stored row.</param>
+    /// <param name="StoredRow">Null if there is no stored row or it has not been read.</param>
+    /// <param name="StoredRevision">0 if there is no stored row.</param>
     private sealed record Pending(
         AttemptRow Row,
         string Path,
-        ByteString Value,
-        IReadOnlyList<ByteString> Chunks,
-        int Size,
-        AttemptRow? Before,
-        long Revision
+        ByteString SerializedRow,
+        IReadOnlyList<ByteString> OutputChunks,
+        int SizeBytes,
+        AttemptRow? StoredRow,
+        long StoredRevision
     )
     {
         public static Pending FromRow(AttemptRow row)
@@ -163,7 +166,7 @@ internal sealed class EtcdHistoryWriter(EtcdConnection connection, EtcdHistoryKe
             var (value, chunks) = EtcdHistoryValues.Serialize(row);
             return new Pending(
                 row,
-                EtcdHistoryKeys.Path(row),
+                EtcdHistoryKeys.GetRecordPath(row),
                 value,
                 chunks,
                 value.Length + chunks.Sum(c => c.Length),
@@ -176,13 +179,13 @@ internal sealed class EtcdHistoryWriter(EtcdConnection connection, EtcdHistoryKe
             found.Kvs is [var kv]
                 ? this with
                 {
-                    Before = EtcdHistoryValues.ParseAttempt(kv.Value),
-                    Revision = kv.ModRevision,
+                    StoredRow = EtcdHistoryValues.ParseAttempt(kv.Value),
+                    StoredRevision = kv.ModRevision,
                 }
                 : this with
                 {
-                    Before = null,
-                    Revision = 0,
+                    StoredRow = null,
+                    StoredRevision = 0,
                 };
     }
 }

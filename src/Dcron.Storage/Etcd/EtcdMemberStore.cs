@@ -14,25 +14,32 @@ internal sealed class EtcdMemberStore : IMemberStore
 {
     // Short, so that an isolated etcd member cannot delay the liveness check and the next member is tried in time.
     private static readonly TimeSpan AttemptTimeout = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan RequestDeadline = TimeSpan.FromSeconds(3);
 
     private readonly EtcdSettings settings;
     private readonly EtcdConnection connection;
     private readonly ByteString tableKey;
-    private readonly ByteString heartbeatsStart;
-    private readonly ByteString heartbeatsEnd;
+    private readonly ByteString heartbeatRangeStart;
+    private readonly ByteString heartbeatRangeEnd;
     private readonly ByteString schedulerStreamKey;
-    private volatile TableVersion? lastRead;
+    private volatile TableVersion? lastReadVersion;
 
     public EtcdMemberStore(EtcdSettings settings, TimeProvider clock)
     {
         this.settings = settings;
-        connection = new EtcdConnection(settings with { AttemptTimeout = AttemptTimeout, Deadline = Deadline }, clock);
-        tableKey = Key("cluster/list");
-        heartbeatsStart = Key("cluster/beats/");
-        heartbeatsEnd = Key("cluster/beats0");
+        connection = new EtcdConnection(
+            settings with
+            {
+                AttemptTimeout = AttemptTimeout,
+                Deadline = RequestDeadline,
+            },
+            clock
+        );
+        tableKey = BuildKey("cluster/list");
+        heartbeatRangeStart = BuildKey("cluster/beats/");
+        heartbeatRangeEnd = BuildKey("cluster/beats0");
         // This key is written with the scheduler's first event, and is never deleted.
-        schedulerStreamKey = Key("p/scheduler");
+        schedulerStreamKey = BuildKey("p/scheduler");
     }
 
     public string Description => settings.ToString();
@@ -41,22 +48,22 @@ internal sealed class EtcdMemberStore : IMemberStore
     {
         var look = new TxnRequest();
         if (own is not null)
-            look.Put(HeartbeatKey(own.Node.Name), ByteString.CopyFromUtf8(StoredList.WriteHeartbeat(own)));
+            look.Put(HeartbeatKey(own.Node.Name), ByteString.CopyFromUtf8(StoredList.SerializeHeartbeat(own)));
         look.Read(new RangeRequest { Key = tableKey });
-        look.Read(new RangeRequest { Key = heartbeatsStart, RangeEnd = heartbeatsEnd });
+        look.Read(new RangeRequest { Key = heartbeatRangeStart, RangeEnd = heartbeatRangeEnd });
         look.Read(new RangeRequest { Key = schedulerStreamKey, CountOnly = true });
         var answers = (await connection.TxnAsync("Reading the membership table", look, cancel))
             .Responses.Where(r => r.ResponseRange is not null)
             .Select(r => r.ResponseRange)
             .ToList();
         var found = answers[0].Kvs.SingleOrDefault();
-        var read = found is null ? null : StoredList.Read(found.Value.ToStringUtf8());
-        lastRead = new TableVersion(read?.Number ?? 0, found?.ModRevision ?? 0);
+        var read = found is null ? null : StoredList.Deserialize(found.Value.ToStringUtf8());
+        lastReadVersion = new TableVersion(read?.Number ?? 0, found?.ModRevision ?? 0);
         var taken = own is null ? 0 : answers[1].Kvs.Single(b => b.Key == HeartbeatKey(own.Node.Name)).Version;
         var isNew = read is null && answers[2].Count == 0;
         return new StoredMembers(
             read,
-            [.. answers[1].Kvs.Select(b => StoredList.ReadHeartbeat(b.Value.ToStringUtf8()))],
+            [.. answers[1].Kvs.Select(b => StoredList.DeserializeHeartbeat(b.Value.ToStringUtf8()))],
             isNew,
             taken
         );
@@ -64,11 +71,11 @@ internal sealed class EtcdMemberStore : IMemberStore
 
     public async Task<bool> TryReplaceAsync(MemberList next, ImmutableArray<string> forgotten, CancellationToken cancel)
     {
-        if (lastRead is not { } before || before.Number != next.Number - 1)
+        if (lastReadVersion is not { } before || before.Number != next.Number - 1)
             return false;
         var write = new TxnRequest();
         write.RequireRevision(tableKey, before.Revision);
-        write.Put(tableKey, ByteString.CopyFromUtf8(StoredList.Write(next)));
+        write.Put(tableKey, ByteString.CopyFromUtf8(StoredList.Serialize(next)));
         foreach (var name in forgotten)
             write.Delete(HeartbeatKey(name));
         return (await connection.TxnAsync("Writing the membership table", write, cancel)).Succeeded;
@@ -80,9 +87,9 @@ internal sealed class EtcdMemberStore : IMemberStore
         return ValueTask.CompletedTask;
     }
 
-    private ByteString HeartbeatKey(string node) => Key("cluster/beats/" + node);
+    private ByteString HeartbeatKey(string node) => BuildKey("cluster/beats/" + node);
 
-    private ByteString Key(string name) => ByteString.CopyFromUtf8(settings.KeyPrefix + name);
+    private ByteString BuildKey(string name) => ByteString.CopyFromUtf8(settings.KeyPrefix + name);
 
     /// <param name="Revision">The etcd revision at which that table version was written.</param>
     private sealed record TableVersion(long Number, long Revision);

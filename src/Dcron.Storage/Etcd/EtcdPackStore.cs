@@ -19,29 +19,30 @@ internal sealed class EtcdPackStore(
     HistoryLimit limit
 ) : IPackStore
 {
-    private const string WriteOperation = "Writing the history",
-        ReadOperation = "Reading the history";
-    private const int FirstPage = 4;
+    private const string WriteOperationName = "Writing the history",
+        ReadOperationName = "Reading the history";
+    private const int InitialPageSize = 4;
     private const int PacksPerTransaction = 60;
     private const int BytesPerTransaction = 1_000_000;
 
-    public HistoryLimit? Limit => limit;
+    public HistoryLimit? SizeLimit => limit;
 
     /// <summary>The last measured size of all packs, capped at their limit.</summary>
-    public long Bytes { get; private set; }
+    public long LastMeasuredBytes { get; private set; }
 
-    public async Task<long?> HorizonAsync(CancellationToken cancel) => (await ReadHorizonAsync(cancel)).Due;
+    public async Task<long?> ReadDueTimeUpperBoundAsync(CancellationToken cancel) =>
+        (await ReadUpperBoundAndRevisionAsync(cancel)).Due;
 
-    public async Task ExtendHorizonAsync(long horizon, CancellationToken cancel)
+    public async Task RaiseDueTimeUpperBoundAsync(long horizon, CancellationToken cancel)
     {
-        while (await ReadHorizonAsync(cancel) is var (due, revision) && (due is null || due < horizon))
+        while (await ReadUpperBoundAndRevisionAsync(cancel) is var (due, revision) && (due is null || due < horizon))
         {
             var request = new TxnRequest();
-            request.RequireRevision(keys.Horizon, revision);
-            request.Put(keys.Horizon, ByteString.CopyFromUtf8($"{horizon}"));
+            request.RequireRevision(keys.PackedDueTimeUpperBoundKey, revision);
+            request.Put(keys.PackedDueTimeUpperBoundKey, ByteString.CopyFromUtf8($"{horizon}"));
             if (due is null)
-                await WrapErrorsAsync(() => schema.RaiseAsync(StoreFormat.V2, cancel));
-            if ((await WrapErrorsAsync(() => connection.TxnAsync(WriteOperation, request, cancel))).Succeeded)
+                await WrapErrorsAsync(() => schema.RaiseFormatAsync(StoreFormat.V2, cancel));
+            if ((await WrapErrorsAsync(() => connection.TxnAsync(WriteOperationName, request, cancel))).Succeeded)
                 return;
         }
     }
@@ -54,14 +55,14 @@ internal sealed class EtcdPackStore(
     )
     {
         var range = reader.ScanAsync(
-            keys.PackHeadsFrom(shelf, Pack.SliceEnd(through)),
-            keys.PackHeadsFrom(shelf, from - 1),
+            keys.GetPackHeaderRangeStart(shelf, Pack.SliceEnd(through)),
+            keys.GetPackHeaderRangeStart(shelf, from - 1),
             descending: false,
             cancel
         );
         await using var heads = range.GetAsyncEnumerator(cancel);
         for (
-            var most = shelf == Shelves.Log ? PacksPerTransaction : FirstPage;
+            var most = shelf == Shelves.LogShelf ? PacksPerTransaction : InitialPageSize;
             ;
             most = Math.Min(4 * most, PacksPerTransaction)
         )
@@ -69,13 +70,13 @@ internal sealed class EtcdPackStore(
             var page = new List<Pack>();
             var request = new TxnRequest();
             while (page.Count < most && await WrapErrorsAsync(() => heads.MoveNextAsync().AsTask()))
-                if (ParseHeader(heads.Current).Pack is var head && head.First <= through)
+                if (ParseHeader(heads.Current).Pack is var head && head.FirstDueTime <= through)
                     page.Add(head);
             if (page.Count == 0)
                 yield break;
             foreach (var pack in page)
-                request.Read(new RangeRequest { Key = keys.PackData(pack) });
-            var answer = await WrapErrorsAsync(() => connection.TxnAsync(ReadOperation, request, cancel));
+                request.Read(new RangeRequest { Key = keys.GetPackDataKey(pack) });
+            var answer = await WrapErrorsAsync(() => connection.TxnAsync(ReadOperationName, request, cancel));
 
             // A missing pack was merged into another or trimmed concurrently.
             foreach (var (pack, found) in page.Zip(answer.Responses))
@@ -101,16 +102,16 @@ internal sealed class EtcdPackStore(
             {
                 var request = new TxnRequest();
                 foreach (var pack in untouched.Values)
-                    request.RequireRevision(keys.PackHead(pack), pack.Version);
+                    request.RequireRevision(keys.GetPackHeaderKey(pack), pack.Version);
                 for (var (count, bytes) = (0, 0); count < PacksPerTransaction && steps.TryPeek(out var pack); count++)
                 {
                     if ((bytes += pack.Data.Length) > BytesPerTransaction && count > 0)
                         break;
-                    Add(request, steps.Dequeue());
+                    AddPutOrDelete(request, steps.Dequeue());
                     untouched.Remove(pack.Id);
                 }
 
-                if (!(await connection.TxnAsync(WriteOperation, request, cancel)).Succeeded)
+                if (!(await connection.TxnAsync(WriteOperationName, request, cancel)).Succeeded)
                     return false;
             }
 
@@ -121,34 +122,34 @@ internal sealed class EtcdPackStore(
         WrapErrorsAsync<long?>(async () =>
         {
             var sizes = new Dictionary<long, long>();
-            var start = keys.PackHeadsFrom(0, Pack.Latest);
-            var end = keys.PackHeadsFrom(Shelves.Log, Pack.Latest);
+            var start = keys.GetPackHeaderRangeStart(0, Pack.MaxDueTime);
+            var end = keys.GetPackHeaderRangeStart(Shelves.LogShelf, Pack.MaxDueTime);
             await foreach (
                 var kv in reader.ScanAsync(start, end, descending: false, cancel, EtcdHistoryReader.LargePageSize)
             )
             {
                 var (pack, size) = ParseHeader(kv);
-                sizes[pack.Last] = sizes.GetValueOrDefault(pack.Last) + size + (2 * kv.Key.Length);
+                sizes[pack.LastDueTime] = sizes.GetValueOrDefault(pack.LastDueTime) + size + (2 * kv.Key.Length);
             }
 
-            Bytes = Math.Min(limit.MaxPackBytes, sizes.Values.Sum());
+            LastMeasuredBytes = Math.Min(limit.MaxPackBytes, sizes.Values.Sum());
             return limit.FindPackEvictionCutoff(sizes);
         });
 
-    private void Add(TxnRequest request, Pack pack)
+    private void AddPutOrDelete(TxnRequest request, Pack pack)
     {
         if (pack.Data.IsEmpty)
         {
-            request.Delete(keys.PackHead(pack));
-            request.Delete(keys.PackData(pack));
+            request.Delete(keys.GetPackHeaderKey(pack));
+            request.Delete(keys.GetPackDataKey(pack));
             return;
         }
 
         request.Put(
-            keys.PackHead(pack),
-            ByteString.CopyFromUtf8($"{pack.Shelf} {pack.First} {pack.Last} {pack.Id} {pack.Data.Length}")
+            keys.GetPackHeaderKey(pack),
+            ByteString.CopyFromUtf8($"{pack.Shelf} {pack.FirstDueTime} {pack.LastDueTime} {pack.Id} {pack.Data.Length}")
         );
-        request.Put(keys.PackData(pack), UnsafeByteOperations.UnsafeWrap(pack.Data));
+        request.Put(keys.GetPackDataKey(pack), UnsafeByteOperations.UnsafeWrap(pack.Data));
     }
 
     private static (Pack Pack, long Size) ParseHeader(KeyValue head)
@@ -157,10 +158,14 @@ internal sealed class EtcdPackStore(
         return (new Pack((int)numbers[0], numbers[1], numbers[2], numbers[3], default), numbers[4]);
     }
 
-    private async Task<(long? Due, long Revision)> ReadHorizonAsync(CancellationToken cancel) =>
+    private async Task<(long? Due, long Revision)> ReadUpperBoundAndRevisionAsync(CancellationToken cancel) =>
         (
             await WrapErrorsAsync(() =>
-                connection.RangeAsync(ReadOperation, new RangeRequest { Key = keys.Horizon }, cancel)
+                connection.RangeAsync(
+                    ReadOperationName,
+                    new RangeRequest { Key = keys.PackedDueTimeUpperBoundKey },
+                    cancel
+                )
             )
         ).Kvs
             is [var kv]

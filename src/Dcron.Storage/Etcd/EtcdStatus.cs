@@ -9,7 +9,7 @@ public static class EtcdStatus
     /// <param name="members">The managed etcd's members, whose report takes precedence. Null for an external
     /// etcd.</param>
     public static StoreStatus? FromHealth(EtcdHealth? latest, KnownMembers? members = null) =>
-        (members?.Report?.CombineWith(latest) ?? latest) is { } health
+        (members?.LatestReport?.CombineWith(latest) ?? latest) is { } health
             ? new StoreStatus(
                 health.Description,
                 health.Condition == EtcdCondition.Healthy,
@@ -20,7 +20,7 @@ public static class EtcdStatus
 
     // The managed etcd's report includes its own recovery steps. The manual page covers an external etcd.
     private static string GetRemedy(KnownMembers? members) =>
-        members?.Report is { IsWarning: true }
+        members?.LatestReport is { IsWarning: true }
             ? "Run 'dcrond store status' on a scheduler node to follow the recovery."
             : "See docs/operate/etcd.md for recovery steps.";
 }

@@ -6,7 +6,7 @@ namespace Dcron.Storage.EtcdMembers;
 public sealed class ClientCertificateCache
 {
     private readonly Lock gate = new();
-    private (string Pem, X509Certificate2 Certificate)? loaded;
+    private (string Pem, X509Certificate2 Certificate)? cachedCertificate;
 
     public X509Certificate2 Get(string file)
     {
@@ -14,8 +14,8 @@ public sealed class ClientCertificateCache
         lock (gate)
         {
             // Do not dispose the previous certificate, which a handshake may still be using.
-            var current = loaded is { } known && known.Pem == pem ? known.Certificate : Load(pem);
-            loaded = (pem, current);
+            var current = cachedCertificate is { } known && known.Pem == pem ? known.Certificate : Load(pem);
+            cachedCertificate = (pem, current);
             return current;
         }
     }

@@ -18,25 +18,25 @@ public sealed record SavedMembership(string[] Voters, int Members, Version? Vers
 /// <summary>The last observed etcd members. The reconciler writes them, and every store client reads them.</summary>
 public sealed class KnownMembers(StoreFolder folder)
 {
-    private volatile CachedFile? cached;
+    private volatile CachedFile? cachedFile;
 
     /// <summary>Null until this process has polled the members.</summary>
-    public StoreReport? Report { get; set; }
+    public StoreReport? LatestReport { get; set; }
 
-    public SavedMembership Last => Read().Remembered;
+    public SavedMembership LastSavedMembership => Read().Membership;
 
-    public IReadOnlyList<Uri> Voters => Read().Voters;
+    public IReadOnlyList<Uri> VoterUrls => Read().VoterUrls;
 
     public void Save(SavedMembership next)
     {
         var text = JsonSerializer.Serialize(next);
-        if (text == cached?.Text)
+        if (text == cachedFile?.Text)
             return;
-        StoreFolder.Write(folder.Members, text);
-        cached = Parse(text);
+        StoreFolder.WriteFileAtomically(folder.MembersFile, text);
+        cachedFile = Parse(text);
     }
 
-    private CachedFile Read() => cached ??= Parse(File.ReadAllText(folder.Members));
+    private CachedFile Read() => cachedFile ??= Parse(File.ReadAllText(folder.MembersFile));
 
     private CachedFile Parse(string text)
     {
@@ -49,12 +49,12 @@ public sealed class KnownMembers(StoreFolder folder)
         catch (Exception e) when (e is JsonException or UriFormatException)
         {
             throw new StartException(
-                NodeExitCode.Store,
-                $$"""{{folder.Members}} is corrupt. List one member in it, as in {"Voters":["https://host1:2379"]}; the others are discovered.""",
+                NodeExitCode.StoreUnavailable,
+                $$"""{{folder.MembersFile}} is corrupt. List one member in it, as in {"Voters":["https://host1:2379"]}; the others are discovered.""",
                 e
             );
         }
     }
 
-    private sealed record CachedFile(string Text, SavedMembership Remembered, Uri[] Voters);
+    private sealed record CachedFile(string Text, SavedMembership Membership, Uri[] VoterUrls);
 }

@@ -11,7 +11,7 @@ public sealed record StoreMember(ulong Id, string Name, string PeerUrl, string? 
     public Version? Version { get; init; }
 
     /// <summary>The fingerprint of the node's cluster key, as the node registered it in etcd.</summary>
-    public string Key { get; init; } = "";
+    public string KeyFingerprint { get; init; } = "";
 
     public bool IsRevoked { get; init; }
 }
@@ -26,9 +26,9 @@ internal abstract record MemberStep
 
     public sealed record Promote(StoreMember Member) : MemberStep;
 
-    public sealed record Remove(StoreMember Member, string Why) : MemberStep;
+    public sealed record Remove(StoreMember Member, string Reason) : MemberStep;
 
-    public sealed record Wait(string Why) : MemberStep;
+    public sealed record Wait(string Reason) : MemberStep;
 }
 
 /// <summary>
@@ -55,7 +55,7 @@ internal static class MemberRules
     /// Why the node must not be revoked yet, or null if it may be. Revocation stops its member, even if etcd has not
     /// removed it.
     /// </summary>
-    public static string? WhyNotRevocable(IReadOnlyList<StoreMember> members, string name)
+    public static string? FindRevocationBlocker(IReadOnlyList<StoreMember> members, string name)
     {
         if (!members.Any(m => m.Name == name && m is { IsVoter: true, IsHealthy: true }))
             return null;

@@ -10,15 +10,15 @@ namespace Dcron.Storage.EtcdMembers;
 /// itself after any downtime.</summary>
 public static class StoreCertificates
 {
-    private const int AuthorityYears = 50;
-    private const string ServerUse = "1.3.6.1.5.5.7.3.1",
-        ClientUse = "1.3.6.1.5.5.7.3.2";
+    private const int CaLifetimeYears = 50;
+    private const string ServerAuthOid = "1.3.6.1.5.5.7.3.1",
+        ClientAuthOid = "1.3.6.1.5.5.7.3.2";
 
-    private static readonly TimeSpan Lifetime = TimeSpan.FromDays(90);
-    private static readonly TimeSpan RenewAhead = TimeSpan.FromDays(30);
+    private static readonly TimeSpan MemberCertificateLifetime = TimeSpan.FromDays(90);
+    private static readonly TimeSpan RenewBeforeExpiry = TimeSpan.FromDays(30);
 
     /// <returns>Certificate and key, PEM.</returns>
-    public static string NewAuthority(DateTimeOffset now)
+    public static string CreateCaPem(DateTimeOffset now)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest(
@@ -29,8 +29,8 @@ public static class StoreCertificates
         request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForCertificateAuthority(0));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign, critical: true));
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
-        using var authority = request.CreateSelfSigned(now.AddDays(-1), now.AddYears(AuthorityYears));
-        return Pem(authority, key);
+        using var authority = request.CreateSelfSigned(now.AddDays(-1), now.AddYears(CaLifetimeYears));
+        return ExportPem(authority, key);
     }
 
     /// <summary>
@@ -38,24 +38,24 @@ public static class StoreCertificates
     /// handshake.
     /// </summary>
     /// <returns>The CA's subject name. etcd loads the CA only at startup.</returns>
-    public static string Renew(StoreFolder folder, string host, DateTimeOffset now)
+    public static string RenewIfNeeded(StoreFolder folder, string host, DateTimeOffset now)
     {
-        using var authority = TryRead(folder.Authority)
+        using var authority = TryRead(folder.CaFile)
             ?? throw new StartException(
-                NodeExitCode.Store,
-                $"{folder.Authority} does not contain a certificate and its private key. "
+                NodeExitCode.StoreUnavailable,
+                $"{folder.CaFile} does not contain a certificate and its private key. "
                     + "Copy it from another scheduler node, or see 'dcrond store new-authority'."
             );
-        using var present = TryRead(folder.Certificate);
+        using var present = TryRead(folder.MemberCertificateFile);
         var isValid =
             present?.Issuer == authority.Subject
-            && present.NotAfter.ToUniversalTime() - RenewAhead > now.UtcDateTime
+            && present.NotAfter.ToUniversalTime() - RenewBeforeExpiry > now.UtcDateTime
             && present.MatchesHostname(host);
-        if (isValid && File.Exists(folder.Trusted))
+        if (isValid && File.Exists(folder.TrustedCaFile))
             return authority.Subject;
 
-        StoreFolder.Write(folder.Trusted, authority.ExportCertificatePem() + "\n");
-        StoreFolder.Write(folder.Certificate, Issue(authority, host, now));
+        StoreFolder.WriteFileAtomically(folder.TrustedCaFile, authority.ExportCertificatePem() + "\n");
+        StoreFolder.WriteFileAtomically(folder.MemberCertificateFile, IssueMemberCertificate(authority, host, now));
         return authority.Subject;
     }
 
@@ -67,7 +67,7 @@ public static class StoreCertificates
             RevocationMode = X509RevocationMode.NoCheck,
         };
         policy.DisableCertificateDownloads = true;
-        policy.CustomTrustStore.ImportFromPemFile(folder.Trusted);
+        policy.CustomTrustStore.ImportFromPemFile(folder.TrustedCaFile);
         return new SslClientAuthenticationOptions
         {
             CertificateChainPolicy = policy,
@@ -76,9 +76,9 @@ public static class StoreCertificates
     }
 
     private static X509Certificate2 GetClientCertificate(StoreFolder folder) =>
-        folder.ClientCertificate.Get(folder.Certificate);
+        folder.CertificateCache.Get(folder.MemberCertificateFile);
 
-    private static string Issue(X509Certificate2 authority, string host, DateTimeOffset now)
+    private static string IssueMemberCertificate(X509Certificate2 authority, string host, DateTimeOffset now)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var names = new SubjectAlternativeNameBuilder();
@@ -92,18 +92,22 @@ public static class StoreCertificates
             new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, critical: true)
         );
         request.CertificateExtensions.Add(
-            new X509EnhancedKeyUsageExtension([new Oid(ServerUse), new Oid(ClientUse)], critical: false)
+            new X509EnhancedKeyUsageExtension([new Oid(ServerAuthOid), new Oid(ClientAuthOid)], critical: false)
         );
 
         // Valid from the CA's start date, so that peers accept a certificate signed while this clock was ahead.
         var from = new DateTimeOffset(authority.NotBefore);
         var last = new DateTimeOffset(authority.NotAfter);
         var until = new DateTimeOffset(
-            Math.Clamp((now + Lifetime).UtcTicks, (from + Lifetime).UtcTicks, last.UtcTicks),
+            Math.Clamp(
+                (now + MemberCertificateLifetime).UtcTicks,
+                (from + MemberCertificateLifetime).UtcTicks,
+                last.UtcTicks
+            ),
             TimeSpan.Zero
         );
         using var certificate = request.Create(authority, from, until, RandomNumberGenerator.GetBytes(16));
-        return Pem(certificate, key);
+        return ExportPem(certificate, key);
     }
 
     private static X509Certificate2? TryRead(string file)
@@ -118,6 +122,6 @@ public static class StoreCertificates
         }
     }
 
-    private static string Pem(X509Certificate2 certificate, ECDsa key) =>
+    private static string ExportPem(X509Certificate2 certificate, ECDsa key) =>
         $"{certificate.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}\n";
 }

@@ -9,33 +9,33 @@ public sealed class StoreFolder(string dataDir)
     public string Root { get; } = Path.Combine(dataDir, "store");
 
     /// <summary>The certificate and key of the store's CA, identical on all scheduler nodes.</summary>
-    public string Authority => PathTo("authority.pem");
+    public string CaFile => PathTo("authority.pem");
 
     /// <summary>The CA certificate without its key, as etcd requires.</summary>
-    public string Trusted => PathTo("trusted.pem");
+    public string TrustedCaFile => PathTo("trusted.pem");
 
     /// <summary>This node's certificate and key in one file, so that a renewal is one rename.</summary>
-    public string Certificate => PathTo("member.pem");
+    public string MemberCertificateFile => PathTo("member.pem");
 
-    public string Members => PathTo("members.json");
+    public string MembersFile => PathTo("members.json");
 
-    public string Data => PathTo("data");
+    public string EtcdDataDirectory => PathTo("data");
 
-    public string Database => Path.Combine(Data, "member", "snap", "db");
+    public string DatabaseFile => Path.Combine(EtcdDataDirectory, "member", "snap", "db");
 
-    public string Snapshots => PathTo("snapshots");
+    public string SnapshotsDirectory => PathTo("snapshots");
 
-    public string Log => PathTo("etcd.log");
+    public string LogFile => PathTo("etcd.log");
 
-    public string Pid => PathTo("etcd.pid");
+    public string PidFile => PathTo("etcd.pid");
 
     /// <summary>Whether etcd has a write-ahead log, which identifies its cluster.</summary>
-    public bool HasData => Directory.Exists(Path.Combine(Data, "member", "wal"));
+    public bool HasData => Directory.Exists(Path.Combine(EtcdDataDirectory, "member", "wal"));
 
-    public ClientCertificateCache ClientCertificate { get; } = new();
+    public ClientCertificateCache CertificateCache { get; } = new();
 
     // Unlike a PrivateFile, it inherits the directory's access rules on Windows.
-    public static FileStream CreateFile(string path)
+    public static FileStream CreatePrivateFile(string path)
     {
         var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.ReadWrite };
         if (!OperatingSystem.IsWindows())
@@ -44,9 +44,9 @@ public sealed class StoreFolder(string dataDir)
     }
 
     /// <summary>Only this user can access the written file.</summary>
-    public static void Write(string path, string text)
+    public static void WriteFileAtomically(string path, string text)
     {
-        using var file = CreateFile(path + ".new");
+        using var file = CreatePrivateFile(path + ".new");
         file.Write(Encoding.UTF8.GetBytes(text));
         AtomicFile.Commit(file, path + ".new", path);
     }
@@ -54,12 +54,12 @@ public sealed class StoreFolder(string dataDir)
     /// <summary>Renames first, so that a crash cannot leave a partial copy that etcd would start from.</summary>
     public void DiscardData()
     {
-        var discarded = Data + ".discarded";
+        var discarded = EtcdDataDirectory + ".discarded";
         if (Directory.Exists(discarded))
             Directory.Delete(discarded, recursive: true);
-        if (!Directory.Exists(Data))
+        if (!Directory.Exists(EtcdDataDirectory))
             return;
-        Directory.Move(Data, discarded);
+        Directory.Move(EtcdDataDirectory, discarded);
         Directory.Delete(discarded, recursive: true);
     }
 
@@ -67,10 +67,10 @@ public sealed class StoreFolder(string dataDir)
     /// user.</exception>
     public void EnsureInitialized()
     {
-        if (File.Exists(Authority) && File.Exists(Members))
+        if (File.Exists(CaFile) && File.Exists(MembersFile))
             return;
         throw new StartException(
-            NodeExitCode.Configuration,
+            NodeExitCode.ConfigurationError,
             $"{ManagedEtcdKeys.RunKey} is on, but authority.pem or members.json in {Root} is missing or not readable by user '{Environment.UserName}'. "
                 + "These files are created by 'dcrond init --store etcd', 'dcrond join' and 'dcron store copy'. "
                 + "To restore a lost cluster, run 'dcrond store recover --snapshot FILE'."
@@ -79,7 +79,7 @@ public sealed class StoreFolder(string dataDir)
 
     /// <summary>Prevents another dcrond from using this member.</summary>
     /// <exception cref="StartException">Another process holds the lock.</exception>
-    public IDisposable Lock()
+    public IDisposable AcquireLock()
     {
         EnsureInitialized();
         try
@@ -90,7 +90,7 @@ public sealed class StoreFolder(string dataDir)
         catch (IOException e)
         {
             throw new StartException(
-                NodeExitCode.Store,
+                NodeExitCode.StoreUnavailable,
                 $"Cannot lock {Root}: {e.Message} If the node is running, stop it first.",
                 e
             );

@@ -5,7 +5,7 @@ namespace Dcron.Storage.EtcdMembers;
 /// <summary>The store's status and remedy, for the log, the health check and <c>dcrond store status</c>.</summary>
 public sealed record StoreReport(string Text, bool IsWarning)
 {
-    public bool IsDown { get; private init; }
+    public bool IsQuorumLost { get; private init; }
 
     public static StoreReport FromMembers(IReadOnlyList<StoreMember> members)
     {
@@ -43,7 +43,7 @@ public sealed record StoreReport(string Text, bool IsWarning)
             IsWarning: true
         )
         {
-            IsDown = true,
+            IsQuorumLost = true,
         };
 
     /// <summary>
@@ -51,7 +51,7 @@ public sealed record StoreReport(string Text, bool IsWarning)
     /// intact.
     /// </summary>
     /// <param name="diskWarning">Null if the disk has enough free space.</param>
-    public static string CrashAdvice(string crash, string? diskWarning, StoreFolder folder)
+    public static string FormatCrashAdvice(string crash, string? diskWarning, StoreFolder folder)
     {
         if (diskWarning is not null)
             return $"{diskWarning} {crash}";
@@ -60,7 +60,7 @@ public sealed record StoreReport(string Text, bool IsWarning)
         );
         if (isDiskFull)
             return $"{crash} Free up space on the disk of {folder.Root}.";
-        return $"{crash} Unless this node was revoked, stop dcrond, delete {folder.Data} and start it again to resync from the other members.";
+        return $"{crash} Unless this node was revoked, stop dcrond, delete {folder.EtcdDataDirectory} and start it again to resync from the other members.";
     }
 
     public StoreReport WithWarning(string? warning) =>
@@ -70,7 +70,7 @@ public sealed record StoreReport(string Text, bool IsWarning)
     /// only lists an error per endpoint.</summary>
     public EtcdHealth CombineWith(EtcdHealth? plugin)
     {
-        if (IsDown)
+        if (IsQuorumLost)
             return new EtcdHealth(EtcdCondition.Unhealthy, Text, plugin?.Members ?? []);
         if (plugin is { Condition: not EtcdCondition.Healthy })
             return plugin with { Description = $"{Text} {plugin.Description}" };

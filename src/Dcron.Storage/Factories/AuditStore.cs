@@ -13,7 +13,7 @@ public static class AuditStore
         config.Journal switch
         {
             null => new EtcdAuditStore(config.Etcd!.Settings, TimeProvider.System),
-            { IsSqlite: true } => SqlAuditStore.OnSqlite(config.DataDir),
-            { } sql => SqlAuditStore.OnPostgreSql(sql.ConnectionString),
+            { IsSqlite: true } => SqlAuditStore.CreateForSqlite(config.DataDir),
+            { } sql => SqlAuditStore.CreateForPostgreSql(sql.ConnectionString),
         };
 }

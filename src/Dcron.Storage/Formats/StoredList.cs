@@ -14,12 +14,12 @@ internal sealed record StoredList(
     IReadOnlyList<StoredChange> Changes
 )
 {
-    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
+    private static readonly JsonSerializerOptions JsonOptions = new(JsonSerializerDefaults.Web)
     {
         DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault,
     };
 
-    public static string Write(MemberList list) =>
+    public static string Serialize(MemberList list) =>
         JsonSerializer.Serialize(
             new StoredList(
                 list.Cluster,
@@ -28,30 +28,30 @@ internal sealed record StoredList(
                 [.. list.Members.Select(StoredNode.From)],
                 [.. list.Changes.Select(StoredChange.From)]
             ),
-            Json
+            JsonOptions
         );
 
-    public static MemberList Read(string text)
+    public static MemberList Deserialize(string text)
     {
-        var stored = JsonSerializer.Deserialize<StoredList>(text, Json)
+        var stored = JsonSerializer.Deserialize<StoredList>(text, JsonOptions)
             ?? throw new JsonException("The membership table is null.");
         return new MemberList(
             stored.Cluster,
             stored.Name,
             stored.Number,
-            StoredNode.Read(stored.Members),
-            [.. stored.Changes.Select(c => c.Read())]
+            StoredNode.ToListedNode(stored.Members),
+            [.. stored.Changes.Select(c => c.ToListChange())]
         );
     }
 
-    public static string WriteHeartbeat(StoreHeartbeat beat) =>
-        JsonSerializer.Serialize(new StoredBeat(StoredNode.From(beat.Node), beat.Count, beat.IsInCluster), Json);
+    public static string SerializeHeartbeat(StoreHeartbeat beat) =>
+        JsonSerializer.Serialize(new StoredBeat(StoredNode.From(beat.Node), beat.Count, beat.IsInCluster), JsonOptions);
 
-    public static StoreHeartbeat ReadHeartbeat(string text)
+    public static StoreHeartbeat DeserializeHeartbeat(string text)
     {
-        var stored = JsonSerializer.Deserialize<StoredBeat>(text, Json)
+        var stored = JsonSerializer.Deserialize<StoredBeat>(text, JsonOptions)
             ?? throw new JsonException("A scheduler node's heartbeat is null.");
-        return new StoreHeartbeat(stored.Node.Read(), stored.Count, stored.Belongs);
+        return new StoreHeartbeat(stored.Node.ToListedNode(), stored.Count, stored.Belongs);
     }
 }
 
@@ -60,10 +60,10 @@ internal sealed record StoredNode(long Process, string Name, string Address)
 {
     public static StoredNode From(ListedNode node) => new(node.Process.Value, node.Name, node.Address);
 
-    public static ImmutableArray<ListedNode> Read(IEnumerable<StoredNode>? nodes) =>
-        [.. (nodes ?? []).Select(n => n.Read())];
+    public static ImmutableArray<ListedNode> ToListedNode(IEnumerable<StoredNode>? nodes) =>
+        [.. (nodes ?? []).Select(n => n.ToListedNode())];
 
-    public ListedNode Read() => new(new Incarnation(Process), Name, Address);
+    public ListedNode ToListedNode() => new(new Incarnation(Process), Name, Address);
 }
 
 internal sealed record StoredChange(
@@ -89,8 +89,12 @@ internal sealed record StoredChange(
             change.Free
         );
 
-    public ListChange Read() =>
-        new(Id, (ListChangeKind)Kind, By, Why ?? "", At, StoredNode.Read(Nodes)) { Number = Number, Free = Free };
+    public ListChange ToListChange() =>
+        new(Id, (ListChangeKind)Kind, By, Why ?? "", At, StoredNode.ToListedNode(Nodes))
+        {
+            Number = Number,
+            Free = Free,
+        };
 }
 
 internal sealed record StoredBeat(StoredNode Node, long Count, bool Belongs);

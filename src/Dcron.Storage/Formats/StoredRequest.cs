@@ -11,7 +11,7 @@ internal sealed record StoredRequest(
     string? InPlaceOf = null
 )
 {
-    public static string Write(RunRequest request) =>
+    public static string Serialize(RunRequest request) =>
         JsonSerializer.Serialize(
             new StoredRequest(
                 request.Forced,
@@ -22,10 +22,10 @@ internal sealed record StoredRequest(
             )
         );
 
-    public static string Shorten(string text)
+    public static string ReplaceOverridesWithPlaceholder(string text)
     {
-        var request = Read(text);
-        return Write(
+        var request = Deserialize(text);
+        return Serialize(
             request with
             {
                 Overrides = RunOverrides.None with { Arguments = ["(too long to be kept here)"] },
@@ -33,7 +33,7 @@ internal sealed record StoredRequest(
         );
     }
 
-    public static RunRequest Read(string text)
+    public static RunRequest Deserialize(string text)
     {
         var stored = JsonSerializer.Deserialize<StoredRequest>(text)
             ?? throw new JsonException("A run request in the history is null.");

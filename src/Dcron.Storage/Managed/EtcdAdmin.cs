@@ -20,7 +20,7 @@ public sealed class EtcdAdmin(ManagedEtcdSettings settings, TimeSpan? timeout = 
     /// Longer than the default, because a CLI command asks only once, from a cold process, and its result may prompt a
     /// recovery.
     /// </summary>
-    public static readonly TimeSpan CommandTimeout = TimeSpan.FromSeconds(10);
+    public static readonly TimeSpan CliCommandTimeout = TimeSpan.FromSeconds(10);
 
     // Maps a peer URL to its node, as "name key". These keys are outside the cluster's prefix, which holds only cluster
     // data.
@@ -38,13 +38,18 @@ public sealed class EtcdAdmin(ManagedEtcdSettings settings, TimeSpan? timeout = 
     /// <summary>The certificate error of the last poll, or null if there was none.</summary>
     public string? CertificateError { get; private set; }
 
-    private Cluster.ClusterClient Cluster => new(GetChannel(currentUrl));
+    private Cluster.ClusterClient ClusterApi => new(GetChannel(currentUrl));
 
     /// <summary>The members sorted by name, or null if there is no quorum.</summary>
     public async Task<IReadOnlyList<StoreMember>?> ListMembersAsync(CancellationToken cancel)
     {
         CertificateError = null;
-        foreach (var url in settings.Known.Last.Voters.Prepend(currentUrl).Append(settings.ClientUrl).Distinct())
+        foreach (
+            var url in settings
+                .KnownEtcdMembers.LastSavedMembership.Voters.Prepend(currentUrl)
+                .Append(settings.ClientUrl)
+                .Distinct()
+        )
         {
             try
             {
@@ -53,7 +58,7 @@ public sealed class EtcdAdmin(ManagedEtcdSettings settings, TimeSpan? timeout = 
                 // its address.
                 await ReadRegistrationsAsync(url, cancel);
                 currentUrl = url;
-                var listed = await Cluster.MemberListAsync(new MemberListRequest(), DefaultCallOptions(cancel));
+                var listed = await ClusterApi.MemberListAsync(new MemberListRequest(), DefaultCallOptions(cancel));
                 var notes = await ReadRegistrationsAsync(url, cancel);
                 var members = await Task.WhenAll(
                     listed.Members.Select(m => ProbeMemberAsync(m, notes.GetValueOrDefault(m.PeerURLs[0]), cancel))
@@ -73,7 +78,7 @@ public sealed class EtcdAdmin(ManagedEtcdSettings settings, TimeSpan? timeout = 
     }
 
     /// <summary>Null if the member does not respond.</summary>
-    public async Task<StatusResponse?> StatusAsync(string url, CancellationToken cancel)
+    public async Task<StatusResponse?> GetStatusAsync(string url, CancellationToken cancel)
     {
         try
         {
@@ -90,27 +95,31 @@ public sealed class EtcdAdmin(ManagedEtcdSettings settings, TimeSpan? timeout = 
 
     public async Task RegisterSelfAsync(string name, string key, CancellationToken cancel) =>
         await new KV.KVClient(GetChannel(currentUrl)).PutAsync(
-            new PutRequest { Key = Bytes(RegistrationPrefix + settings.PeerUrl), Value = Bytes($"{name} {key}") },
+            new PutRequest
+            {
+                Key = ToByteString(RegistrationPrefix + settings.PeerUrl),
+                Value = ToByteString($"{name} {key}"),
+            },
             DefaultCallOptions(cancel)
         );
 
-    public async Task AddSelfAsync(CancellationToken cancel) =>
-        await Cluster.MemberAddAsync(
+    public async Task AddSelfAsLearnerAsync(CancellationToken cancel) =>
+        await ClusterApi.MemberAddAsync(
             new MemberAddRequest { PeerURLs = { settings.PeerUrl }, IsLearner = true },
             DefaultCallOptions(cancel)
         );
 
     public async Task UpdatePeerUrlAsync(StoreMember member, CancellationToken cancel) =>
-        await Cluster.MemberUpdateAsync(
+        await ClusterApi.MemberUpdateAsync(
             new MemberUpdateRequest { ID = member.Id, PeerURLs = { settings.PeerUrl } },
             DefaultCallOptions(cancel)
         );
 
     public async Task PromoteAsync(StoreMember member, CancellationToken cancel) =>
-        await Cluster.MemberPromoteAsync(new MemberPromoteRequest { ID = member.Id }, DefaultCallOptions(cancel));
+        await ClusterApi.MemberPromoteAsync(new MemberPromoteRequest { ID = member.Id }, DefaultCallOptions(cancel));
 
     public async Task RemoveAsync(StoreMember member, CancellationToken cancel) =>
-        await Cluster.MemberRemoveAsync(new MemberRemoveRequest { ID = member.Id }, DefaultCallOptions(cancel));
+        await ClusterApi.MemberRemoveAsync(new MemberRemoveRequest { ID = member.Id }, DefaultCallOptions(cancel));
 
     public void Dispose()
     {
@@ -125,12 +134,12 @@ public sealed class EtcdAdmin(ManagedEtcdSettings settings, TimeSpan? timeout = 
     private CallOptions DefaultCallOptions(CancellationToken cancel) =>
         CreateCallOptions(timeout ?? DefaultTimeout, cancel);
 
-    private static ByteString Bytes(string text) => ByteString.CopyFromUtf8(text);
+    private static ByteString ToByteString(string text) => ByteString.CopyFromUtf8(text);
 
     private async Task<Dictionary<string, string[]>> ReadRegistrationsAsync(string url, CancellationToken cancel)
     {
         var read = await new KV.KVClient(GetChannel(url)).RangeAsync(
-            new RangeRequest { Key = Bytes(RegistrationPrefix), RangeEnd = Bytes(RegistrationRangeEnd) },
+            new RangeRequest { Key = ToByteString(RegistrationPrefix), RangeEnd = ToByteString(RegistrationRangeEnd) },
             DefaultCallOptions(cancel)
         );
         return read.Kvs.ToDictionary(
@@ -142,19 +151,19 @@ public sealed class EtcdAdmin(ManagedEtcdSettings settings, TimeSpan? timeout = 
     private async Task<StoreMember> ProbeMemberAsync(Member member, string[]? note, CancellationToken cancel)
     {
         var url = member.ClientURLs.FirstOrDefault();
-        var status = url is null ? null : await StatusAsync(url, cancel);
+        var status = url is null ? null : await GetStatusAsync(url, cancel);
         var name = member.Name.Length > 0 ? member.Name : note?[0] ?? $"{member.ID:x}";
         return new StoreMember(member.ID, name, member.PeerURLs[0], url, !member.IsLearner)
         {
             IsHealthy = status is { Leader: not 0 } && status.Header.MemberId == member.ID,
             Version = status is null ? null : EtcdProgram.ParseVersion(status.Version),
-            Key = note is [var noted, var key] && noted == name ? key : "",
+            KeyFingerprint = note is [var noted, var key] && noted == name ? key : "",
         };
     }
 
-    private GrpcChannel GetChannel(string url) => channels.GetOrAdd(url, Open);
+    private GrpcChannel GetChannel(string url) => channels.GetOrAdd(url, CreateChannel);
 
-    private GrpcChannel Open(string url) =>
+    private GrpcChannel CreateChannel(string url) =>
         GrpcChannel.ForAddress(
             url,
             new GrpcChannelOptions

@@ -9,14 +9,14 @@ using ILogger = Serilog.ILogger;
 namespace Dcron.Storage.Managed;
 
 /// <summary>Routine etcd maintenance: daily snapshots, defragmentation and disk space checks.</summary>
-public sealed class EtcdMaintenance(ManagedEtcdSettings settings, long quota, EtcdAdmin admin, ILogger log)
+public sealed class EtcdMaintenance(ManagedEtcdSettings settings, long quotaBytes, EtcdAdmin admin, ILogger log)
 {
     private static readonly TimeSpan OperationTimeout = TimeSpan.FromMinutes(10);
 
     /// <summary>Oldest first.</summary>
     public static string[] ListSnapshots(StoreFolder folder) =>
-        Directory.Exists(folder.Snapshots)
-            ? [.. Directory.GetFiles(folder.Snapshots, "????-??-??.db").Order(StringComparer.Ordinal)]
+        Directory.Exists(folder.SnapshotsDirectory)
+            ? [.. Directory.GetFiles(folder.SnapshotsDirectory, "????-??-??.db").Order(StringComparer.Ordinal)]
             : [];
 
     /// <summary>
@@ -33,7 +33,7 @@ public sealed class EtcdMaintenance(ManagedEtcdSettings settings, long quota, Et
     public string? GetDiskWarning()
     {
         var disk = new DriveInfo(settings.Folder.Root);
-        return disk.AvailableFreeSpace < Math.Min(disk.TotalSize / 10, 2 * quota)
+        return disk.AvailableFreeSpace < Math.Min(disk.TotalSize / 10, 2 * quotaBytes)
             ? $"The disk of {settings.Folder.Root} is more than 90% full, and etcd exits when it fills up. Free up space."
             : null;
     }
@@ -41,24 +41,28 @@ public sealed class EtcdMaintenance(ManagedEtcdSettings settings, long quota, Et
     /// <summary>
     /// Takes today's snapshot unless it exists. Learners cannot serve snapshots, so their nodes fetch one from a voter.
     /// </summary>
-    public async Task SnapshotAsync(IReadOnlyList<StoreMember> members, DateTimeOffset now, CancellationToken cancel)
+    public async Task TakeDailySnapshotAsync(
+        IReadOnlyList<StoreMember> members,
+        DateTimeOffset now,
+        CancellationToken cancel
+    )
     {
-        var file = Path.Combine(settings.Folder.Snapshots, $"{now.UtcDateTime:yyyy-MM-dd}.db");
+        var file = Path.Combine(settings.Folder.SnapshotsDirectory, $"{now.UtcDateTime:yyyy-MM-dd}.db");
         var source = members
             .Where(m => m is { IsVoter: true, IsHealthy: true })
             .MaxBy(m => m.ClientUrl == settings.ClientUrl);
-        if (settings.Snapshots == 0 || source is null || File.Exists(file))
+        if (settings.SnapshotsToKeep == 0 || source is null || File.Exists(file))
             return;
 
-        PrivateFile.CreateFolder(settings.Folder.Snapshots);
-        var size = (await admin.StatusAsync(source.ClientUrl!, cancel))?.DbSize;
-        if (new DriveInfo(settings.Folder.Snapshots).AvailableFreeSpace < 2 * size)
+        PrivateFile.CreateFolder(settings.Folder.SnapshotsDirectory);
+        var size = (await admin.GetStatusAsync(source.ClientUrl!, cancel))?.DbSize;
+        if (new DriveInfo(settings.Folder.SnapshotsDirectory).AvailableFreeSpace < 2 * size)
             throw new IOException("not enough free disk space for a snapshot");
-        var part = Path.Combine(settings.Folder.Snapshots, "part");
+        var part = Path.Combine(settings.Folder.SnapshotsDirectory, "part");
         try
         {
-            await using var download = StoreFolder.CreateFile(part);
-            await FetchAsync(source.ClientUrl!, download, cancel);
+            await using var download = StoreFolder.CreatePrivateFile(part);
+            await DownloadSnapshotAsync(source.ClientUrl!, download, cancel);
             AtomicFile.Commit(download, part, file);
         }
         finally
@@ -66,7 +70,7 @@ public sealed class EtcdMaintenance(ManagedEtcdSettings settings, long quota, Et
             File.Delete(part);
         }
 
-        foreach (var old in ListSnapshots(settings.Folder).Where(f => f != file).SkipLast(settings.Snapshots - 1))
+        foreach (var old in ListSnapshots(settings.Folder).Where(f => f != file).SkipLast(settings.SnapshotsToKeep - 1))
             File.Delete(old);
         log.Information("Saved a store snapshot to {File:l}", file);
     }
@@ -79,7 +83,7 @@ public sealed class EtcdMaintenance(ManagedEtcdSettings settings, long quota, Et
     {
         var voters = members.Where(m => m.IsVoter).ToList();
         var place = voters.FindIndex(m => m.ClientUrl == settings.ClientUrl);
-        if (place < 0 || await admin.StatusAsync(settings.ClientUrl, cancel) is not { } status)
+        if (place < 0 || await admin.GetStatusAsync(settings.ClientUrl, cancel) is not { } status)
             return;
 
         var own = admin.GetMaintenanceClient(settings.ClientUrl);
@@ -91,14 +95,14 @@ public sealed class EtcdMaintenance(ManagedEtcdSettings settings, long quota, Et
             && voters.TrueForAll(m => m.IsHealthy)
             && IsDefragmentationWindow(place, voters.Count, now);
         // etcd updates the in-use size only on writes, which the alarm blocks.
-        if (size > quota / 2 && (alarmed || isDue))
+        if (size > quotaBytes / 2 && (alarmed || isDue))
         {
             await own.DefragmentAsync(new DefragmentRequest(), options);
             size = (await own.StatusAsync(new StatusRequest(), options)).DbSize;
             log.Information("Defragmented the store's database; reclaimed {Free} MiB", (status.DbSize - size) >> 20);
         }
 
-        if (!alarmed || size > quota * 0.8)
+        if (!alarmed || size > quotaBytes * 0.8)
             return;
         // Clear other members' alarms too, since they may be gone. A member that is still full raises its alarm again.
         foreach (
@@ -118,7 +122,7 @@ public sealed class EtcdMaintenance(ManagedEtcdSettings settings, long quota, Et
     }
 
     // The stream's last message is the SHA-256 hash of the preceding data.
-    private async Task FetchAsync(string url, FileStream file, CancellationToken cancel)
+    private async Task DownloadSnapshotAsync(string url, FileStream file, CancellationToken cancel)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         using var call = admin

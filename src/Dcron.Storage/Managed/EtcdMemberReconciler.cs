@@ -7,8 +7,8 @@ using ILogger = Serilog.ILogger;
 namespace Dcron.Storage.Managed;
 
 /// <summary>The store's view of revoked cluster certificates.</summary>
-/// <param name="OwnKey">Returns this node's key fingerprint, or an empty string if it has none.</param>
-public sealed record Revocations(Func<string> OwnKey, Func<string, bool> IsRevoked)
+/// <param name="GetOwnKeyFingerprint">Returns this node's key fingerprint, or an empty string if it has none.</param>
+public sealed record Revocations(Func<string> GetOwnKeyFingerprint, Func<string, bool> IsRevoked)
 {
     public static Revocations From(StorageOptions config) =>
         config.Trust is { } trust
@@ -19,14 +19,18 @@ public sealed record Revocations(Func<string> OwnKey, Func<string, bool> IsRevok
             : new(() => "", _ => false);
 
     /// <summary>Why the node cannot be revoked yet. Null if it can, or if this node runs no etcd member.</summary>
-    public static async Task<string?> WhyNotRevocableAsync(StorageOptions asked, string name, CancellationToken cancel)
+    public static async Task<string?> FindRevocationBlockerAsync(
+        StorageOptions asked,
+        string name,
+        CancellationToken cancel
+    )
     {
-        if (asked.Etcd?.Managed is not { } settings)
+        if (asked.Etcd?.ManagedSettings is not { } settings)
             return null;
         using var admin = new EtcdAdmin(settings);
         return await admin.ListMembersAsync(cancel) is { } members
-            ? MemberRules.WhyNotRevocable(members, name)
-            : StoreReport.NoQuorum(settings.Known.Last).Text;
+            ? MemberRules.FindRevocationBlocker(members, name)
+            : StoreReport.NoQuorum(settings.KnownEtcdMembers.LastSavedMembership).Text;
     }
 }
 
@@ -35,7 +39,7 @@ public sealed record Revocations(Func<string> OwnKey, Func<string, bool> IsRevok
 /// scheduler node, so any node's next poll completes a change that a crash interrupted.
 /// </summary>
 internal sealed class EtcdMemberReconciler(
-    string name,
+    string nodeName,
     ManagedEtcdSettings settings,
     EtcdAdmin admin,
     Revocations revocations,
@@ -45,9 +49,9 @@ internal sealed class EtcdMemberReconciler(
     /// <summary>
     /// This node has asked to remove its own learner. Its data is obsolete once the member list no longer has it.
     /// </summary>
-    public bool IsRelocating { get; set; }
+    public bool IsRejoiningAtNewAddress { get; set; }
 
-    public bool IsRevoked => revocations.OwnKey() is { Length: > 0 } key && revocations.IsRevoked(key);
+    public bool IsRevoked => revocations.GetOwnKeyFingerprint() is { Length: > 0 } key && revocations.IsRevoked(key);
 
     /// <summary>Null if there is no quorum.</summary>
     public async Task<IReadOnlyList<StoreMember>?> RefreshMembersAsync(CancellationToken cancel)
@@ -55,31 +59,41 @@ internal sealed class EtcdMemberReconciler(
         if (await admin.ListMembersAsync(cancel) is not { } members)
             return null;
         string[] voters = [.. members.Where(m => m.IsVoter).Select(m => m.ClientUrl).OfType<string>()];
-        settings.Known.Save(
+        settings.KnownEtcdMembers.Save(
             new SavedMembership(voters, members.Count, members.Min(m => m.Version))
             {
-                Votes = FindOwnMember(members)?.IsVoter ?? settings.Known.Last.Votes,
+                Votes = FindOwnMember(members)?.IsVoter ?? settings.KnownEtcdMembers.LastSavedMembership.Votes,
             }
         );
-        return [.. members.Select(m => m with { IsRevoked = m.Key.Length > 0 && revocations.IsRevoked(m.Key) })];
+        return
+        [
+            .. members.Select(m =>
+                m with
+                {
+                    IsRevoked = m.KeyFingerprint.Length > 0 && revocations.IsRevoked(m.KeyFingerprint),
+                }
+            ),
+        ];
     }
 
     /// <param name="isJoining">True if this node has no etcd data and must join.</param>
     /// <returns>The step taken or the reason to wait. Null if there is nothing to do.</returns>
-    public async Task<MemberStep?> StepAsync(
+    public async Task<MemberStep?> ApplyNextMembershipStepAsync(
         IReadOnlyList<StoreMember> members,
         bool isJoining,
         CancellationToken cancel
     )
     {
-        var key = revocations.OwnKey();
+        var key = revocations.GetOwnKeyFingerprint();
         var belongs = !IsRevoked;
         var relocation =
-            belongs && settings.Folder.HasData ? MemberRules.NextRelocationStep(members, name, settings.PeerUrl) : null;
-        IsRelocating |= relocation is not null;
+            belongs && settings.Folder.HasData
+                ? MemberRules.NextRelocationStep(members, nodeName, settings.PeerUrl)
+                : null;
+        IsRejoiningAtNewAddress |= relocation is not null;
         var step = relocation
             ?? MemberRules.NextMaintenanceStep(members)
-            ?? (isJoining && belongs ? MemberRules.NextJoinStep(members, name, settings.PeerUrl) : null);
+            ?? (isJoining && belongs ? MemberRules.NextJoinStep(members, nodeName, settings.PeerUrl) : null);
         try
         {
             if (belongs && FindOwnMember(members) is { IsHealthy: true } own)
@@ -94,13 +108,13 @@ internal sealed class EtcdMemberReconciler(
     }
 
     public StoreMember? FindOwnMember(IReadOnlyList<StoreMember> members) =>
-        members.FirstOrDefault(m => m.Name == name && m.ClientUrl == settings.ClientUrl);
+        members.FirstOrDefault(m => m.Name == nodeName && m.ClientUrl == settings.ClientUrl);
 
     private async Task UpdateOwnMemberAsync(StoreMember own, string key, CancellationToken cancel)
     {
         var moved = own.IsVoter && own.PeerUrl != settings.PeerUrl;
-        if (moved || own.Key != key)
-            await admin.RegisterSelfAsync(name, key, cancel);
+        if (moved || own.KeyFingerprint != key)
+            await admin.RegisterSelfAsync(nodeName, key, cancel);
         if (moved)
             await admin.UpdatePeerUrlAsync(own, cancel);
     }
@@ -110,8 +124,8 @@ internal sealed class EtcdMemberReconciler(
         switch (step)
         {
             case MemberStep.AddSelf:
-                await admin.RegisterSelfAsync(name, key, cancel);
-                await admin.AddSelfAsync(cancel);
+                await admin.RegisterSelfAsync(nodeName, key, cancel);
+                await admin.AddSelfAsLearnerAsync(cancel);
                 break;
             case MemberStep.Promote(var learner):
                 await admin.PromoteAsync(learner, cancel);

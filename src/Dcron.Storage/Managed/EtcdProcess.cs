@@ -10,7 +10,7 @@ namespace Dcron.Storage.Managed;
 
 /// <summary>Starts, adopts and stops this node's etcd process, and reads its log. A process that was started with
 /// another CA cannot be adopted.</summary>
-public sealed class EtcdProcess(StorageOptions config, EtcdProgram program, string authority)
+public sealed class EtcdProcess(StorageOptions config, EtcdProgram program, string caSubjectName)
 {
     private const int MaxLogBytes = 8 * 1024 * 1024;
 
@@ -19,15 +19,15 @@ public sealed class EtcdProcess(StorageOptions config, EtcdProgram program, stri
     private static readonly TimeSpan StopGracePeriod = TimeSpan.FromSeconds(3);
 
     private readonly ManagedEtcdSettings settings = ManagedEtcdSettings.From(config);
-    private SidecarProcess? running;
+    private SidecarProcess? sidecarProcess;
     private long logStartOffset;
 
-    public int? Pid => running is { IsAlive: true } ? running.Pid : null;
+    public int? Pid => sidecarProcess is { IsAlive: true } ? sidecarProcess.Pid : null;
 
     private StoreFolder Folder => settings.Folder;
 
     /// <exception cref="StartException">A port is unavailable. The message names the setting to change.</exception>
-    public static void CheckPorts(StorageOptions config)
+    public static void EnsurePortsAvailable(StorageOptions config)
     {
         var settings = ManagedEtcdSettings.From(config);
         var address = PortCheck.ResolveRemotingAddress(config.RemotingHost);
@@ -60,15 +60,18 @@ public sealed class EtcdProcess(StorageOptions config, EtcdProgram program, stri
 
     /// <summary>Stops an etcd process that a crashed dcrond left running.</summary>
     public static Task StopOrphanAsync(StoreFolder folder) =>
-        SidecarProcess.Find(folder.Pid)?.StopAsync(StopGracePeriod, TimeProvider.System) ?? Task.CompletedTask;
+        SidecarProcess.Find(folder.PidFile)?.StopAsync(StopGracePeriod, TimeProvider.System) ?? Task.CompletedTask;
 
     /// <summary>
     /// Adopts the etcd process of a crashed dcrond if its arguments are still current. Otherwise stops it.
     /// </summary>
     public async Task<bool> AdoptAsync()
     {
-        running = SidecarProcess.Find(Folder.Pid);
-        if (running?.Mark == LaunchFingerprint(Arguments(Folder.Data)) && Folder.HasData)
+        sidecarProcess = SidecarProcess.Find(Folder.PidFile);
+        if (
+            sidecarProcess?.ConfigurationFingerprint == GetLaunchFingerprint(BuildArguments(Folder.EtcdDataDirectory))
+            && Folder.HasData
+        )
             return true;
         await StopAsync();
         return false;
@@ -78,14 +81,14 @@ public sealed class EtcdProcess(StorageOptions config, EtcdProgram program, stri
     /// cluster.</param>
     public void Start(string data, params string[] extraArguments)
     {
-        var arguments = Arguments(data);
-        var call = EtcdProgram.CreateStartInfo(program.File, [.. arguments, .. extraArguments]);
+        var arguments = BuildArguments(data);
+        var call = EtcdProgram.CreateStartInfo(program.ExecutablePath, [.. arguments, .. extraArguments]);
         call.WorkingDirectory = Folder.Root;
-        logStartOffset = File.Exists(Folder.Log) ? new FileInfo(Folder.Log).Length : 0;
-        running = SidecarProcess.Start(call, Folder.Log, Folder.Pid, LaunchFingerprint(arguments));
+        logStartOffset = File.Exists(Folder.LogFile) ? new FileInfo(Folder.LogFile).Length : 0;
+        sidecarProcess = SidecarProcess.Start(call, Folder.LogFile, Folder.PidFile, GetLaunchFingerprint(arguments));
     }
 
-    public Task StopAsync() => running?.StopAsync(StopGracePeriod, TimeProvider.System) ?? Task.CompletedTask;
+    public Task StopAsync() => sidecarProcess?.StopAsync(StopGracePeriod, TimeProvider.System) ?? Task.CompletedTask;
 
     public string ReadExitReason()
     {
@@ -126,34 +129,36 @@ public sealed class EtcdProcess(StorageOptions config, EtcdProgram program, stri
         using var file = OpenLog();
         if (file.Length < MaxLogBytes)
             return;
-        using (var before = StoreFolder.CreateFile(Folder.Log + ".1"))
+        using (var before = StoreFolder.CreatePrivateFile(Folder.LogFile + ".1"))
             file.CopyTo(before);
         file.SetLength(logStartOffset = 0);
     }
 
-    private FileStream OpenLog() => new(Folder.Log, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.ReadWrite);
+    private FileStream OpenLog() =>
+        new(Folder.LogFile, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.ReadWrite);
 
-    private string LaunchFingerprint(string[] arguments) => string.Join(' ', [authority, program.File, .. arguments]);
+    private string GetLaunchFingerprint(string[] arguments) =>
+        string.Join(' ', [caSubjectName, program.ExecutablePath, .. arguments]);
 
-    private string[] Arguments(string data)
+    private string[] BuildArguments(string data)
     {
         var bound = PortCheck.ResolveRemotingAddress(config.RemotingHost).ToString();
         return
         [
-            $"--name={config.Name}",
+            $"--name={config.NodeName}",
             $"--data-dir={data}",
-            $"--listen-client-urls={ManagedEtcdSettings.Url(bound, settings.ClientPort)}",
+            $"--listen-client-urls={ManagedEtcdSettings.FormatUrl(bound, settings.ClientPort)}",
             $"--advertise-client-urls={settings.ClientUrl}",
-            $"--listen-peer-urls={ManagedEtcdSettings.Url(bound, settings.PeerPort)}",
+            $"--listen-peer-urls={ManagedEtcdSettings.FormatUrl(bound, settings.PeerPort)}",
             $"--initial-advertise-peer-urls={settings.PeerUrl}",
             "--client-cert-auth",
-            $"--trusted-ca-file={Folder.Trusted}",
-            $"--cert-file={Folder.Certificate}",
-            $"--key-file={Folder.Certificate}",
+            $"--trusted-ca-file={Folder.TrustedCaFile}",
+            $"--cert-file={Folder.MemberCertificateFile}",
+            $"--key-file={Folder.MemberCertificateFile}",
             "--peer-client-cert-auth",
-            $"--peer-trusted-ca-file={Folder.Trusted}",
-            $"--peer-cert-file={Folder.Certificate}",
-            $"--peer-key-file={Folder.Certificate}",
+            $"--peer-trusted-ca-file={Folder.TrustedCaFile}",
+            $"--peer-cert-file={Folder.MemberCertificateFile}",
+            $"--peer-key-file={Folder.MemberCertificateFile}",
             // Behind NAT or on a multi-homed host, a peer's source address differs from the one in its certificate.
             $"--{(program.Version < new Version(3, 6) ? "experimental-" : "")}peer-skip-client-san-verification",
             // Prevents a member that returns from a partition from forcing an election.
@@ -164,7 +169,7 @@ public sealed class EtcdProcess(StorageOptions config, EtcdProgram program, stri
             $"--quota-backend-bytes={config.Etcd!.Settings.Quota}",
             "--enable-grpc-gateway=false",
             "--logger=zap",
-            $"--log-outputs={(OperatingSystem.IsWindows() ? Path.GetFileName(Folder.Log) : "stderr")}",
+            $"--log-outputs={(OperatingSystem.IsWindows() ? Path.GetFileName(Folder.LogFile) : "stderr")}",
         ];
     }
 }

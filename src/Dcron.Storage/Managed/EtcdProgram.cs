@@ -6,7 +6,7 @@ using Dcron.Storage.EtcdMembers;
 namespace Dcron.Storage.Managed;
 
 /// <summary>The etcd that is installed on this machine.</summary>
-public sealed partial record EtcdProgram(string File, Version Version)
+public sealed partial record EtcdProgram(string ExecutablePath, Version Version)
 {
     private const string InstallHint =
         "Install it (Debian, Ubuntu: 'apt install etcd-server etcd-client && systemctl disable --now etcd'; Fedora: "
@@ -16,17 +16,17 @@ public sealed partial record EtcdProgram(string File, Version Version)
     private static readonly Version MinimumVersion = new(3, 4);
 
     // Earlier 3.5 releases can keep removed members in their database, which reappear in 3.6.
-    private static readonly Version SafeBefore36 = new(3, 5, 26);
+    private static readonly Version MinVersionForUpgradeTo36 = new(3, 5, 26);
 
     /// <exception cref="StartException">No suitable etcd was found.</exception>
     public static async Task<EtcdProgram> FindAsync(string name)
     {
-        var file = Locate(name)
+        var file = FindExecutable(name)
             ?? throw ConfigurationError(
                 $"This node uses etcd as its store, but the executable '{name}' was not found. {InstallHint}"
             );
         var (_, said) = await RunAsync(file, ["--version"]);
-        if (VersionLine().Match(said) is not { Success: true } line)
+        if (VersionLineRegex().Match(said) is not { Success: true } line)
             throw ConfigurationError($"{file} does not appear to be etcd: --version printed '{said}'. {InstallHint}");
         var version = Version.Parse(line.Groups["version"].Value);
         return version >= MinimumVersion
@@ -48,7 +48,7 @@ public sealed partial record EtcdProgram(string File, Version Version)
         var call = new ProcessStartInfo(file, arguments) { UseShellExecute = false };
         foreach (
             var name in call
-                .Environment.Keys.Where(n => n != "ETCD_UNSUPPORTED_ARCH" && ExcludedVariable().IsMatch(n))
+                .Environment.Keys.Where(n => n != "ETCD_UNSUPPORTED_ARCH" && ExcludedVariableRegex().IsMatch(n))
                 .ToList()
         )
             call.Environment.Remove(name);
@@ -62,29 +62,29 @@ public sealed partial record EtcdProgram(string File, Version Version)
         if (store is null || (Version.Major == store.Major && Version.Minor - store.Minor is 0 or 1))
             return;
         throw ConfigurationError(
-            $"{File} is etcd {Version.ToString(2)}, but the cluster's store runs etcd {store.ToString(2)}: "
+            $"{ExecutablePath} is etcd {Version.ToString(2)}, but the cluster's store runs etcd {store.ToString(2)}: "
                 + $"a new member needs that version or the next minor release. Install it from https://etcd.io and set its path in {ManagedEtcdKeys.ProgramKey}."
         );
     }
 
     /// <param name="oldest">The oldest etcd version among the members, or null if unknown.</param>
     /// <returns>Null if the upgrade is safe.</returns>
-    public string? UpgradeWarning(Version? oldest) =>
-        Version >= new Version(3, 6) && oldest is { Major: 3, Minor: 5 } && oldest < SafeBefore36
-            ? $"{File} is etcd {Version}, but a member was last seen with etcd {oldest}. Upgrade every member to {SafeBefore36} or a later 3.5 release "
+    public string? GetUpgradeWarning(Version? oldest) =>
+        Version >= new Version(3, 6) && oldest is { Major: 3, Minor: 5 } && oldest < MinVersionForUpgradeTo36
+            ? $"{ExecutablePath} is etcd {Version}, but a member was last seen with etcd {oldest}. Upgrade every member to {MinVersionForUpgradeTo36} or a later 3.5 release "
                 + "before 3.6, or removed members can reappear and break the quorum."
             : null;
 
     /// <summary>Restores a snapshot into a new data directory with etcdutl or etcdctl.</summary>
     /// <exception cref="StartException">Neither tool is installed, or the snapshot was rejected.</exception>
-    public async Task RestoreAsync(string snapshot, IEnumerable<string> arguments)
+    public async Task RestoreSnapshotAsync(string snapshot, IEnumerable<string> arguments)
     {
         // From etcd 3.6, only etcdutl can restore.
         string[] names = ["etcdutl", "etcdctl"];
         var tool = names
-            .Select(n => Path.Combine(Path.GetDirectoryName(File)!, n))
+            .Select(n => Path.Combine(Path.GetDirectoryName(ExecutablePath)!, n))
             .Concat(names)
-            .Select(Locate)
+            .Select(FindExecutable)
             .FirstOrDefault(f => f is not null)
             ?? throw ConfigurationError(
                 "This command requires etcdutl or etcdctl, but neither was found. They ship with etcd (Debian, Ubuntu: 'apt install etcd-client')."
@@ -92,12 +92,12 @@ public sealed partial record EtcdProgram(string File, Version Version)
         var (succeeded, said) = await RunAsync(tool, ["snapshot", "restore", snapshot, .. arguments]);
         if (!succeeded)
             throw new StartException(
-                NodeExitCode.Store,
+                NodeExitCode.StoreUnavailable,
                 $"{tool} cannot restore {snapshot}: {said.Split('\n')[^1]}. Try another snapshot."
             );
     }
 
-    private static string? Locate(string name)
+    private static string? FindExecutable(string name)
     {
         var file = OperatingSystem.IsWindows() && !Path.HasExtension(name) ? name + ".exe" : name;
         var folders =
@@ -135,11 +135,11 @@ public sealed partial record EtcdProgram(string File, Version Version)
         }
     }
 
-    private static StartException ConfigurationError(string message) => new(NodeExitCode.Configuration, message);
+    private static StartException ConfigurationError(string message) => new(NodeExitCode.ConfigurationError, message);
 
     [GeneratedRegex(@"etcd Version: (?<version>\d{1,4}\.\d{1,4}(?:\.\d{1,4})?)", RegexOptions.NonBacktracking)]
-    private static partial Regex VersionLine();
+    private static partial Regex VersionLineRegex();
 
     [GeneratedRegex("^ETCD|^DCRON_|^NOTIFY_SOCKET$|_PROXY$", RegexOptions.NonBacktracking | RegexOptions.IgnoreCase)]
-    private static partial Regex ExcludedVariable();
+    private static partial Regex ExcludedVariableRegex();
 }

@@ -32,15 +32,15 @@ public sealed class ManagedEtcd : IAsyncDisposable
     private readonly ILogger log;
     private readonly TimeProvider clock;
     private readonly CancellationTokenSource stopping = new();
-    private readonly Task loops;
+    private readonly Task backgroundLoops;
 
     private volatile IReadOnlyList<StoreMember>? members;
     private volatile string[]? joinArguments;
-    private volatile bool discardsData;
+    private volatile bool shouldDiscardData;
     private volatile string? processError,
         maintenanceError;
     private long startedAt,
-        lastUnblockedAt;
+        lastProgressAt;
     private TimeSpan restartDelay;
     private bool wasRunning;
     private DateTimeOffset lastMaintenanceAt;
@@ -61,14 +61,14 @@ public sealed class ManagedEtcd : IAsyncDisposable
         this.clock = clock;
         settings = ManagedEtcdSettings.From(config);
         admin = new EtcdAdmin(settings);
-        reconciler = new EtcdMemberReconciler(config.Name, settings, admin, revocations, log);
+        reconciler = new EtcdMemberReconciler(config.NodeName, settings, admin, revocations, log);
         maintenance = new EtcdMaintenance(settings, config.Etcd!.Settings.Quota, admin, log);
-        startedAt = lastUnblockedAt = clock.GetTimestamp();
+        startedAt = lastProgressAt = clock.GetTimestamp();
         wasRunning = process.Pid is not null;
-        loops = Task.WhenAll(
-            RepeatAsync(SuperviseProcessAsync),
-            RepeatAsync(WatchMembersAsync),
-            RepeatAsync(RunMaintenanceAsync)
+        backgroundLoops = Task.WhenAll(
+            RepeatUntilStoppedAsync(SuperviseProcessAsync),
+            RepeatUntilStoppedAsync(ReconcileMembersAsync),
+            RepeatUntilStoppedAsync(RunMaintenanceAsync)
         );
     }
 
@@ -81,25 +81,25 @@ public sealed class ManagedEtcd : IAsyncDisposable
         TimeProvider clock
     )
     {
-        if (config.Etcd?.Managed is not { } settings)
+        if (config.Etcd?.ManagedSettings is not { } settings)
             return null;
         IDisposable? folderLock = null;
         try
         {
-            folderLock = settings.Folder.Lock();
+            folderLock = settings.Folder.AcquireLock();
             var program = await EtcdProgram.FindAsync(settings.Program);
-            CheckData(settings, program);
-            if (program.UpgradeWarning(settings.Known.Last.Version) is { } warning)
+            EnsureDataAllowsStartup(settings, program);
+            if (program.GetUpgradeWarning(settings.KnownEtcdMembers.LastSavedMembership.Version) is { } warning)
                 log.Warning("{Warning:l}", warning);
             var process = new EtcdProcess(
                 config,
                 program,
-                StoreCertificates.Renew(settings.Folder, settings.Host, clock.GetUtcNow())
+                StoreCertificates.RenewIfNeeded(settings.Folder, settings.Host, clock.GetUtcNow())
             );
             if (await process.AdoptAsync())
                 log.Information("Adopted the running etcd process {Pid}", process.Pid);
             else
-                EtcdProcess.CheckPorts(config);
+                EtcdProcess.EnsurePortsAvailable(config);
             return new ManagedEtcd(config, folderLock, process, revocations, log, clock);
         }
         catch (Exception e)
@@ -108,7 +108,7 @@ public sealed class ManagedEtcd : IAsyncDisposable
             if (e is not (IOException or UnauthorizedAccessException))
                 throw;
             throw new StartException(
-                NodeExitCode.Store,
+                NodeExitCode.StoreUnavailable,
                 $"{e.Message} User '{Environment.UserName}' must own {settings.Folder.Root}, and its disk must have free space.",
                 e
             );
@@ -140,7 +140,7 @@ public sealed class ManagedEtcd : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await stopping.CancelAsync();
-        await loops;
+        await backgroundLoops;
         await LeaveIfRevokedAsync();
         admin.Dispose();
         await process.StopAsync();
@@ -152,23 +152,23 @@ public sealed class ManagedEtcd : IAsyncDisposable
         e is not null
         && (e is EtcdException { Fault: EtcdFault.Unavailable or EtcdFault.TimedOut } || IsTransient(e.InnerException));
 
-    private static void CheckData(ManagedEtcdSettings settings, EtcdProgram program)
+    private static void EnsureDataAllowsStartup(ManagedEtcdSettings settings, EtcdProgram program)
     {
-        var known = settings.Known.Last;
+        var known = settings.KnownEtcdMembers.LastSavedMembership;
         if (settings.Folder.HasData)
             return;
         program.EnsureCompatible(known.Version);
         if (known.Founds || known.Voters.Any(v => v != settings.ClientUrl))
             return;
         throw new StartException(
-            NodeExitCode.Store,
-            $"{settings.Folder.Data} is missing, and this node was the store's only voting member. Restore the directory, run 'dcrond store recover' on the "
-                + $"second scheduler node if there is one, or run 'dcrond store recover --snapshot FILE' with a snapshot from {settings.Folder.Snapshots}."
+            NodeExitCode.StoreUnavailable,
+            $"{settings.Folder.EtcdDataDirectory} is missing, and this node was the store's only voting member. Restore the directory, run 'dcrond store recover' on the "
+                + $"second scheduler node if there is one, or run 'dcrond store recover --snapshot FILE' with a snapshot from {settings.Folder.SnapshotsDirectory}."
         );
     }
 
     /// <param name="round">Returns the delay until the next round.</param>
-    private async Task RepeatAsync(Func<Task<TimeSpan>> round)
+    private async Task RepeatUntilStoppedAsync(Func<Task<TimeSpan>> round)
     {
         string? lastLoggedError = null;
         while (!stopping.IsCancellationRequested)
@@ -192,18 +192,18 @@ public sealed class ManagedEtcd : IAsyncDisposable
 
     private async Task<TimeSpan> SuperviseProcessAsync()
     {
-        if (!discardsData)
-            return WatchProcess();
+        if (!shouldDiscardData)
+            return StartProcessIfNotRunning();
         await process.StopAsync();
         settings.Folder.DiscardData();
         wasRunning = false;
         joinArguments = null;
         processError = null;
-        discardsData = false;
+        shouldDiscardData = false;
         return FastPollInterval;
     }
 
-    private TimeSpan WatchProcess()
+    private TimeSpan StartProcessIfNotRunning()
     {
         if (process.Pid is not null)
             return FastPollInterval;
@@ -220,21 +220,25 @@ public sealed class ManagedEtcd : IAsyncDisposable
                 "etcd exited ({Why:l}); restarting it in {Seconds} s. See {Log:l}",
                 why,
                 restartDelay.TotalSeconds,
-                settings.Folder.Log
+                settings.Folder.LogFile
             );
             if (again)
-                processError = $"etcd on {config.Name} keeps crashing ({why}).";
+                processError = $"etcd on {config.NodeName} keeps crashing ({why}).";
             return restartDelay;
         }
 
         var how =
             settings.Folder.HasData ? ["--initial-cluster-state=existing"]
-            : settings.Known.Last.Founds
-                ? [$"--initial-cluster={config.Name}={settings.PeerUrl}", $"--initial-cluster-token={Guid.NewGuid():N}"]
+            : settings.KnownEtcdMembers.LastSavedMembership.Founds
+                ?
+                [
+                    $"--initial-cluster={config.NodeName}={settings.PeerUrl}",
+                    $"--initial-cluster-token={Guid.NewGuid():N}",
+                ]
             : joinArguments;
         if (how is null)
             return FastPollInterval;
-        process.Start(settings.Folder.Data, how);
+        process.Start(settings.Folder.EtcdDataDirectory, how);
         wasRunning = true;
         startedAt = clock.GetTimestamp();
         log.Information(
@@ -246,27 +250,33 @@ public sealed class ManagedEtcd : IAsyncDisposable
         return FastPollInterval;
     }
 
-    private async Task<TimeSpan> WatchMembersAsync()
+    private async Task<TimeSpan> ReconcileMembersAsync()
     {
         // Evaluate before polling, so that a member that starts meanwhile is not mistaken for one that lost its data.
         var enters =
-            joinArguments is null && process.Pid is null && !settings.Folder.HasData && !settings.Known.Last.Founds;
+            joinArguments is null
+            && process.Pid is null
+            && !settings.Folder.HasData
+            && !settings.KnownEtcdMembers.LastSavedMembership.Founds;
         if ((members = await reconciler.RefreshMembersAsync(stopping.Token)) is not { } seen)
         {
-            if (clock.GetElapsedTime(lastUnblockedAt) < WarningDelay)
+            if (clock.GetElapsedTime(lastProgressAt) < WarningDelay)
                 return FastPollInterval;
             PublishReport(
-                StoreReport.NoQuorum(settings.Known.Last).WithWarning(admin.CertificateError).WithWarning(processError)
+                StoreReport
+                    .NoQuorum(settings.KnownEtcdMembers.LastSavedMembership)
+                    .WithWarning(admin.CertificateError)
+                    .WithWarning(processError)
             );
             return PollInterval;
         }
 
-        if (reconciler.IsRelocating && seen.All(m => m.Name != config.Name))
+        if (reconciler.IsRejoiningAtNewAddress && seen.All(m => m.Name != config.NodeName))
         {
-            reconciler.IsRelocating = false;
-            discardsData = true;
+            reconciler.IsRejoiningAtNewAddress = false;
+            shouldDiscardData = true;
         }
-        var step = await reconciler.StepAsync(seen, enters, stopping.Token);
+        var step = await reconciler.ApplyNextMembershipStepAsync(seen, enters, stopping.Token);
         if (step is MemberStep.Start)
             joinArguments =
             [
@@ -274,20 +284,20 @@ public sealed class ManagedEtcd : IAsyncDisposable
                 $"--initial-cluster={string.Join(',', seen.Select(m => $"{m.Name}={m.PeerUrl}"))}",
             ];
         if (step is not MemberStep.Wait)
-            lastUnblockedAt = clock.GetTimestamp();
+            lastProgressAt = clock.GetTimestamp();
         if (reconciler.FindOwnMember(seen) is { IsHealthy: true })
             processError = null;
 
         var hindrance =
-            step is MemberStep.Wait wait && clock.GetElapsedTime(lastUnblockedAt) > WarningDelay
-                ? $"A store membership change is blocked: {wait.Why}."
+            step is MemberStep.Wait wait && clock.GetElapsedTime(lastProgressAt) > WarningDelay
+                ? $"A store membership change is blocked: {wait.Reason}."
                 : null;
         // Suggest deleting the data only here, where the other members have quorum and therefore all the data.
         var broken =
             processError is { } trouble
             && settings.Folder.HasData
             && reconciler.FindOwnMember(seen) is not { IsRevoked: true }
-                ? StoreReport.CrashAdvice(trouble, maintenance.GetDiskWarning(), settings.Folder)
+                ? StoreReport.FormatCrashAdvice(trouble, maintenance.GetDiskWarning(), settings.Folder)
                 : processError;
         PublishReport(
             StoreReport.FromMembers(seen).WithWarning(maintenanceError).WithWarning(hindrance).WithWarning(broken)
@@ -305,12 +315,12 @@ public sealed class ManagedEtcd : IAsyncDisposable
         lastMaintenanceAt = now;
         try
         {
-            StoreCertificates.Renew(settings.Folder, settings.Host, now);
+            StoreCertificates.RenewIfNeeded(settings.Folder, settings.Host, now);
             process.RotateLog();
             if (members is not { } seen)
                 return PollInterval;
             await maintenance.DefragmentAsync(seen, now, stopping.Token);
-            await maintenance.SnapshotAsync(seen, now, stopping.Token);
+            await maintenance.TakeDailySnapshotAsync(seen, now, stopping.Token);
             maintenanceError = maintenance.GetDiskWarning();
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or RpcException)
@@ -333,7 +343,7 @@ public sealed class ManagedEtcd : IAsyncDisposable
             {
                 if (
                     await reconciler.RefreshMembersAsync(timeout.Token) is { } seen
-                    && await reconciler.StepAsync(seen, isJoining: false, timeout.Token) is null
+                    && await reconciler.ApplyNextMembershipStepAsync(seen, isJoining: false, timeout.Token) is null
                 )
                     return;
                 await Task.Delay(FastPollInterval, clock, timeout.Token);
@@ -349,8 +359,8 @@ public sealed class ManagedEtcd : IAsyncDisposable
 
     private void PublishReport(StoreReport report)
     {
-        if (report != settings.Known.Report)
+        if (report != settings.KnownEtcdMembers.LatestReport)
             log.Write(report.IsWarning ? LogEventLevel.Warning : LogEventLevel.Information, "{Report:l}", report.Text);
-        settings.Known.Report = report;
+        settings.KnownEtcdMembers.LatestReport = report;
     }
 }

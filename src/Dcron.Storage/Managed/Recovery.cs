@@ -21,7 +21,7 @@ public sealed class Recovery(StorageOptions config, TextWriter output, TimeProvi
 
     private StoreFolder Folder => settings.Folder;
 
-    private string WorkDirectory => Folder.Data + ".new";
+    private string WorkDirectory => Folder.EtcdDataDirectory + ".new";
 
     /// <param name="snapshot">Null to recover from the member's own data.</param>
     /// <param name="confirm">Asks for confirmation before anything is changed.</param>
@@ -29,22 +29,22 @@ public sealed class Recovery(StorageOptions config, TextWriter output, TimeProvi
     public async Task RunAsync(string? snapshot, Func<string, bool> confirm, CancellationToken cancel)
     {
         if (snapshot is not null && !File.Exists(snapshot))
-            throw Missing(snapshot);
+            throw CreateMissingSourceException(snapshot);
         if (snapshot is not null)
             CreateMissingFiles();
-        using var held = Folder.Lock();
+        using var held = Folder.AcquireLock();
         var program = await EtcdProgram.FindAsync(settings.Program);
         var process = new EtcdProcess(
             config,
             program,
-            StoreCertificates.Renew(Folder, settings.Host, clock.GetUtcNow())
+            StoreCertificates.RenewIfNeeded(Folder, settings.Host, clock.GetUtcNow())
         );
-        var source = snapshot ?? Folder.Database;
+        var source = snapshot ?? Folder.DatabaseFile;
         if (!File.Exists(source))
-            throw Missing(source);
+            throw CreateMissingSourceException(source);
         await EnsureQuorumIsLostAsync(cancel);
         var question = $"""
-            {config.Name} will become the only member of the store, using {snapshot
+            {config.NodeName} will become the only member of the store, using {snapshot
                 ?? "its data as of its last contact with the other members"}.
             Later writes will be lost, and tokens revoked since then will be valid again.
             {Options.Description}
@@ -52,28 +52,28 @@ public sealed class Recovery(StorageOptions config, TextWriter output, TimeProvi
             """;
         if (!confirm(question))
             throw new StartException(
-                NodeExitCode.Usage,
+                NodeExitCode.UsageError,
                 "Nothing was changed. To continue, answer 'yes' or add --yes."
             );
 
         await EtcdProcess.StopOrphanAsync(Folder);
-        EtcdProcess.CheckPorts(config);
+        EtcdProcess.EnsurePortsAvailable(config);
         // etcd cannot make a learner the only member, but a learner's database can be restored like a snapshot.
-        var restores = snapshot is not null || !settings.Known.Last.Votes;
+        var restores = snapshot is not null || !settings.KnownEtcdMembers.LastSavedMembership.Votes;
         try
         {
             DeleteWorkDirectory();
             if (restores)
-                await program.RestoreAsync(source, RestoreArguments(hasHash: snapshot is not null));
+                await program.RestoreSnapshotAsync(source, BuildRestoreArguments(hasHash: snapshot is not null));
             else
-                CopyData();
+                CopyDataToWorkDirectory();
             await VerifyStartupAsync(process, restores ? [] : ["--force-new-cluster"], cancel);
             // A restore creates a new etcd cluster. A new CA stops a returning former member from writing to both
             // clusters.
             if (restores)
-                StoreFolder.Write(Folder.Authority, StoreCertificates.NewAuthority(clock.GetUtcNow()));
+                StoreFolder.WriteFileAtomically(Folder.CaFile, StoreCertificates.CreateCaPem(clock.GetUtcNow()));
             // Record the restore first, so that a crash cannot leave the older data active without a rollback notice.
-            Options.Record(config, clock.GetUtcNow());
+            Options.WriteRollbackNotice(config, clock.GetUtcNow());
             ActivateRecoveredData(program);
         }
         finally
@@ -82,10 +82,10 @@ public sealed class Recovery(StorageOptions config, TextWriter output, TimeProvi
         }
     }
 
-    private StartException Missing(string source) =>
+    private StartException CreateMissingSourceException(string source) =>
         new(
-            NodeExitCode.Store,
-            $"{source} does not exist. Specify a snapshot with --snapshot; this node keeps snapshots in {Folder.Snapshots}."
+            NodeExitCode.StoreUnavailable,
+            $"{source} does not exist. Specify a snapshot with --snapshot; this node keeps snapshots in {Folder.SnapshotsDirectory}."
         );
 
     // A replacement machine has only the snapshot. The bootstrap flag stays off, so the node cannot start empty if the
@@ -93,23 +93,23 @@ public sealed class Recovery(StorageOptions config, TextWriter output, TimeProvi
     private void CreateMissingFiles()
     {
         PrivateFile.CreateFolder(Folder.Root);
-        if (!File.Exists(Folder.Authority))
-            StoreFolder.Write(Folder.Authority, StoreCertificates.NewAuthority(clock.GetUtcNow()));
-        if (!File.Exists(Folder.Members))
-            settings.Known.Save(new SavedMembership([settings.ClientUrl], 1, null));
+        if (!File.Exists(Folder.CaFile))
+            StoreFolder.WriteFileAtomically(Folder.CaFile, StoreCertificates.CreateCaPem(clock.GetUtcNow()));
+        if (!File.Exists(Folder.MembersFile))
+            settings.KnownEtcdMembers.Save(new SavedMembership([settings.ClientUrl], 1, null));
     }
 
     private async Task EnsureQuorumIsLostAsync(CancellationToken cancel)
     {
-        using var admin = new EtcdAdmin(settings, EtcdAdmin.CommandTimeout);
+        using var admin = new EtcdAdmin(settings, EtcdAdmin.CliCommandTimeout);
         var serves = await admin.ListMembersAsync(cancel) is { } members
-            ? members.Any(m => m.Name != config.Name)
+            ? members.Any(m => m.Name != config.NodeName)
             : await IsMajorityListeningAsync(cancel);
         if (!serves)
             return;
         throw new StartException(
-            NodeExitCode.Store,
-            $"The store has quorum and does not need recovery. If this node's data is corrupt, delete {Folder.Data} and start dcrond to resync it. "
+            NodeExitCode.StoreUnavailable,
+            $"The store has quorum and does not need recovery. If this node's data is corrupt, delete {Folder.EtcdDataDirectory} and start dcrond to resync it. "
                 + "To restore a snapshot, stop all scheduler nodes first."
         );
     }
@@ -118,7 +118,7 @@ public sealed class Recovery(StorageOptions config, TextWriter output, TimeProvi
     // then remove its healthy members permanently.
     private async Task<bool> IsMajorityListeningAsync(CancellationToken cancel)
     {
-        var voters = settings.Known.Voters;
+        var voters = settings.KnownEtcdMembers.VoterUrls;
         var listening = await Task.WhenAll(
             voters.Where(voter => voter != new Uri(settings.ClientUrl)).Select(ListensAsync)
         );
@@ -142,22 +142,22 @@ public sealed class Recovery(StorageOptions config, TextWriter output, TimeProvi
         }
     }
 
-    private string[] RestoreArguments(bool hasHash) =>
+    private string[] BuildRestoreArguments(bool hasHash) =>
         [
             $"--data-dir={WorkDirectory}",
-            $"--name={config.Name}",
-            $"--initial-cluster={config.Name}={settings.PeerUrl}",
+            $"--name={config.NodeName}",
+            $"--initial-cluster={config.NodeName}={settings.PeerUrl}",
             $"--initial-cluster-token={Guid.NewGuid():N}",
             $"--initial-advertise-peer-urls={settings.PeerUrl}",
             $"--skip-hash-check={!hasHash}",
         ];
 
-    private void CopyData()
+    private void CopyDataToWorkDirectory()
     {
         PrivateFile.CreateFolder(WorkDirectory);
-        foreach (var file in Directory.GetFiles(Folder.Data, "*", SearchOption.AllDirectories))
+        foreach (var file in Directory.GetFiles(Folder.EtcdDataDirectory, "*", SearchOption.AllDirectories))
         {
-            var copy = Path.Combine(WorkDirectory, Path.GetRelativePath(Folder.Data, file));
+            var copy = Path.Combine(WorkDirectory, Path.GetRelativePath(Folder.EtcdDataDirectory, file));
             PrivateFile.CreateFolder(Path.GetDirectoryName(copy)!);
             File.Copy(file, copy);
             using var written = File.OpenWrite(copy);
@@ -177,7 +177,7 @@ public sealed class Recovery(StorageOptions config, TextWriter output, TimeProvi
                 if (process.Pid is null || clock.GetElapsedTime(began) > StartupTimeout)
                 {
                     throw new StartException(
-                        NodeExitCode.Store,
+                        NodeExitCode.StoreUnavailable,
                         $"etcd failed to start with this data ({process.ReadExitReason()}). Nothing was changed. Try another node, or use --snapshot."
                     );
                 }
@@ -194,7 +194,7 @@ public sealed class Recovery(StorageOptions config, TextWriter output, TimeProvi
     private async Task<bool> TryBecomeOnlyMemberAsync(EtcdAdmin admin, CancellationToken cancel)
     {
         if (
-            await admin.StatusAsync(settings.ClientUrl, cancel) is not { } own
+            await admin.GetStatusAsync(settings.ClientUrl, cancel) is not { } own
             || await admin.ListMembersAsync(cancel) is not { } members
         )
             return false;
@@ -215,20 +215,20 @@ public sealed class Recovery(StorageOptions config, TextWriter output, TimeProvi
 
     private void ActivateRecoveredData(EtcdProgram program)
     {
-        if (Directory.Exists(Folder.Data))
+        if (Directory.Exists(Folder.EtcdDataDirectory))
         {
-            var before = $"{Folder.Data}.before-{clock.GetUtcNow():yyyyMMdd-HHmmss-fff}";
-            Directory.Move(Folder.Data, before);
+            var before = $"{Folder.EtcdDataDirectory}.before-{clock.GetUtcNow():yyyyMMdd-HHmmss-fff}";
+            Directory.Move(Folder.EtcdDataDirectory, before);
             output.WriteLine(
                 $"This member's previous data was moved to {before}. Delete it once you have verified the recovery."
             );
         }
 
-        Directory.Move(WorkDirectory, Folder.Data);
-        settings.Known.Save(new SavedMembership([settings.ClientUrl], 1, program.Version) { Votes = true });
+        Directory.Move(WorkDirectory, Folder.EtcdDataDirectory);
+        settings.KnownEtcdMembers.Save(new SavedMembership([settings.ClientUrl], 1, program.Version) { Votes = true });
         output.WriteLine(
             $"""
-            {config.Name} is now the store's only member. Next steps:
+            {config.NodeName} is now the store's only member. Next steps:
               1. Start dcrond on this node and review 'dcron token list'.
               2. For each other scheduler node and each lost executor, run 'dcron node invite'.
                  Then run 'dcrond join ... --replace' on that node, with an empty data directory.

@@ -13,17 +13,17 @@ public static class StoreSetup
 {
     /// <summary>Creates the grant for a cluster's first node.</summary>
     public static string CreateInitialGrant() =>
-        JsonSerializer.Serialize(new Grant(StoreCertificates.NewAuthority(TimeProvider.System.GetUtcNow()), null));
+        JsonSerializer.Serialize(new Grant(StoreCertificates.CreateCaPem(TimeProvider.System.GetUtcNow()), null));
 
     /// <summary>
     /// Creates the secret grant for a joining scheduler node. Null if the cluster does not manage its own etcd.
     /// </summary>
     public static string? CreateJoinGrant(StorageOptions own) =>
-        own.Etcd?.Managed is { } settings
+        own.Etcd?.ManagedSettings is { } settings
             ? JsonSerializer.Serialize(
                 new Grant(
-                    File.ReadAllText(settings.Folder.Authority),
-                    settings.Known.Last with
+                    File.ReadAllText(settings.Folder.CaFile),
+                    settings.KnownEtcdMembers.LastSavedMembership with
                     {
                         Founds = false,
                         Votes = false,
@@ -33,33 +33,33 @@ public static class StoreSetup
             : null;
 
     /// <exception cref="StartException">This machine cannot run the member.</exception>
-    public static Task CheckAsync(StorageOptions options, string grant) =>
-        CheckAsync(options, joins: Read(grant).Store is not null, Read(grant).Store?.Version);
+    public static Task EnsureMemberCanRunAsync(StorageOptions options, string grant) =>
+        EnsureMemberCanRunAsync(options, joins: ParseGrant(grant).Store is not null, ParseGrant(grant).Store?.Version);
 
     /// <summary>Runs the checks without a grant, before the invitation is used up.</summary>
     /// <param name="store">The etcd version of the store to join, or null if unknown.</param>
-    public static async Task CheckAsync(StorageOptions options, bool joins, Version? store)
+    public static async Task EnsureMemberCanRunAsync(StorageOptions options, bool joins, Version? store)
     {
         var settings = ManagedEtcdSettings.From(options);
         (await EtcdProgram.FindAsync(settings.Program)).EnsureCompatible(store);
         if (settings.Folder.HasData && joins)
             throw new StartException(
-                NodeExitCode.Store,
+                NodeExitCode.StoreUnavailable,
                 $"{settings.Folder.Root} contains data from a previous member. Move that directory away and join again."
             );
-        EtcdProcess.CheckPorts(options);
+        EtcdProcess.EnsurePortsAvailable(options);
     }
 
     /// <returns>A message for the operator.</returns>
-    public static string Write(StorageOptions options, string grant)
+    public static string SaveGrant(StorageOptions options, string grant)
     {
         var settings = ManagedEtcdSettings.From(options);
-        var (authority, store) = Read(grant);
+        var (authority, store) = ParseGrant(grant);
         if (settings.Folder.HasData)
             return $"Keeping the existing store in {settings.Folder.Root} and all its data.";
         PrivateFile.CreateFolder(settings.Folder.Root);
-        StoreFolder.Write(settings.Folder.Authority, authority);
-        settings.Known.Save(store ?? new SavedMembership([settings.ClientUrl], 1, null) { Founds = true });
+        StoreFolder.WriteFileAtomically(settings.Folder.CaFile, authority);
+        settings.KnownEtcdMembers.Save(store ?? new SavedMembership([settings.ClientUrl], 1, null) { Founds = true });
         string?[] lines =
         [
             $"dcrond runs an etcd member on this node. Other scheduler nodes must be able to reach ports {settings.ClientPort} and {settings.PeerPort}.",
@@ -71,7 +71,7 @@ public static class StoreSetup
         return string.Join('\n', lines.OfType<string>());
     }
 
-    private static Grant Read(string grant) => JsonSerializer.Deserialize<Grant>(grant)!;
+    private static Grant ParseGrant(string grant) => JsonSerializer.Deserialize<Grant>(grant)!;
 
     /// <param name="Store">Null if the store does not exist yet.</param>
     private sealed record Grant(string Authority, SavedMembership? Store);

@@ -11,10 +11,10 @@ public sealed record EtcdStore(EtcdSettings Settings, bool HasJournal, bool HasH
     public const string Section = "akka.persistence.etcd";
 
     /// <summary>Null for an external etcd.</summary>
-    public ManagedEtcdSettings? Managed { get; init; }
+    public ManagedEtcdSettings? ManagedSettings { get; init; }
 
     /// <exception cref="ConfigurationException">A setting of the section is wrong; the message names it.</exception>
-    public static EtcdSettings Read(Config hocon)
+    public static EtcdSettings ReadSettings(Config hocon)
     {
         var defaults = EtcdPersistence.DefaultConfiguration.GetConfig(Section);
         return EtcdSettings.From(hocon.HasPath(Section) ? hocon.GetConfig(Section).WithFallback(defaults) : defaults);

@@ -11,23 +11,23 @@ public sealed record ManagedEtcdSettings(
     string Host,
     int ClientPort,
     int PeerPort,
-    int Snapshots
+    int SnapshotsToKeep
 )
 {
-    public KnownMembers Known { get; } = new(Folder);
+    public KnownMembers KnownEtcdMembers { get; } = new(Folder);
 
-    public string ClientUrl => Url(Host, ClientPort);
+    public string ClientUrl => FormatUrl(Host, ClientPort);
 
-    public string PeerUrl => Url(Host, PeerPort);
+    public string PeerUrl => FormatUrl(Host, PeerPort);
 
-    public static string Url(string host, int port) =>
+    public static string FormatUrl(string host, int port) =>
         host.Contains(':') ? $"https://[{host}]:{port}" : $"https://{host}:{port}";
 
     /// <exception cref="StartException">The node runs no etcd.</exception>
     public static ManagedEtcdSettings From(StorageOptions config) =>
-        config.Etcd?.Managed
+        config.Etcd?.ManagedSettings
         ?? throw new StartException(
-            NodeExitCode.Configuration,
+            NodeExitCode.ConfigurationError,
             $"The node in {config.DataDir} does not run etcd: that requires the scheduler role and {ManagedEtcdKeys.RunKey} = on. Check --data-dir."
         );
 
@@ -37,7 +37,7 @@ public sealed record ManagedEtcdSettings(
         {
             Client = new()
             {
-                Endpoints = () => Known.Voters,
+                Endpoints = () => KnownEtcdMembers.VoterUrls,
                 ConfigureHandler = handler => handler.SslOptions = StoreCertificates.CreateClientOptions(Folder),
             },
         };

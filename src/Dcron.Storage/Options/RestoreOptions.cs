@@ -3,16 +3,16 @@ using Dcron.Actors.Settings;
 namespace Dcron.Storage.Options;
 
 /// <summary>How the cluster resumes after its store was restored to an earlier state.</summary>
-public sealed record RestoreOptions(bool CatchUp = false, bool Paused = false)
+public sealed record RestoreOptions(bool CatchUpMissedRuns = false, bool StartPaused = false)
 {
     public string Description
     {
         get
         {
-            var missedRuns = CatchUp
+            var missedRuns = CatchUpMissedRuns
                 ? "Due times missing from the restored store will follow each job's misfire policy, even if they already ran."
                 : "At-most-once jobs will skip due times missing from the restored store; use 'dcron job backfill' to run them.";
-            var resumption = Paused
+            var resumption = StartPaused
                 ? "All jobs stay paused until you run 'dcron cluster resume'."
                 : "Jobs will run as soon as the node starts, unless you add --paused.";
             return $"{missedRuns} {resumption}";
@@ -21,17 +21,17 @@ public sealed record RestoreOptions(bool CatchUp = false, bool Paused = false)
 
     /// <summary>Takes effect when this node next becomes the active scheduler.</summary>
     /// <exception cref="StartException">This is not a scheduler node.</exception>
-    public void Record(StorageOptions config, DateTimeOffset now)
+    public void WriteRollbackNotice(StorageOptions config, DateTimeOffset now)
     {
         if (
             !config.IsScheduler
             || !Directory.Exists(config.DataDir)
-            || RollbackFile.ForNode(config.DataDir, config.Name) is not { } file
+            || RollbackFile.ForNode(config.DataDir, config.NodeName) is not { } file
         )
             throw new StartException(
-                NodeExitCode.Configuration,
+                NodeExitCode.ConfigurationError,
                 $"{config.DataDir} is not the data directory of a scheduler node. Check --data-dir."
             );
-        file.Write(new RollbackNotice(now, CatchUp, Paused));
+        file.Write(new RollbackNotice(now, CatchUpMissedRuns, StartPaused));
     }
 }

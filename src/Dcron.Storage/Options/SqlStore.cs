@@ -6,13 +6,13 @@ namespace Dcron.Storage.Options;
 /// <param name="ConnectionString">May hold a password: never log it.</param>
 public sealed record SqlStore(string Provider, string ConnectionString)
 {
-    public const string Sqlite = "SQLite";
-    public const string PostgreSql = "PostgreSQL";
+    public const string SqliteProviderPrefix = "SQLite";
+    public const string PostgreSqlProviderPrefix = "PostgreSQL";
 
     /// <summary>The history's size limit, or 0 for no limit.</summary>
     public long HistoryMaxBytes { get; init; }
 
-    public bool IsSqlite => Provider.StartsWith(Sqlite, StringComparison.Ordinal);
+    public bool IsSqlite => Provider.StartsWith(SqliteProviderPrefix, StringComparison.Ordinal);
 
-    public bool IsPostgreSql => Provider.StartsWith(PostgreSql, StringComparison.Ordinal);
+    public bool IsPostgreSql => Provider.StartsWith(PostgreSqlProviderPrefix, StringComparison.Ordinal);
 }

@@ -5,7 +5,7 @@ namespace Dcron.Storage.Options;
 
 /// <summary>Where a node keeps its journal, history and audit log.</summary>
 /// <param name="Hocon">The configuration of the Akka.Persistence plugins.</param>
-public sealed record StorageOptions(string Name, string DataDir, string RemotingHost, Config Hocon)
+public sealed record StorageOptions(string NodeName, string DataDir, string RemotingHost, Config Hocon)
 {
     /// <summary>Only scheduler nodes open a store.</summary>
     public required bool IsScheduler { get; init; }

@@ -12,7 +12,7 @@ namespace Dcron.Storage.Sql;
 /// </summary>
 public sealed class AbandonedTransactions : IAsyncDisposable
 {
-    private const string Statement = """
+    private const string TerminateSessionsSql = """
         WITH ours AS MATERIALIZED (
           SELECT * FROM pg_stat_activity WHERE datname = current_database() AND usename = session_user AND starts_with(application_name, $1)),
         abandoned AS MATERIALIZED (
@@ -24,8 +24,8 @@ public sealed class AbandonedTransactions : IAsyncDisposable
 
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
-    private readonly CancellationTokenSource stop = new();
-    private readonly Task watching;
+    private readonly CancellationTokenSource stopSource = new();
+    private readonly Task watchTask;
 
     /// <param name="idleTimeout">Defaults to five seconds, which is less than failure detection takes.</param>
     public AbandonedTransactions(StorageOptions config, ILogger log, TimeSpan? idleTimeout = null)
@@ -35,16 +35,16 @@ public sealed class AbandonedTransactions : IAsyncDisposable
             .Where(store => store is { IsPostgreSql: true })
             .Select(store => store!.ConnectionString)
             .Distinct();
-        watching = Task.WhenAll(
+        watchTask = Task.WhenAll(
             databases.Select(database => WatchAsync(database, idleTimeout ?? TimeSpan.FromSeconds(5), log))
         );
     }
 
     public async ValueTask DisposeAsync()
     {
-        await stop.CancelAsync();
-        await watching.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        stop.Dispose();
+        await stopSource.CancelAsync();
+        await watchTask.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        stopSource.Dispose();
     }
 
     private async Task WatchAsync(string connectionString, TimeSpan idleTimeout, ILogger log)
@@ -62,7 +62,7 @@ public sealed class AbandonedTransactions : IAsyncDisposable
         );
         using var timer = new PeriodicTimer(CheckInterval, TimeProvider.System);
         var hasComplained = false;
-        while (await timer.WaitForNextTickAsync(stop.Token))
+        while (await timer.WaitForNextTickAsync(stopSource.Token))
         {
             try
             {
@@ -85,11 +85,11 @@ public sealed class AbandonedTransactions : IAsyncDisposable
 
     private async Task TerminateSessionsAsync(NpgsqlDataSource database, TimeSpan idleTimeout, ILogger log)
     {
-        await using var command = database.CreateCommand(Statement);
+        await using var command = database.CreateCommand(TerminateSessionsSql);
         command.Parameters.Add(new NpgsqlParameter { Value = PostgreSqlStart.ApplicationName });
         command.Parameters.Add(new NpgsqlParameter { Value = idleTimeout });
-        await using var ended = await command.ExecuteReaderAsync(stop.Token);
-        while (await ended.ReadAsync(stop.Token))
+        await using var ended = await command.ExecuteReaderAsync(stopSource.Token);
+        while (await ended.ReadAsync(stopSource.Token))
             log.Warning(
                 "Rolled back a PostgreSQL transaction that the node at {Address:l} left open; it was blocking other nodes.",
                 ended.GetString(0)

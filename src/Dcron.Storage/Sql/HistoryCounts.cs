@@ -20,19 +20,19 @@ internal sealed class HistoryCounts
         """;
 
     private readonly ChartBuilder chart;
-    private readonly long from,
-        step;
-    private readonly Dictionary<long, HashSet<string>> excluded;
-    private readonly HashSet<ExecutionId> mixedOutcomes = [];
+    private readonly long fromUnixSeconds,
+        stepSeconds;
+    private readonly Dictionary<long, HashSet<string>> excludedExecutionsByDueTime;
+    private readonly HashSet<ExecutionId> executionsWithMixedOutcomes = [];
     private readonly List<Attempt> attempts = [];
     private readonly Lock gate = new();
 
     private HistoryCounts(ChartBuilder chart, ReadChart asked)
     {
         this.chart = chart;
-        from = asked.From.ToUnixTimeSeconds();
-        step = (long)asked.Step.TotalSeconds;
-        excluded = asked
+        fromUnixSeconds = asked.From.ToUnixTimeSeconds();
+        stepSeconds = (long)asked.Step.TotalSeconds;
+        excludedExecutionsByDueTime = asked
             .Except.GroupBy(id => id.Due.ToUnixTimeSeconds(), id => $"{id.Job} {id.Suffix}".TrimEnd())
             .ToDictionary(second => second.Key, second => second.ToHashSet());
     }
@@ -45,16 +45,20 @@ internal sealed class HistoryCounts
     )
     {
         var counts = new HistoryCounts(chart, asked);
-        var from = counts.from;
+        var from = counts.fromUnixSeconds;
         var end = chart.End.ToUnixTimeSeconds();
         if (asked.Job is { } job)
             await ScanAsync($"{AttemptsPerSecondSql} AND job = @job", ("from", from), ("end", end), ("job", job.Value));
         else
-            await Task.WhenAll((await HistorySummary.SplitAsync(database, from, end, cancel)).Select(ScanPartAsync));
+            await Task.WhenAll(
+                (await HistorySummary.SplitDueRangeAsync(database, from, end, cancel)).Select(ScanPartAsync)
+            );
 
-        var dueTimes = counts.mixedOutcomes.Select(id => ExecutionId.Scheduled(id.Job, id.Due)).ToHashSet();
-        foreach (var execution in await HistorySummary.ReadDueTimesAsync(database, dueTimes, cancel))
-            if (counts.mixedOutcomes.Contains(execution.Id))
+        var dueTimes = counts
+            .executionsWithMixedOutcomes.Select(id => ExecutionId.Scheduled(id.Job, id.Due))
+            .ToHashSet();
+        foreach (var execution in await HistorySummary.ReadExecutionsAtDueTimesAsync(database, dueTimes, cancel))
+            if (counts.executionsWithMixedOutcomes.Contains(execution.Id))
                 chart.Add(execution);
 
         Task ScanPartAsync((long From, long End) part) =>
@@ -63,24 +67,28 @@ internal sealed class HistoryCounts
         Task ScanAsync(string sql, params (string, object)[] parameters) =>
             database.ScanAsync(
                 $"{sql} GROUP BY due",
-                row => counts.Add(row.GetInt64(0), row.GetString(1), row.GetString(2)),
+                row => counts.CountExecutionsDueAt(row.GetInt64(0), row.GetString(1), row.GetString(2)),
                 cancel,
                 parameters
             );
     }
 
-    private void Add(long due, string names, string values)
+    private void CountExecutionsDueAt(long due, string names, string values)
     {
         lock (gate)
         {
             ParseAttempts(due, names, values);
-            var number = (int)((due - from) / step);
-            var leftOut = excluded.GetValueOrDefault(due)?.GetAlternateLookup<ReadOnlySpan<char>>();
+            var number = (int)((due - fromUnixSeconds) / stepSeconds);
+            var leftOut = excludedExecutionsByDueTime.GetValueOrDefault(due)?.GetAlternateLookup<ReadOnlySpan<char>>();
             for (var next = 0; next < attempts.Count; )
             {
                 var all = attempts[next++];
-                var name = names.AsSpan(all.Name);
-                for (; next < attempts.Count && name.SequenceEqual(names.AsSpan(attempts[next].Name)); next++)
+                var name = names.AsSpan(all.ExecutionNameRange);
+                for (
+                    ;
+                    next < attempts.Count && name.SequenceEqual(names.AsSpan(attempts[next].ExecutionNameRange));
+                    next++
+                )
                     all = all.Merge(attempts[next]);
                 if (leftOut?.Contains(name) == true)
                     continue;
@@ -88,16 +96,16 @@ internal sealed class HistoryCounts
                     chart.Add(
                         number,
                         outcome,
-                        all.IsBackfill ? null : all.Started - (all.PlannedStart ?? due * 1000),
+                        all.IsBackfill ? null : all.StartedAtMs - (all.PlannedStart ?? due * 1000),
                         1
                     );
                 else
-                    mixedOutcomes.Add(IdOf(name.ToString().Split(' '), due));
+                    executionsWithMixedOutcomes.Add(IdOf(name.ToString().Split(' '), due));
             }
         }
 
         static ExecutionId IdOf(string[] name, long due) =>
-            new(JobId.Of(name[0]), DateTimeOffset.FromUnixTimeSeconds(due), name.ElementAtOrDefault(1) ?? "");
+            new(JobId.Parse(name[0]), DateTimeOffset.FromUnixTimeSeconds(due), name.ElementAtOrDefault(1) ?? "");
     }
 
     // An execution's attempts must be adjacent. An index scan returns them that way, but SQL does not guarantee it.
@@ -116,16 +124,18 @@ internal sealed class HistoryCounts
         }
 
         if (!isSorted)
-            attempts.Sort((a, b) => names.AsSpan(a.Name).SequenceCompareTo(names.AsSpan(b.Name)));
+            attempts.Sort(
+                (a, b) => names.AsSpan(a.ExecutionNameRange).SequenceCompareTo(names.AsSpan(b.ExecutionNameRange))
+            );
     }
 
     /// <summary>One attempt, or several merged attempts of an execution. Times are Unix milliseconds.</summary>
     /// <param name="Outcome">Null if the outcomes differ.</param>
     /// <param name="PlannedStart">The planned start. Set only for attempts that started.</param>
     private readonly record struct Attempt(
-        Range Name,
+        Range ExecutionNameRange,
         Outcome? Outcome,
-        long? Started,
+        long? StartedAtMs,
         long? PlannedStart,
         bool IsBackfill
     )
@@ -137,36 +147,36 @@ internal sealed class HistoryCounts
             var mark = text.IndexOfAny('+', ':');
             if (mark < 0 || text[mark] == '+')
             {
-                var packed = Number(mark < 0 ? text : text[..mark]);
-                var toStart = (due * 1000) + (mark < 0 ? 0 : Number(text[(mark + 1)..]));
+                var packed = ParseNumber(mark < 0 ? text : text[..mark]);
+                var toStart = (due * 1000) + (mark < 0 ? 0 : ParseNumber(text[(mark + 1)..]));
                 return new Attempt(name, (Outcome)(packed & 7), toStart + (packed >> 3), toStart, IsBackfill: false);
             }
 
             Span<Range> fields = stackalloc Range[4];
             text.Split(fields, ':');
-            long? started = text[fields[1]].IsEmpty ? null : Number(text[fields[1]]);
-            long? planned = started is null || text[fields[2]].IsEmpty ? null : Number(text[fields[2]]);
+            long? started = text[fields[1]].IsEmpty ? null : ParseNumber(text[fields[1]]);
+            long? planned = started is null || text[fields[2]].IsEmpty ? null : ParseNumber(text[fields[2]]);
             return new Attempt(
                 name,
-                (Outcome)Number(text[fields[0]]),
+                (Outcome)ParseNumber(text[fields[0]]),
                 started,
                 planned,
-                Number(text[fields[3]]) == (long)Trigger.Backfill
+                ParseNumber(text[fields[3]]) == (long)Trigger.Backfill
             );
         }
 
         public Attempt Merge(Attempt other) =>
             new(
-                Name,
+                ExecutionNameRange,
                 Outcome == other.Outcome ? Outcome : null,
-                Min(Started, other.Started),
+                Min(StartedAtMs, other.StartedAtMs),
                 Min(PlannedStart, other.PlannedStart),
                 IsBackfill || other.IsBackfill
             );
 
         private static long? Min(long? a, long? b) => a is null || b < a ? b : a;
 
-        private static long Number(ReadOnlySpan<char> text) =>
+        private static long ParseNumber(ReadOnlySpan<char> text) =>
             long.Parse(text, NumberStyles.AllowLeadingSign, NumberFormatInfo.InvariantInfo);
     }
 }

@@ -33,14 +33,14 @@ internal abstract class HistoryDatabase : IAsyncDisposable
     protected static readonly string AttemptColumns =
         "job, due, suffix, node, number, " + string.Join(", ", ReplacedColumns);
 
-    protected static readonly string OnAttemptConflict =
+    protected static readonly string AttemptConflictClause =
         "ON CONFLICT (job, due, suffix, node, number) DO UPDATE SET "
         + string.Join(", ", ReplacedColumns.Select(c => $"{c} = excluded.{c}"))
         + " WHERE excluded.evidence >= dcron_attempts.evidence";
 
     protected const string SkipColumns = "job, through, after, suffix, reason, schedule, timezone, at";
 
-    protected const string OnSkipConflict =
+    protected const string SkipConflictClause =
         "ON CONFLICT (job, through, after, suffix) DO UPDATE SET reason = excluded.reason, schedule = excluded.schedule, timezone = excluded.timezone, at = excluded.at";
 
     /// <summary>The database's location for messages, such as <c>/var/lib/dcron/history.db</c>.</summary>
@@ -49,7 +49,7 @@ internal abstract class HistoryDatabase : IAsyncDisposable
     /// <summary>
     /// A text type that sorts by code point, which nearly matches <see cref="string.CompareOrdinal(string, string)"/>.
     /// </summary>
-    public abstract string TextType { get; }
+    public abstract string OrdinalTextSqlType { get; }
 
     /// <summary>True if output is stored inline, so that reading a later column also reads the whole output.</summary>
     public abstract bool StoresOutputInline { get; }
@@ -78,15 +78,15 @@ internal abstract class HistoryDatabase : IAsyncDisposable
     public abstract Task UpsertAsync(DbTransaction transaction, IReadOnlyList<SkipRow> skips, CancellationToken cancel);
 
     /// <inheritdoc cref="Dcron.Actors.History.IExecutionStore.LowSpaceWarning"/>
-    public string LowSpace { get; protected set; } = "";
+    public string LowSpaceWarning { get; protected set; } = "";
 
     /// <summary>Only needed for an embedded database, which has no server to manage its disk space.</summary>
-    public virtual Task MaintainAsync(CancellationToken cancel) => Task.CompletedTask;
+    public virtual Task ManageDiskSpaceAsync(CancellationToken cancel) => Task.CompletedTask;
 
     public abstract ValueTask DisposeAsync();
 
     /// <summary>Describes a database error with its location and remedy. Null for other exceptions.</summary>
-    protected abstract string? Explain(Exception fault);
+    protected abstract string? DescribeDatabaseError(Exception fault);
 
     /// <summary>Whether the database is healthy but rejected a value.</summary>
     protected abstract bool IsRejectedValue(Exception fault);
@@ -106,7 +106,7 @@ internal abstract class HistoryDatabase : IAsyncDisposable
 
     /// <summary>A transaction that runs the same statements for many jobs.</summary>
     /// <exception cref="StoreUnavailableException">The write failed, and nothing was changed.</exception>
-    public Task<T> WriteManyAsync<T>(Func<ReusedCommands, Task<T>> write, CancellationToken cancel) =>
+    public Task<T> WriteWithReusedCommandsAsync<T>(Func<ReusedCommands, Task<T>> write, CancellationToken cancel) =>
         WriteAsync(
             async transaction =>
             {
@@ -193,7 +193,7 @@ internal abstract class HistoryDatabase : IAsyncDisposable
         {
             return await work();
         }
-        catch (Exception fault) when (Explain(fault) is { } explained)
+        catch (Exception fault) when (DescribeDatabaseError(fault) is { } explained)
         {
             throw new StoreUnavailableException(explained, fault);
         }

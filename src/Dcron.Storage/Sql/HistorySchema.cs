@@ -8,17 +8,17 @@ namespace Dcron.Storage.Sql;
 internal static class HistorySchema
 {
     /// <summary>The schema version of the first release, and of the first migration.</summary>
-    private const int First = 4;
+    private const int FirstSchemaVersion = 4;
 
     /// <summary>The first release can still use the version 5 tables, so a store that it created gets this version only
     /// when the journal format is raised.</summary>
-    private const int Compressed = 5;
+    private const int CompressedJournalSchemaVersion = 5;
 
     /// <summary>Version 5 tables with packed results, which older releases would silently miss.</summary>
-    private const int Packed = 6;
+    private const int PackedResultsSchemaVersion = 6;
 
     /// <summary>The same tables. Set once the store may hold data that release 0.2.0 cannot read.</summary>
-    private const int Format3 = 7;
+    private const int Format3SchemaVersion = 7;
 
     // The primary key, read backwards, serves a job's pages newest first. The columns that listings read precede the
     // output, so that listing never reads overflow pages. One covering index serves all cross-job queries and counts,
@@ -47,18 +47,18 @@ internal static class HistorySchema
             ],
             [
                 .. database.StoresOutputInline
-                    ? RebuildWithStartColumn
+                    ? RebuildWithStartColumnSql
                     : ["ALTER TABLE dcron_attempts ADD COLUMN to_start bigint", "DROP INDEX dcron_attempts_due"],
-                CreateDueIndex,
+                CreateDueIndexSql,
             ],
         ];
 
-    private const string CreateDueIndex =
+    private const string CreateDueIndexSql =
         "CREATE INDEX dcron_attempts_due ON dcron_attempts (due, job, suffix, node, outcome, trigger, started, finished, to_start)";
 
     // Rebuilds the table, because an added column would follow the output and make lists read it. Dropping the old
     // table drops its indexes.
-    private static readonly string[] RebuildWithStartColumn =
+    private static readonly string[] RebuildWithStartColumnSql =
     [
         "ALTER TABLE dcron_attempts RENAME TO dcron_attempts_4",
         """
@@ -88,12 +88,12 @@ internal static class HistorySchema
                       PRIMARY KEY (shelf, last_due, id))
                     """,
                 .. database.StoresOutputInline
-                    ? RebuildWithUsageColumns
+                    ? RebuildWithUsageColumnsSql
                     : ["ALTER TABLE dcron_attempts ADD COLUMN cpu bigint, ADD COLUMN peak_memory bigint"],
             ],
         ];
 
-    private static readonly string[] RebuildWithUsageColumns =
+    private static readonly string[] RebuildWithUsageColumnsSql =
     [
         "ALTER TABLE dcron_attempts RENAME TO dcron_attempts_5",
         """
@@ -111,7 +111,7 @@ internal static class HistorySchema
             """,
         "DROP TABLE dcron_attempts_5",
         "CREATE INDEX dcron_attempts_unsuccessful ON dcron_attempts (due, job, suffix) WHERE outcome > 1",
-        CreateDueIndex,
+        CreateDueIndexSql,
     ];
 
     public static async Task<StoreFormat> ReadFormatAsync(HistoryDatabase database, CancellationToken cancel) =>
@@ -121,8 +121,8 @@ internal static class HistorySchema
             cancel
         ) switch
         {
-            [>= Format3] => StoreFormat.V3,
-            [>= Compressed] => StoreFormat.V2,
+            [>= Format3SchemaVersion] => StoreFormat.V3,
+            [>= CompressedJournalSchemaVersion] => StoreFormat.V2,
             _ => StoreFormat.V1,
         };
 
@@ -131,15 +131,15 @@ internal static class HistorySchema
             transaction,
             format switch
             {
-                StoreFormat.V1 => First,
-                StoreFormat.V2 => Compressed,
-                _ => Format3,
+                StoreFormat.V1 => FirstSchemaVersion,
+                StoreFormat.V2 => CompressedJournalSchemaVersion,
+                _ => Format3SchemaVersion,
             },
             cancel
         );
 
-    public static Task MarkPackedAsync(DbTransaction transaction, CancellationToken cancel) =>
-        RaiseVersionAsync(transaction, Packed, cancel);
+    public static Task RaiseToPackedVersionAsync(DbTransaction transaction, CancellationToken cancel) =>
+        RaiseVersionAsync(transaction, PackedResultsSchemaVersion, cancel);
 
     private static Task RaiseVersionAsync(DbTransaction transaction, int version, CancellationToken cancel) =>
         transaction.ExecuteAsync(
@@ -158,26 +158,29 @@ internal static class HistorySchema
         );
         var found = await ReadVersionAsync(transaction, "history", cancel);
         var added = await ReadVersionAsync(transaction, "history-additions", cancel);
-        if (found > Format3)
+        if (found > Format3SchemaVersion)
         {
             throw new StoreUnavailableException(
-                $"The history in {database.Location} has schema version {found}, written by a newer dcrond. This release supports version {Format3}. "
+                $"The history in {database.Location} has schema version {found}, written by a newer dcrond. This release supports version {Format3SchemaVersion}. "
                     + "Run the newer release, or use a different database."
             );
         }
 
         // A store with compatible migrations has the version 5 tables, regardless of its recorded version.
-        var tables = added > 0 ? Compressed : found;
+        var tables = added > 0 ? CompressedJournalSchemaVersion : found;
         var additions = GetCompatibleMigrations(database);
         foreach (
             var statement in GetMigrations(database)
-                .Skip(tables - First + 1)
+                .Skip(tables - FirstSchemaVersion + 1)
                 .Concat(additions.Skip(added))
                 .SelectMany(statements => statements)
         )
-            await transaction.ExecuteWithoutTimeoutAsync(statement.Replace("(text)", database.TextType), cancel);
-        if (found < First)
-            await WriteVersionAsync(transaction, "history", Compressed, cancel);
+            await transaction.ExecuteWithoutTimeoutAsync(
+                statement.Replace("(text)", database.OrdinalTextSqlType),
+                cancel
+            );
+        if (found < FirstSchemaVersion)
+            await WriteVersionAsync(transaction, "history", CompressedJournalSchemaVersion, cancel);
         if (added < additions.Length)
             await WriteVersionAsync(transaction, "history-additions", additions.Length, cancel);
     }

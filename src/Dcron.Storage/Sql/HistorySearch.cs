@@ -101,7 +101,7 @@ internal static class HistorySearch
             cancel
         );
         rows.Sort(AttemptRow.CompareKeys);
-        return [.. AttemptRow.Group(rows).OrderBy(e => e.Id, NewestFirst)];
+        return [.. AttemptRow.GroupSortedByExecution(rows).OrderBy(e => e.Id, NewestFirst)];
     }
 
     private static IQueryable<AttemptRow> FilterByJobTimeAndTrigger(

@@ -25,7 +25,7 @@ internal static class HistorySummary
     // Each key is a 13-character due time followed by a job name. CROSS JOIN keeps SQLite from scanning the table for
     // each key.
     private const string AttemptsByDueTimeSql = $"""
-        SELECT {AttemptRow.Columns}, '' FROM (SELECT value AS wanted FROM (texts)) AS keys CROSS JOIN dcron_attempts
+        SELECT {AttemptRow.ColumnsBeforeOutput}, '' FROM (SELECT value AS wanted FROM (texts)) AS keys CROSS JOIN dcron_attempts
         WHERE due = CAST(substr(wanted, 1, 13) AS bigint) AND job = substr(wanted, 14)
         """;
 
@@ -36,7 +36,14 @@ internal static class HistorySummary
 
         // The builder is fastest with due times in order, so later ranges are buffered in memory.
         var later = await Task.WhenAll(
-            (await SplitAsync(database, after.ToUnixTimeSeconds() + 1, through.ToUnixTimeSeconds() + 1, cancel)).Select(
+            (
+                await SplitDueRangeAsync(
+                    database,
+                    after.ToUnixTimeSeconds() + 1,
+                    through.ToUnixTimeSeconds() + 1,
+                    cancel
+                )
+            ).Select(
                 async (part, number) =>
                 {
                     var seconds = new List<(long Due, string Jobs)>();
@@ -75,8 +82,8 @@ internal static class HistorySummary
         );
     }
 
-    /// <inheritdoc cref="Dcron.Actors.History.Packs.IRowStore.ReadDueTimesAsync"/>
-    public static async Task<List<RecordedExecution>> ReadDueTimesAsync(
+    /// <inheritdoc cref="Dcron.Actors.History.Packs.IRowStore.ReadExecutionsAtDueTimesAsync"/>
+    public static async Task<List<RecordedExecution>> ReadExecutionsAtDueTimesAsync(
         HistoryDatabase database,
         IReadOnlyCollection<ExecutionId> dueTimes,
         CancellationToken cancel
@@ -104,14 +111,14 @@ internal static class HistorySummary
                         cancel,
                         ("keys", JsonSerializer.Serialize(some))
                     );
-                    return AttemptRow.GroupUnsorted(rows);
+                    return AttemptRow.SortAndGroupByExecution(rows);
                 })
         );
         return [.. parts.SelectMany(executions => executions)];
     }
 
     /// <summary>Splits the part of the range that has attempts into subranges for parallel scans.</summary>
-    public static async Task<IEnumerable<(long From, long End)>> SplitAsync(
+    public static async Task<IEnumerable<(long From, long End)>> SplitDueRangeAsync(
         HistoryDatabase database,
         long from,
         long end,
@@ -140,7 +147,7 @@ internal static class HistorySummary
         {
             var job = jobs[range];
             if (job[0] == '!')
-                summary.RecordOther(job[1..], due);
+                summary.RecordOtherAttempt(job[1..], due);
             else
                 summary.RecordSuccess(job, due);
         }
@@ -157,5 +164,5 @@ internal static class HistorySummary
             Schedule = row.GetString(5),
             TimeZone = row.IsDBNull(6) ? null : row.GetString(6),
             At = row.GetInt64(7),
-        }.ToRecord(JobId.Of(row.GetString(0)));
+        }.ToRecord(JobId.Parse(row.GetString(0)));
 }

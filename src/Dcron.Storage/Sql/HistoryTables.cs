@@ -14,7 +14,7 @@ namespace Dcron.Storage.Sql;
 internal sealed record AttemptRow
 {
     /// <summary>The columns that <see cref="Read"/> expects before the output column.</summary>
-    public const string Columns =
+    public const string ColumnsBeforeOutput =
         "job, due, suffix, node, number, trigger, revision, outcome, exit_code, reason, started, finished, to_start, planned, cpu, peak_memory, request, "
         + "output_cut";
 
@@ -97,14 +97,14 @@ internal sealed record AttemptRow
             Reason = StoredText.Sanitize(record.Result.Reason),
             Started = record.Result.StartedAt?.ToUnixTimeMilliseconds(),
             Finished = record.Result.FinishedAt.ToUnixTimeMilliseconds(),
-            ToStart = record.ToStartAt?.ToUnixTimeMilliseconds(),
+            ToStart = record.ExpectedStartAt?.ToUnixTimeMilliseconds(),
             Planned = record.PlannedAt?.ToUnixTimeMilliseconds(),
             Cpu = (long?)record.Result.Usage?.Cpu.TotalMilliseconds,
             PeakMemory = record.Result.Usage?.PeakMemory,
-            Request = record.Request is { } request ? StoredRequest.Write(request) : null,
-            OutputCut = record.OutputCut,
+            Request = record.Request is { } request ? StoredRequest.Serialize(request) : null,
+            OutputCut = record.TruncatedOutputBytes,
             Output = StoredText.Sanitize(record.Output),
-            Evidence = Dcron.Actors.History.Evidence.Score(record),
+            Evidence = Dcron.Actors.History.Evidence.ScoreReliability(record),
         };
 
     public static AttemptRow Read(DbDataReader row) =>
@@ -146,9 +146,9 @@ internal sealed record AttemptRow
         };
         return new AttemptRecord(id, (Trigger)Trigger, Revision, result, Output, OutputCut, HistoryPolicy.Default)
         {
-            ToStartAt = ToInstant(ToStart),
+            ExpectedStartAt = ToInstant(ToStart),
             PlannedAt = ToInstant(Planned),
-            Request = Request is { } request ? StoredRequest.Read(request) : null,
+            Request = Request is { } request ? StoredRequest.Deserialize(request) : null,
         };
 
         static DateTimeOffset? ToInstant(long? milliseconds) =>
@@ -156,17 +156,17 @@ internal sealed record AttemptRow
     }
 
     /// <summary>Groups rows that are sorted by key into executions, preserving the order.</summary>
-    public static IEnumerable<RecordedExecution> Group(IEnumerable<AttemptRow> rows) =>
+    public static IEnumerable<RecordedExecution> GroupSortedByExecution(IEnumerable<AttemptRow> rows) =>
         from row in rows
         group row by (row.Job, row.Due, row.Suffix) into rowsOfOne
         let id = new ExecutionId(
-            JobId.Of(rowsOfOne.Key.Job),
+            JobId.Parse(rowsOfOne.Key.Job),
             DateTimeOffset.FromUnixTimeSeconds(rowsOfOne.Key.Due),
             rowsOfOne.Key.Suffix
         )
         select new RecordedExecution(id, rowsOfOne.Select(r => r.ToRecord(id)).ToImmutableArray());
 
-    public static List<RecordedExecution> GroupUnsorted(List<AttemptRow> rows)
+    public static List<RecordedExecution> SortAndGroupByExecution(List<AttemptRow> rows)
     {
         rows.Sort(CompareKeys);
         var executions = new List<RecordedExecution>();
@@ -180,7 +180,11 @@ internal sealed record AttemptRow
                 && rows[to].Suffix == first.Suffix
             )
                 to++;
-            var id = new ExecutionId(JobId.Of(first.Job), DateTimeOffset.FromUnixTimeSeconds(first.Due), first.Suffix);
+            var id = new ExecutionId(
+                JobId.Parse(first.Job),
+                DateTimeOffset.FromUnixTimeSeconds(first.Due),
+                first.Suffix
+            );
             var attempts = ImmutableArray.CreateBuilder<AttemptRecord>(to - from);
             for (var i = from; i < to; i++)
                 attempts.Add(rows[i].ToRecord(id));

@@ -6,8 +6,9 @@ namespace Dcron.Storage.Sql;
 /// <summary>Deletes old history in small batches, oldest first, and records each job's last deleted due time.</summary>
 internal static class HistoryTrimming
 {
-    private const string ByJobThroughExecution = "job = @job AND (due, suffix) <= (@due, @suffix) ORDER BY due, suffix";
-    private const string ByJobAndAge = "job = @job AND due < @due AND finished < @before ORDER BY due, suffix";
+    private const string JobThroughExecutionFilterSql =
+        "job = @job AND (due, suffix) <= (@due, @suffix) ORDER BY due, suffix";
+    private const string JobAndAgeFilterSql = "job = @job AND due < @due AND finished < @before ORDER BY due, suffix";
 
     /// <summary>Deletes a limited number of rows per job, and returns the jobs that may have more to delete.</summary>
     public static async Task<IReadOnlyCollection<JobId>> TrimAsync(
@@ -25,7 +26,11 @@ internal static class HistoryTrimming
             SELECT value, (SELECT min(due) FROM dcron_attempts WHERE job = value), (SELECT min(through) FROM dcron_skips WHERE job = value)
             FROM {database.JsonArrayTableSql("@jobs")}
             """,
-            r => new Contents(JobId.Of(r.GetString(0)), r.IsDBNull(1) ? null : r.GetInt64(1), HasSkips: !r.IsDBNull(2)),
+            r => new Contents(
+                JobId.Parse(r.GetString(0)),
+                r.IsDBNull(1) ? null : r.GetInt64(1),
+                HasSkips: !r.IsDBNull(2)
+            ),
             cancel,
             ("jobs", JsonSerializer.Serialize(jobs.Keys.Select(job => job.Value)))
         );
@@ -77,10 +82,10 @@ internal static class HistoryTrimming
         {
             var before = now - age;
             var instant = ("before", (object)before.ToUnixTimeMilliseconds());
-            if (contents.OldestDue < before.ToUnixTimeSeconds())
+            if (contents.OldestDueUnixSeconds < before.ToUnixTimeSeconds())
                 deleted += await DeleteAttemptsAsync(
                     sql,
-                    ByJobAndAge,
+                    JobAndAgeFilterSql,
                     maxRows - deleted,
                     cancel,
                     name,
@@ -111,7 +116,7 @@ internal static class HistoryTrimming
     ) =>
         DeleteAttemptsAsync(
             sql,
-            ByJobThroughExecution,
+            JobThroughExecutionFilterSql,
             most,
             cancel,
             ("job", job.Value),
@@ -151,7 +156,7 @@ internal static class HistoryTrimming
             ("through", through)
         );
 
-    public static async Task<int> TrimOlderAsync(
+    public static async Task<int> TrimOlderThanAsync(
         ReusedCommands sql,
         DateTimeOffset before,
         int most,
@@ -233,6 +238,6 @@ internal static class HistoryTrimming
         return deleted.Count;
     }
 
-    /// <param name="OldestDue">Null if the job has no attempts.</param>
-    private sealed record Contents(JobId Job, long? OldestDue, bool HasSkips);
+    /// <param name="OldestDueUnixSeconds">Null if the job has no attempts.</param>
+    private sealed record Contents(JobId Job, long? OldestDueUnixSeconds, bool HasSkips);
 }

@@ -17,25 +17,25 @@ namespace Dcron.Storage.Sql;
 internal sealed class PostgreSqlHistory : HistoryDatabase
 {
     // An arbitrary advisory lock key, which must be unique within the database.
-    private const long SchemaLock = 0x6463726f6e; // "dcron"
+    private const long SchemaAdvisoryLockKey = 0x6463726f6e; // "dcron"
 
     private static readonly IDataProvider Provider = PostgreSQLTools.GetDataProvider(PostgreSQLVersion.v13);
 
-    private static readonly string UpsertAttempts = $"""
+    private static readonly string UpsertAttemptsSql = $"""
         INSERT INTO dcron_attempts ({AttemptColumns})
         SELECT * FROM unnest(@job::text[], @due::bigint[], @suffix::text[], @node::text[], @number::int[], @evidence::int[], @trigger::int[],
           @revision::bigint[], @outcome::int[], @exit_code::int[], @reason::text[], @started::bigint[], @finished::bigint[], @output_cut::bigint[], @output::text[],
           @planned::bigint[], @request::text[], @to_start::bigint[], @cpu::bigint[], @peak_memory::bigint[])
-        {OnAttemptConflict}
+        {AttemptConflictClause}
         """;
 
-    private static readonly string UpsertSkips = $"""
+    private static readonly string UpsertSkipsSql = $"""
         INSERT INTO dcron_skips ({SkipColumns})
         SELECT * FROM unnest(@job::text[], @through::bigint[], @after::bigint[], @suffix::text[], @reason::text[], @schedule::text[], @timezone::text[], @at::bigint[])
-        {OnSkipConflict}
+        {SkipConflictClause}
         """;
 
-    private readonly NpgsqlDataSource source;
+    private readonly NpgsqlDataSource dataSource;
     private readonly NpgsqlConnectionStringBuilder settings;
 
     /// <exception cref="StoreUnavailableException">The connection string is invalid. The message does not quote it,
@@ -47,7 +47,7 @@ internal sealed class PostgreSqlHistory : HistoryDatabase
             settings = new NpgsqlConnectionStringBuilder(connectionString);
             if (string.IsNullOrEmpty(settings.Host))
                 throw new ArgumentException("no host", nameof(connectionString));
-            source = NpgsqlDataSource.Create(settings);
+            dataSource = NpgsqlDataSource.Create(settings);
         }
         catch (Exception e) when (e is ArgumentException or FormatException or InvalidOperationException)
         {
@@ -60,7 +60,7 @@ internal sealed class PostgreSqlHistory : HistoryDatabase
 
     public override string Location => PostgreSqlAddress.Describe(settings);
 
-    public override string TextType => "text COLLATE \"C\"";
+    public override string OrdinalTextSqlType => "text COLLATE \"C\"";
 
     public override bool StoresOutputInline => false;
 
@@ -70,13 +70,13 @@ internal sealed class PostgreSqlHistory : HistoryDatabase
     public override string ReplaceOutputSql(string condition) =>
         $"UPDATE dcron_attempts SET output_cut = output_cut + octet_length(output), output = @output WHERE {condition}";
 
-    private string Database => settings.Database ?? settings.Username ?? "";
+    private string DatabaseName => settings.Database ?? settings.Username ?? "";
 
     public override async Task<DbConnection> OpenAsync(CancellationToken cancel) =>
-        await source.OpenConnectionAsync(cancel);
+        await dataSource.OpenConnectionAsync(cancel);
 
     public override Task LockSchemaAsync(DbTransaction transaction, CancellationToken cancel) =>
-        transaction.ExecuteAsync("SELECT pg_advisory_xact_lock(@key)", cancel, ("key", SchemaLock));
+        transaction.ExecuteAsync("SELECT pg_advisory_xact_lock(@key)", cancel, ("key", SchemaAdvisoryLockKey));
 
     public override async Task UpsertAsync(
         DbTransaction transaction,
@@ -84,7 +84,7 @@ internal sealed class PostgreSqlHistory : HistoryDatabase
         CancellationToken cancel
     )
     {
-        await using var command = Command(transaction, UpsertAttempts);
+        await using var command = CreateCommand(transaction, UpsertAttemptsSql);
         AddArrayParameter(command, "job", NpgsqlDbType.Text, attempts, r => r.Job);
         AddArrayParameter(command, "due", NpgsqlDbType.Bigint, attempts, r => r.Due);
         AddArrayParameter(command, "suffix", NpgsqlDbType.Text, attempts, r => r.Suffix);
@@ -114,7 +114,7 @@ internal sealed class PostgreSqlHistory : HistoryDatabase
         CancellationToken cancel
     )
     {
-        await using var command = Command(transaction, UpsertSkips);
+        await using var command = CreateCommand(transaction, UpsertSkipsSql);
         AddArrayParameter(command, "job", NpgsqlDbType.Text, skips, r => r.Job);
         AddArrayParameter(command, "through", NpgsqlDbType.Bigint, skips, r => r.Through);
         AddArrayParameter(command, "after", NpgsqlDbType.Bigint, skips, r => r.After);
@@ -126,7 +126,7 @@ internal sealed class PostgreSqlHistory : HistoryDatabase
         await command.ExecuteNonQueryAsync(cancel);
     }
 
-    public override ValueTask DisposeAsync() => source.DisposeAsync();
+    public override ValueTask DisposeAsync() => dataSource.DisposeAsync();
 
     protected override DataConnection CreateDataConnection(DbConnection connection) =>
         new(new DataOptions().UseConnection(Provider, connection, disposeConnection: false));
@@ -135,7 +135,7 @@ internal sealed class PostgreSqlHistory : HistoryDatabase
     protected override bool IsRejectedValue(Exception fault) =>
         fault is PostgresException { SqlState: ['2', '2' or '3', ..] or ['5', '4', ..] };
 
-    protected override string? Explain(Exception fault) =>
+    protected override string? DescribeDatabaseError(Exception fault) =>
         fault switch
         {
             PostgresException e => $"The history in {Location} {DescribeError(e)}",
@@ -155,7 +155,7 @@ internal sealed class PostgreSqlHistory : HistoryDatabase
             PostgresErrorCodes.InvalidPassword or PostgresErrorCodes.InvalidAuthorizationSpecification =>
                 $"rejected user '{settings.Username}': {fault.MessageText}. Correct the user name or password in dcron.postgresql.connection-string.",
             PostgresErrorCodes.InvalidCatalogName =>
-                $"cannot be opened: the database does not exist. Create it (createdb {Database}), or correct dcron.postgresql.connection-string.",
+                $"cannot be opened: the database does not exist. Create it (createdb {DatabaseName}), or correct dcron.postgresql.connection-string.",
             PostgresErrorCodes.InsufficientPrivilege =>
                 $"denied access: {fault.MessageText}. Grant user '{settings.Username}' permission to create and use tables in that database.",
             PostgresErrorCodes.DiskFull =>
@@ -165,7 +165,7 @@ internal sealed class PostgreSqlHistory : HistoryDatabase
             _ => $"failed: {fault.MessageText} (SQLSTATE {fault.SqlState}).",
         };
 
-    private static NpgsqlCommand Command(DbTransaction transaction, string sql) =>
+    private static NpgsqlCommand CreateCommand(DbTransaction transaction, string sql) =>
         new(sql, (NpgsqlConnection)transaction.Connection!, (NpgsqlTransaction)transaction);
 
     private static void AddArrayParameter<TRow, TValue>(

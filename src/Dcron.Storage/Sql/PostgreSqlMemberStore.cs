@@ -10,26 +10,26 @@ namespace Dcron.Storage.Sql;
 internal sealed class PostgreSqlMemberStore : IMemberStore
 {
     // An arbitrary advisory lock key, which must be unique within the database.
-    private const long TablesLock = 0x6463726f6f;
+    private const long TablesAdvisoryLockKey = 0x6463726f6f;
 
-    private const string CreateTables = """
+    private const string CreateTablesSql = """
         CREATE TABLE IF NOT EXISTS dcron_cluster (id integer PRIMARY KEY CHECK (id = 1), cluster text NOT NULL, number bigint NOT NULL, list text NOT NULL);
         CREATE TABLE IF NOT EXISTS dcron_beats (node text PRIMARY KEY, beat text NOT NULL);
         ALTER TABLE dcron_beats ADD COLUMN IF NOT EXISTS taken bigint NOT NULL DEFAULT 1;
         """;
 
-    private const string UpsertHeartbeat = """
+    private const string UpsertHeartbeatSql = """
         INSERT INTO dcron_beats (node, beat) VALUES ($1, $2)
         ON CONFLICT (node) DO UPDATE SET beat = excluded.beat, taken = dcron_beats.taken + 1 RETURNING taken
         """;
 
     // Heartbeats need not be durable, because the next one follows in a second.
-    private const string DisableSynchronousCommit = "SELECT set_config('synchronous_commit', 'off', true)";
+    private const string DisableSynchronousCommitSql = "SELECT set_config('synchronous_commit', 'off', true)";
 
-    private const string HasOnlyDcronTables =
+    private const string HasOnlyDcronTablesSql =
         @"SELECT NOT EXISTS (SELECT FROM pg_tables WHERE schemaname = ANY (current_schemas(false)) AND tablename NOT LIKE 'dcron\_%')";
 
-    private readonly NpgsqlDataSource source;
+    private readonly NpgsqlDataSource dataSource;
 
     public PostgreSqlMemberStore(string connectionString)
     {
@@ -40,7 +40,7 @@ internal sealed class PostgreSqlMemberStore : IMemberStore
             Timeout = 2,
             CommandTimeout = 2,
         };
-        source = NpgsqlDataSource.Create(settings);
+        dataSource = NpgsqlDataSource.Create(settings);
         Description = PostgreSqlAddress.Describe(settings);
     }
 
@@ -50,13 +50,13 @@ internal sealed class PostgreSqlMemberStore : IMemberStore
     {
         try
         {
-            return await ReadAsync(own, cancel);
+            return await WriteHeartbeatAndReadMembersAsync(own, cancel);
         }
         catch (PostgresException e)
             when (e.SqlState is PostgresErrorCodes.UndefinedTable or PostgresErrorCodes.UndefinedColumn)
         {
             await CreateTablesAsync(cancel);
-            return await ReadAsync(own, cancel);
+            return await WriteHeartbeatAndReadMembersAsync(own, cancel);
         }
     }
 
@@ -66,35 +66,37 @@ internal sealed class PostgreSqlMemberStore : IMemberStore
             "INSERT INTO dcron_cluster (id, cluster, number, list) VALUES (1, $1, $2, $3) ON CONFLICT DO NOTHING";
         const string further = "UPDATE dcron_cluster SET number = $2, list = $3 WHERE cluster = $1 AND number = $2 - 1";
         if (
-            await RunAsync(
+            await ExecuteSqlAsync(
                 next.Number == 1 ? first : further,
                 cancel,
                 next.Cluster,
                 next.Number,
-                StoredList.Write(next)
+                StoredList.Serialize(next)
             ) != 1
         )
             return false;
         if (!forgotten.IsEmpty)
-            await RunAsync("DELETE FROM dcron_beats WHERE node = ANY ($1)", cancel, (object)forgotten.ToArray());
+            await ExecuteSqlAsync("DELETE FROM dcron_beats WHERE node = ANY ($1)", cancel, (object)forgotten.ToArray());
         return true;
     }
 
-    public ValueTask DisposeAsync() => source.DisposeAsync();
+    public ValueTask DisposeAsync() => dataSource.DisposeAsync();
 
-    private async Task<StoredMembers> ReadAsync(StoreHeartbeat? own, CancellationToken cancel)
+    private async Task<StoredMembers> WriteHeartbeatAndReadMembersAsync(StoreHeartbeat? own, CancellationToken cancel)
     {
-        await using var connection = await source.OpenConnectionAsync(cancel);
+        await using var connection = await dataSource.OpenConnectionAsync(cancel);
         await using var batch = new NpgsqlBatch(connection);
         if (own is not null)
         {
-            batch.BatchCommands.Add(Command(DisableSynchronousCommit));
-            batch.BatchCommands.Add(Command(UpsertHeartbeat, own.Node.Name, StoredList.WriteHeartbeat(own)));
+            batch.BatchCommands.Add(CreateBatchCommand(DisableSynchronousCommitSql));
+            batch.BatchCommands.Add(
+                CreateBatchCommand(UpsertHeartbeatSql, own.Node.Name, StoredList.SerializeHeartbeat(own))
+            );
         }
 
-        batch.BatchCommands.Add(Command("SELECT list FROM dcron_cluster"));
-        batch.BatchCommands.Add(Command("SELECT beat FROM dcron_beats"));
-        batch.BatchCommands.Add(Command(HasOnlyDcronTables));
+        batch.BatchCommands.Add(CreateBatchCommand("SELECT list FROM dcron_cluster"));
+        batch.BatchCommands.Add(CreateBatchCommand("SELECT beat FROM dcron_beats"));
+        batch.BatchCommands.Add(CreateBatchCommand(HasOnlyDcronTablesSql));
         await using var rows = await batch.ExecuteReaderAsync(cancel);
         var taken = own is null ? 0 : await ReadHeartbeatCountAsync(rows, cancel);
         var lists = await ReadStringsAsync(rows, cancel);
@@ -102,8 +104,8 @@ internal sealed class PostgreSqlMemberStore : IMemberStore
         await rows.ReadAsync(cancel);
         var isNew = lists.Count == 0 && rows.GetBoolean(0);
         return new StoredMembers(
-            lists is [var list] ? StoredList.Read(list) : null,
-            [.. beats.Select(StoredList.ReadHeartbeat)],
+            lists is [var list] ? StoredList.Deserialize(list) : null,
+            [.. beats.Select(StoredList.DeserializeHeartbeat)],
             isNew,
             taken
         );
@@ -130,17 +132,17 @@ internal sealed class PostgreSqlMemberStore : IMemberStore
 
     // Takes a lock, because one of two nodes that create the tables concurrently would fail.
     private Task CreateTablesAsync(CancellationToken cancel) =>
-        RunAsync($"SELECT pg_advisory_xact_lock({TablesLock}); {CreateTables}", cancel);
+        ExecuteSqlAsync($"SELECT pg_advisory_xact_lock({TablesAdvisoryLockKey}); {CreateTablesSql}", cancel);
 
-    private async Task<int> RunAsync(string sql, CancellationToken cancel, params object[] values)
+    private async Task<int> ExecuteSqlAsync(string sql, CancellationToken cancel, params object[] values)
     {
-        await using var command = source.CreateCommand(sql);
+        await using var command = dataSource.CreateCommand(sql);
         foreach (var value in values)
             command.Parameters.Add(new NpgsqlParameter { Value = value });
         return await command.ExecuteNonQueryAsync(cancel);
     }
 
-    private static NpgsqlBatchCommand Command(string sql, params object[] values)
+    private static NpgsqlBatchCommand CreateBatchCommand(string sql, params object[] values)
     {
         var command = new NpgsqlBatchCommand(sql);
         foreach (var value in values)

@@ -11,7 +11,7 @@ public static class PostgreSqlStart
 {
     public const string ApplicationName = "dcrond";
 
-    private static readonly (string Section, string Table)[] Plugins =
+    private static readonly (string Section, string Table)[] PersistencePlugins =
     [
         ("akka.persistence.journal.sql", "journal"),
         ("akka.persistence.snapshot-store.sql", "snapshot"),
@@ -57,12 +57,12 @@ public static class PostgreSqlStart
     }
 
     private static IEnumerable<(string Section, string Table)> GetPostgreSqlPlugins(StorageOptions config) =>
-        Plugins.Where(plugin =>
+        PersistencePlugins.Where(plugin =>
             config.IsScheduler
             && config.Journal is not null
             && config
                 .Hocon.GetString($"{plugin.Section}.provider-name", "")
-                .StartsWith(SqlStore.PostgreSql, StringComparison.Ordinal)
+                .StartsWith(SqlStore.PostgreSqlProviderPrefix, StringComparison.Ordinal)
         );
 
     private static string GetConnectionString(StorageOptions config, string section) =>

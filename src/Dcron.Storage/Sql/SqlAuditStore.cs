@@ -13,19 +13,19 @@ namespace Dcron.Storage.Sql;
 internal sealed class SqlAuditStore : IAuditStore
 {
     // An arbitrary advisory lock key, which must be unique within the database.
-    private const long TableLock = 0x6463726f61;
+    private const long TableAdvisoryLockKey = 0x6463726f61;
 
-    private const string Insert =
+    private const string InsertSqlPrefix =
         "INSERT INTO dcron_audit (id, thing, entry) VALUES (@id, @thing, @entry) ON CONFLICT (id) DO ";
 
-    private readonly DbDataSource source;
+    private readonly DbDataSource dataSource;
     private readonly string location;
     private readonly string createTableSql;
     private volatile bool isTableCreated;
 
     private SqlAuditStore(DbDataSource source, string where, string setupSql, string textType)
     {
-        this.source = source;
+        this.dataSource = source;
         this.location = where;
         createTableSql = $"""
             {setupSql};
@@ -34,24 +34,24 @@ internal sealed class SqlAuditStore : IAuditStore
             """;
     }
 
-    public static SqlAuditStore OnSqlite(string dataDir)
+    public static SqlAuditStore CreateForSqlite(string dataDir)
     {
         var file = Path.Combine(dataDir, "audit.db");
-        SqliteFiles.Prepare(file);
+        SqliteFiles.PrepareDatabaseFile(file);
         var source = SqliteFactory.Instance.CreateDataSource(
             new SqliteConnectionStringBuilder { DataSource = file }.ToString()
         );
         return new(source, file, "PRAGMA journal_mode = WAL", "text");
     }
 
-    public static SqlAuditStore OnPostgreSql(string connectionString)
+    public static SqlAuditStore CreateForPostgreSql(string connectionString)
     {
         var settings = new NpgsqlConnectionStringBuilder(connectionString) { MinPoolSize = 0, MaxPoolSize = 4 };
         var where = PostgreSqlAddress.Describe(settings);
         return new(
             NpgsqlDataSource.Create(settings),
             where,
-            $"SELECT pg_advisory_xact_lock({TableLock})",
+            $"SELECT pg_advisory_xact_lock({TableAdvisoryLockKey})",
             "text COLLATE \"C\""
         );
     }
@@ -65,13 +65,13 @@ internal sealed class SqlAuditStore : IAuditStore
                 {
                     var onConflict =
                         entry.Outcome == AuditOutcome.Unknown ? "NOTHING" : "UPDATE SET entry = excluded.entry";
-                    var sql = entry.IsVoid ? "DELETE FROM dcron_audit WHERE id = @id" : Insert + onConflict;
+                    var sql = entry.IsVoid ? "DELETE FROM dcron_audit WHERE id = @id" : InsertSqlPrefix + onConflict;
                     await transaction.ExecuteAsync(
                         sql,
                         cancel,
                         ("id", entry.Id),
                         ("thing", entry.Thing),
-                        ("entry", AuditJson.ToText(entry))
+                        ("entry", AuditJson.Serialize(entry))
                     );
                 }
             },
@@ -102,7 +102,7 @@ internal sealed class SqlAuditStore : IAuditStore
     }
 
     // Deletes in batches, because a SQLite delete blocks audited changes.
-    public async Task TrimAsync(DateTimeOffset before, CancellationToken cancel)
+    public async Task DeleteOlderThanAsync(DateTimeOffset before, CancellationToken cancel)
     {
         const string some =
             "DELETE FROM dcron_audit WHERE id IN (SELECT id FROM dcron_audit WHERE id < @id ORDER BY id LIMIT 2000) RETURNING 1";
@@ -116,24 +116,24 @@ internal sealed class SqlAuditStore : IAuditStore
 
     public async ValueTask DisposeAsync()
     {
-        await using (var connection = source.CreateConnection())
+        await using (var connection = dataSource.CreateConnection())
         {
             if (connection is SqliteConnection sqlite)
                 SqliteConnection.ClearPool(sqlite);
         }
 
-        await source.DisposeAsync();
+        await dataSource.DisposeAsync();
     }
 
     private async Task InTransactionAsync(Func<DbTransaction, Task> work, CancellationToken cancel)
     {
         try
         {
-            await using var connection = await source.OpenConnectionAsync(cancel);
+            await using var connection = await dataSource.OpenConnectionAsync(cancel);
             if (connection is SqliteConnection)
-                await RunAsync(connection, "PRAGMA synchronous = FULL", cancel);
+                await ExecuteSqlAsync(connection, "PRAGMA synchronous = FULL", cancel);
             if (!isTableCreated)
-                await RunAsync(connection, createTableSql, cancel);
+                await ExecuteSqlAsync(connection, createTableSql, cancel);
             isTableCreated = true;
             await using var transaction = await connection.BeginTransactionAsync(cancel);
             await work(transaction);
@@ -146,7 +146,7 @@ internal sealed class SqlAuditStore : IAuditStore
         }
     }
 
-    private static async Task RunAsync(DbConnection connection, string sql, CancellationToken cancel)
+    private static async Task ExecuteSqlAsync(DbConnection connection, string sql, CancellationToken cancel)
     {
         await using var command = connection.CreateCommand();
         command.CommandText = sql;

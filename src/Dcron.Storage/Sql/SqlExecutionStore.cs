@@ -26,15 +26,15 @@ public sealed class SqlExecutionStore : IRowStore
         var packs = new SqlPackStore(database, maxBytes > 0 ? HistoryLimit.ForSql(maxBytes) : null);
         this.database = database;
         Packs = packs;
-        if (packs.Limit is { } limit)
+        if (packs.SizeLimit is { } limit)
             eviction = new SqlHistoryEviction(database, packs, limit, TimeProvider.System);
     }
 
     public IPackStore Packs { get; }
 
-    public string LowSpaceWarning => database.LowSpace;
+    public string LowSpaceWarning => database.LowSpaceWarning;
 
-    public HistoryEviction? LastEviction => eviction?.Last;
+    public HistoryEviction? LastEviction => eviction?.LastEviction;
 
     /// <summary>Opens <c>history.db</c> in an existing directory.</summary>
     /// <param name="maxBytes">The size limit that <see cref="RunMaintenanceAsync"/> enforces, or 0 for no
@@ -80,7 +80,7 @@ public sealed class SqlExecutionStore : IRowStore
     {
         var attemptRows = attempts
             .GroupBy(a => a.Id)
-            .Select(g => AttemptRow.From(g.Aggregate(Evidence.ChooseBetter)))
+            .Select(g => AttemptRow.From(g.Aggregate(Evidence.ChooseMoreReliable)))
             .ToList();
         var skipRows = skips
             .GroupBy(s => (s.Job, s.After, s.Through, s.Suffix))
@@ -101,7 +101,9 @@ public sealed class SqlExecutionStore : IRowStore
         );
 
         // Count after the commit, so that a concurrent measurement that misses these rows cannot reset their count.
-        eviction?.AddWrittenBytes(attemptRows.Sum(SqlHistorySizes.Estimate) + skipRows.Sum(SqlHistorySizes.Estimate));
+        eviction?.AddWrittenBytes(
+            attemptRows.Sum(SqlHistorySizes.EstimateBytes) + skipRows.Sum(SqlHistorySizes.EstimateBytes)
+        );
     }
 
     public Task<Page<RecordedExecution>> ListAsync(JobId job, string? cursor, int limit, CancellationToken cancel)
@@ -127,7 +129,7 @@ public sealed class SqlExecutionStore : IRowStore
                     .ToListAsync(cancel);
 
                 var items = AttemptRow
-                    .Group(rows.Where(r => shown.Contains((r.Due, r.Suffix))))
+                    .GroupSortedByExecution(rows.Where(r => shown.Contains((r.Due, r.Suffix))))
                     .Reverse()
                     .ToImmutableArray();
                 return new Page<RecordedExecution>(
@@ -161,12 +163,12 @@ public sealed class SqlExecutionStore : IRowStore
     public Task AddToSummaryAsync(SummaryBuilder summary, CancellationToken cancel) =>
         HistorySummary.ScanAsync(database, summary, cancel);
 
-    public Task<List<RecordedExecution>> ReadDueTimesAsync(
+    public Task<List<RecordedExecution>> ReadExecutionsAtDueTimesAsync(
         IReadOnlyCollection<ExecutionId> dueTimes,
         CancellationToken cancel
-    ) => HistorySummary.ReadDueTimesAsync(database, dueTimes, cancel);
+    ) => HistorySummary.ReadExecutionsAtDueTimesAsync(database, dueTimes, cancel);
 
-    public async Task<HashSet<ExecutionId>> ListIdsAsync(
+    public async Task<HashSet<ExecutionId>> ListExecutionIdsAsync(
         IReadOnlyCollection<JobId>? jobs,
         long from,
         long through,
@@ -174,7 +176,7 @@ public sealed class SqlExecutionStore : IRowStore
     )
     {
         static ExecutionId ReadId(DbDataReader r) =>
-            new(JobId.Of(r.GetString(0)), DateTimeOffset.FromUnixTimeSeconds(r.GetInt64(1)), r.GetString(2));
+            new(JobId.Parse(r.GetString(0)), DateTimeOffset.FromUnixTimeSeconds(r.GetInt64(1)), r.GetString(2));
         var all = $"SELECT job, due, suffix FROM dcron_attempts WHERE due BETWEEN {from} AND {through}";
         return jobs is null
             ? [.. await database.QueryAsync(all, ReadId, cancel)]
@@ -189,7 +191,7 @@ public sealed class SqlExecutionStore : IRowStore
         var counts = await QueryByJobsAsync(
             jobs,
             names => $"SELECT job, count(*), min(at) FROM dcron_skips WHERE job IN ({names}) GROUP BY job",
-            r => (JobId.Of(r.GetString(0)), ((int)r.GetInt64(1), r.GetInt64(2))),
+            r => (JobId.Parse(r.GetString(0)), ((int)r.GetInt64(1), r.GetInt64(2))),
             cancel
         );
         return counts.ToDictionary();
@@ -197,9 +199,9 @@ public sealed class SqlExecutionStore : IRowStore
 
     public async Task<RecordedExecution?> FindAsync(ExecutionId id, CancellationToken cancel) =>
         AttemptRow
-            .GroupUnsorted(
+            .SortAndGroupByExecution(
                 await database.QueryAsync(
-                    $"SELECT {AttemptRow.Columns}, output FROM dcron_attempts "
+                    $"SELECT {AttemptRow.ColumnsBeforeOutput}, output FROM dcron_attempts "
                         + "WHERE job = @job AND due = @due AND suffix = @suffix",
                     AttemptRow.Read,
                     cancel,
@@ -249,7 +251,7 @@ public sealed class SqlExecutionStore : IRowStore
                     .ToListAsync(cancel);
 
                 return new RecordedRange(
-                    AttemptRow.Group(rows).Take(Accounting.MaxEntries + 1).ToImmutableArray(),
+                    AttemptRow.GroupSortedByExecution(rows).Take(Accounting.MaxEntries + 1).ToImmutableArray(),
                     skips.Select(s => s.ToRecord(job)).ToImmutableArray(),
                     trimmed is [var instant] ? DateTimeOffset.FromUnixTimeMilliseconds(instant) : null
                 );
@@ -263,17 +265,24 @@ public sealed class SqlExecutionStore : IRowStore
         DateTimeOffset now,
         int maxRows,
         CancellationToken cancel
-    ) => database.WriteManyAsync(sql => HistoryTrimming.TrimAsync(database, sql, jobs, now, maxRows, cancel), cancel);
+    ) =>
+        database.WriteWithReusedCommandsAsync(
+            sql => HistoryTrimming.TrimAsync(database, sql, jobs, now, maxRows, cancel),
+            cancel
+        );
 
     public Task<int> TrimOlderAsync(DateTimeOffset before, int maxRows, CancellationToken cancel) =>
-        database.WriteManyAsync(sql => HistoryTrimming.TrimOlderAsync(sql, before, maxRows, cancel), cancel);
+        database.WriteWithReusedCommandsAsync(
+            sql => HistoryTrimming.TrimOlderThanAsync(sql, before, maxRows, cancel),
+            cancel
+        );
 
     public Task<IReadOnlyCollection<JobId>> TrimThroughAsync(
         IReadOnlyCollection<ExecutionId> newest,
         int maxRows,
         CancellationToken cancel
     ) =>
-        database.WriteManyAsync<IReadOnlyCollection<JobId>>(
+        database.WriteWithReusedCommandsAsync<IReadOnlyCollection<JobId>>(
             async sql =>
             {
                 var unfinishedJobs = new List<JobId>();
@@ -307,7 +316,7 @@ public sealed class SqlExecutionStore : IRowStore
         finally
         {
             // Also after a failure, which a full disk may have caused.
-            await database.MaintainAsync(cancel);
+            await database.ManageDiskSpaceAsync(cancel);
         }
     }
 

@@ -15,20 +15,20 @@ internal sealed class SqlHistoryEviction(
 )
 {
     // The budget of one transaction, which blocks SQLite's writes: 8 MiB of output, 1,000 small rows or 64 jobs.
-    private const long BytesPerStep = 8L << 20,
-        MinRowCost = 8L << 10,
-        StatementCost = 128L << 10;
+    private const long TransactionBudgetBytes = 8L << 20,
+        MinRowCostBytes = 8L << 10,
+        StatementCostBytes = 128L << 10;
 
     // Starts at the limit to force a measurement after startup.
-    private long unmeasured = limit.Bytes;
-    private long packedWhenMeasured;
+    private long bytesWrittenSinceMeasurement = limit.Bytes;
+    private long packBytesAtLastMeasurement;
 
     /// <summary>Changes at most <c>most</c> rows, and returns the number changed.</summary>
     private delegate Task<int> Change(ReusedCommands sql, int most, CancellationToken cancel);
 
-    public HistoryEviction? Last { get; private set; }
+    public HistoryEviction? LastEviction { get; private set; }
 
-    public void AddWrittenBytes(long bytes) => Interlocked.Add(ref unmeasured, bytes);
+    public void AddWrittenBytes(long bytes) => Interlocked.Add(ref bytesWrittenSinceMeasurement, bytes);
 
     /// <summary>
     /// Measures the history if it may have grown by the limit's slack, and evicts if it is too large.
@@ -36,29 +36,29 @@ internal sealed class SqlHistoryEviction(
     public async Task EnforceLimitAsync(CancellationToken cancel)
     {
         await packs.FindEvictionCutoffAsync(cancel);
-        var written = Interlocked.Read(ref unmeasured);
-        var packed = packs.Bytes;
-        if (written + Math.Max(0, packed - packedWhenMeasured) <= limit.Slack)
+        var written = Interlocked.Read(ref bytesWrittenSinceMeasurement);
+        var packed = packs.LastMeasuredBytes;
+        if (written + Math.Max(0, packed - packBytesAtLastMeasurement) <= limit.HeadroomBytes)
             return;
 
         var jobs = await SqlHistorySizes.MeasureAsync(database, limit, cancel);
         var room = limit.Bytes - packed;
         if (jobs.Sum(job => job.Bytes) > room)
-            await EvictAsync(jobs, room - limit.Slack, cancel);
+            await EvictAsync(jobs, room - limit.HeadroomBytes, cancel);
         AddWrittenBytes(-written);
-        packedWhenMeasured = packed;
+        packBytesAtLastMeasurement = packed;
     }
 
     private async Task EvictAsync(List<JobSize> jobs, long keep, CancellationToken cancel)
     {
-        var entries = jobs.ConvertAll(job => job.NewestFirst());
-        var oversized = jobs.Zip(entries, HistoryShares.Plan(entries, keep))
+        var entries = jobs.ConvertAll(job => job.GetEntriesNewestFirst());
+        var oversized = jobs.Zip(entries, HistoryShares.PlanRetention(entries, keep))
             .Select(each => (Job: each.First, Entries: each.Second, Cut: each.Third))
-            .Where(each => each.Cut.Bytes < each.Job.Bytes)
+            .Where(each => each.Cut.KeptBytes < each.Job.Bytes)
             .ToList();
         string[] names =
         [
-            .. oversized.OrderByDescending(each => each.Job.Bytes - each.Cut.Bytes).Select(each => each.Job.Name),
+            .. oversized.OrderByDescending(each => each.Job.Bytes - each.Cut.KeptBytes).Select(each => each.Job.Name),
         ];
 
         // Jobs are in key order, the same order in which writes and trimming take their locks.
@@ -67,8 +67,8 @@ internal sealed class SqlHistoryEviction(
         );
         while (changes.Count > 0)
         {
-            await database.WriteManyAsync(sql => ApplyBatchAsync(sql, changes, cancel), cancel);
-            Last = HistoryEviction.ForJobs(clock.GetUtcNow(), limit, names);
+            await database.WriteWithReusedCommandsAsync(sql => ApplyBatchAsync(sql, changes, cancel), cancel);
+            LastEviction = HistoryEviction.ForJobs(clock.GetUtcNow(), limit, names);
         }
     }
 
@@ -78,13 +78,13 @@ internal sealed class SqlHistoryEviction(
         CancellationToken cancel
     )
     {
-        for (var budget = BytesPerStep; budget > 0 && changes.TryPeek(out var change); )
+        for (var budget = TransactionBudgetBytes; budget > 0 && changes.TryPeek(out var change); )
         {
             var most = (int)Math.Max(1, budget / change.RowCost);
             var changed = await change.Apply(sql, most, cancel);
             if (changed < most)
                 changes.Dequeue();
-            budget -= StatementCost + (changed * change.RowCost);
+            budget -= StatementCostBytes + (changed * change.RowCost);
         }
 
         return true;
@@ -92,19 +92,19 @@ internal sealed class SqlHistoryEviction(
 
     private IEnumerable<(Change Apply, long RowCost)> PlanChanges(JobSize job, HistoryEntry[] entries, HistoryCut cut)
     {
-        var rowCost = Math.Max(MinRowCost, job.Largest);
-        if (Newest(cut.Records.., entry => entry.IsRun) is { } run)
+        var rowCost = Math.Max(MinRowCostBytes, job.MaxBytesPerDueTime);
+        if (Newest(cut.KeptRecordCount.., entry => entry.IsRun) is { } run)
             yield return (
                 (sql, most, cancel) =>
                     HistoryTrimming.DeleteAttemptsThroughAsync(sql, job.Name, run / 1000, most, cancel),
                 rowCost
             );
-        if (Newest(cut.Outputs..cut.Records, entry => entry.OutputBytes > 0) is { } output)
-            yield return (RemoveOutput(job.Name, job.OldestOutput / 1000, output / 1000), rowCost);
-        if (Newest(cut.Records.., entry => !entry.IsRun) is { } skip)
+        if (Newest(cut.KeptOutputCount..cut.KeptRecordCount, entry => entry.OutputBytes > 0) is { } output)
+            yield return (CreateOutputRemoval(job.Name, job.OldestDueTimeWithOutput / 1000, output / 1000), rowCost);
+        if (Newest(cut.KeptRecordCount.., entry => !entry.IsRun) is { } skip)
             yield return (
                 (sql, most, cancel) => HistoryTrimming.DeleteSkipsThroughAsync(sql, job.Name, skip, most, cancel),
-                MinRowCost
+                MinRowCostBytes
             );
 
         long? Newest(Range range, Func<HistoryEntry, bool> matches) =>
@@ -112,7 +112,7 @@ internal sealed class SqlHistoryEviction(
     }
 
     // Each call resumes after the previous one, to avoid rescanning rows.
-    private Change RemoveOutput(string job, long from, long through) =>
+    private Change CreateOutputRemoval(string job, long from, long through) =>
         async (sql, most, cancel) =>
         {
             const string key = "job, due, suffix, node, number";

@@ -13,10 +13,10 @@ internal sealed class JobSize(string name)
     public HistoryEntryGroups Skips { get; } = new();
 
     /// <summary>An upper bound on the cost of changing one row.</summary>
-    public long Largest { get; private set; }
+    public long MaxBytesPerDueTime { get; private set; }
 
     /// <summary>The oldest due time with output that can be removed.</summary>
-    public long OldestOutput { get; private set; }
+    public long OldestDueTimeWithOutput { get; private set; }
 
     public long Bytes { get; private set; }
 
@@ -25,12 +25,12 @@ internal sealed class JobSize(string name)
     {
         (entry.IsRun ? Attempts : Skips).Add(entry);
         Bytes += entry.RecordBytes + entry.OutputBytes;
-        Largest = Math.Max(Largest, entry.RecordBytes + entry.OutputBytes);
+        MaxBytesPerDueTime = Math.Max(MaxBytesPerDueTime, entry.RecordBytes + entry.OutputBytes);
         if (entry.OutputBytes > 0)
-            OldestOutput = entry.Due;
+            OldestDueTimeWithOutput = entry.Due;
     }
 
-    public HistoryEntry[] NewestFirst() =>
+    public HistoryEntry[] GetEntriesNewestFirst() =>
         [.. Attempts.Groups.Concat(Skips.Groups).OrderByDescending(entry => entry.Due)];
 }
 
@@ -41,24 +41,27 @@ internal sealed class JobSize(string name)
 internal static class SqlHistorySizes
 {
     // The overhead covers numbers, row headers and index entries. Key strings are also stored in two indexes.
-    private const int RowOverhead = 200,
-        KeyCopies = 3;
+    private const int RowOverheadBytes = 200,
+        KeyCopiesPerRow = 3;
 
     // Keeps queries short, because a long one delays SQLite's checkpoints and PostgreSQL's vacuum.
     private const int RowsPerQuery = 10_000;
 
     // Sorts after every job name.
-    private const string LastName = "\uffff";
+    private const string MaxJobNameSentinel = "\uffff";
 
-    public static long Estimate(AttemptRow row) =>
-        RowOverhead
-        + (KeyCopies * (Bytes(row.Job) + Bytes(row.Suffix) + Bytes(row.Node)))
-        + Bytes(row.Reason)
-        + Bytes(row.Request)
-        + Bytes(row.Output);
+    public static long EstimateBytes(AttemptRow row) =>
+        RowOverheadBytes
+        + (KeyCopiesPerRow * (GetUtf8ByteCount(row.Job) + GetUtf8ByteCount(row.Suffix) + GetUtf8ByteCount(row.Node)))
+        + GetUtf8ByteCount(row.Reason)
+        + GetUtf8ByteCount(row.Request)
+        + GetUtf8ByteCount(row.Output);
 
-    public static long Estimate(SkipRow row) =>
-        RowOverhead + (KeyCopies * (Bytes(row.Job) + Bytes(row.Suffix))) + Bytes(row.Reason) + Bytes(row.Schedule);
+    public static long EstimateBytes(SkipRow row) =>
+        RowOverheadBytes
+        + (KeyCopiesPerRow * (GetUtf8ByteCount(row.Job) + GetUtf8ByteCount(row.Suffix)))
+        + GetUtf8ByteCount(row.Reason)
+        + GetUtf8ByteCount(row.Schedule);
 
     /// <summary>Reads the sizes of all rows, without locking any.</summary>
     /// <returns>The jobs in key order.</returns>
@@ -71,9 +74,9 @@ internal static class SqlHistorySizes
         // Removing an output saves only its length beyond the placeholder's.
         var removable =
             $"CASE WHEN octet_length(output) > {limit.OutputRemovedNote.Length} THEN octet_length(output) - {limit.OutputRemovedNote.Length} ELSE 0 END";
-        var key = $"{RowOverhead} + {KeyCopies} * (octet_length(job) + octet_length(suffix))";
+        var key = $"{RowOverheadBytes} + {KeyCopiesPerRow} * (octet_length(job) + octet_length(suffix))";
         var attempt =
-            $"{key} + {KeyCopies} * octet_length(node) + octet_length(reason) + coalesce(octet_length(request), 0) + octet_length(output)";
+            $"{key} + {KeyCopiesPerRow} * octet_length(node) + octet_length(reason) + coalesce(octet_length(request), 0) + octet_length(output)";
         var skip = $"{key} + octet_length(reason) + octet_length(schedule)";
 
         var jobs = new SortedDictionary<string, JobSize>(StringComparer.Ordinal);
@@ -110,7 +113,7 @@ internal static class SqlHistorySizes
               ORDER BY job DESC, {due} DESC LIMIT @most) AS page
             GROUP BY job, {due} ORDER BY job DESC, {due} DESC
             """;
-        for (var (before, most) = ((Job: LastName, Due: 0L), RowsPerQuery); ; )
+        for (var (before, most) = ((Job: MaxJobNameSentinel, Due: 0L), RowsPerQuery); ; )
         {
             var page = await database.QueryAsync(
                 sql,
@@ -141,5 +144,5 @@ internal static class SqlHistorySizes
         }
     }
 
-    private static int Bytes(string? text) => Encoding.UTF8.GetByteCount(text ?? "");
+    private static int GetUtf8ByteCount(string? text) => Encoding.UTF8.GetByteCount(text ?? "");
 }

@@ -12,10 +12,10 @@ internal sealed class SqlPackStore(HistoryDatabase database, HistoryLimit? limit
     private const int InitialPageSize = 4;
     private const int MaxPageSize = 128;
     private const int PacksPerStatement = 64;
-    private const int RowOverhead = 100;
+    private const int RowOverheadBytes = 100;
 
     // Packs are measured again when they may have grown by a hundredth of the limit.
-    private const int MeasurementsPerLimit = 100;
+    private const int RemeasureThresholdDivisor = 100;
 
     private const string PageSql = """
         SELECT first_due, last_due, id, version, data FROM dcron_packs
@@ -24,24 +24,24 @@ internal sealed class SqlPackStore(HistoryDatabase database, HistoryLimit? limit
         """;
 
     // Starts at the limit to force a measurement after startup.
-    private long unmeasured = limit?.Bytes ?? 0;
-    private long? excess;
+    private long bytesWrittenSinceMeasurement = limit?.Bytes ?? 0;
+    private long? lastEvictionCutoff;
 
-    public HistoryLimit? Limit => limit;
+    public HistoryLimit? SizeLimit => limit;
 
     /// <summary>The last measured size of the packs, capped at their share of the limit.</summary>
-    public long Bytes { get; private set; }
+    public long LastMeasuredBytes { get; private set; }
 
-    public async Task<long?> HorizonAsync(CancellationToken cancel) =>
+    public async Task<long?> ReadDueTimeUpperBoundAsync(CancellationToken cancel) =>
         await database.QueryAsync("SELECT due FROM dcron_horizon", r => r.GetInt64(0), cancel) is [var due]
             ? due
             : null;
 
-    public Task ExtendHorizonAsync(long horizon, CancellationToken cancel) =>
+    public Task RaiseDueTimeUpperBoundAsync(long horizon, CancellationToken cancel) =>
         database.WriteAsync(
             async transaction =>
             {
-                await HistorySchema.MarkPackedAsync(transaction, cancel);
+                await HistorySchema.RaiseToPackedVersionAsync(transaction, cancel);
                 await transaction.ExecuteAsync(
                     "INSERT INTO dcron_horizon (id, due) VALUES (1, @due) ON CONFLICT (id) DO UPDATE SET due = excluded.due WHERE excluded.due > dcron_horizon.due",
                     cancel,
@@ -61,7 +61,11 @@ internal sealed class SqlPackStore(HistoryDatabase database, HistoryLimit? limit
     {
         var last = Pack.SliceEnd(through);
         var id = long.MaxValue;
-        for (var most = shelf == Shelves.Log ? MaxPageSize : InitialPageSize; ; most = Math.Min(4 * most, MaxPageSize))
+        for (
+            var most = shelf == Shelves.LogShelf ? MaxPageSize : InitialPageSize;
+            ;
+            most = Math.Min(4 * most, MaxPageSize)
+        )
         {
             var page = await database.QueryAsync(
                 PageSql,
@@ -81,7 +85,7 @@ internal sealed class SqlPackStore(HistoryDatabase database, HistoryLimit? limit
                 yield return pack;
             if (page.Count < most)
                 yield break;
-            last = page[^1].Last;
+            last = page[^1].LastDueTime;
             id = page[^1].Id;
         }
     }
@@ -96,7 +100,9 @@ internal sealed class SqlPackStore(HistoryDatabase database, HistoryLimit? limit
                 {
                     var values = string.Join(
                         ", ",
-                        some.Select((p, i) => $"({p.Shelf}, {p.Last}, {p.Id}, {p.First}, {p.Version + 1}, @d{i})")
+                        some.Select(
+                            (p, i) => $"({p.Shelf}, {p.LastDueTime}, {p.Id}, {p.FirstDueTime}, {p.Version + 1}, @d{i})"
+                        )
                     );
                     await transaction.ExecuteAsync(
                         $"INSERT INTO dcron_packs (shelf, last_due, id, first_due, version, data) VALUES {values}",
@@ -106,7 +112,10 @@ internal sealed class SqlPackStore(HistoryDatabase database, HistoryLimit? limit
                 }
 
                 if (limit is not null)
-                    Interlocked.Add(ref unmeasured, Math.Max(0, SizeOf(fresh) - SizeOf(old)));
+                    Interlocked.Add(
+                        ref bytesWrittenSinceMeasurement,
+                        Math.Max(0, EstimateBytes(fresh) - EstimateBytes(old))
+                    );
                 return true;
             },
             cancel
@@ -114,20 +123,21 @@ internal sealed class SqlPackStore(HistoryDatabase database, HistoryLimit? limit
 
     public async Task<long?> FindEvictionCutoffAsync(CancellationToken cancel)
     {
-        var written = Interlocked.Read(ref unmeasured);
-        if (limit is null || (excess is null && written <= limit.Bytes / MeasurementsPerLimit))
+        var written = Interlocked.Read(ref bytesWrittenSinceMeasurement);
+        if (limit is null || (lastEvictionCutoff is null && written <= limit.Bytes / RemeasureThresholdDivisor))
             return null;
         var sizes = await database.QueryAsync(
-            $"SELECT last_due, sum({RowOverhead} + octet_length(data)) FROM dcron_packs WHERE shelf <= {Shelves.Log} GROUP BY last_due",
+            $"SELECT last_due, sum({RowOverheadBytes} + octet_length(data)) FROM dcron_packs WHERE shelf <= {Shelves.LogShelf} GROUP BY last_due",
             r => (Due: r.GetInt64(0), Bytes: r.GetInt64(1)),
             cancel
         );
-        Interlocked.Add(ref unmeasured, -written);
-        Bytes = Math.Min(limit.MaxPackBytes, sizes.Sum(size => size.Bytes));
-        return excess = limit.FindPackEvictionCutoff(sizes.ToDictionary());
+        Interlocked.Add(ref bytesWrittenSinceMeasurement, -written);
+        LastMeasuredBytes = Math.Min(limit.MaxPackBytes, sizes.Sum(size => size.Bytes));
+        return lastEvictionCutoff = limit.FindPackEvictionCutoff(sizes.ToDictionary());
     }
 
-    private static long SizeOf(IReadOnlyList<Pack> packs) => packs.Sum(pack => (long)RowOverhead + pack.Data.Length);
+    private static long EstimateBytes(IReadOnlyList<Pack> packs) =>
+        packs.Sum(pack => (long)RowOverheadBytes + pack.Data.Length);
 
     private static async Task<bool> TryDeleteAsync(
         DbTransaction transaction,
@@ -147,8 +157,8 @@ internal sealed class SqlPackStore(HistoryDatabase database, HistoryLimit? limit
             r => (r.GetInt64(0), r.GetInt64(1)),
             cancel,
             ("shelf", old[0].Shelf),
-            ("from", old.Min(p => p.Last)),
-            ("through", old.Max(p => p.Last))
+            ("from", old.Min(p => p.LastDueTime)),
+            ("through", old.Max(p => p.LastDueTime))
         );
         if (deleted.ToHashSet().SetEquals(old.Select(p => (p.Id, p.Version))))
             return true;

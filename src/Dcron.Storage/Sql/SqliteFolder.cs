@@ -11,41 +11,43 @@ namespace Dcron.Storage.Sql;
 /// </summary>
 public sealed class SqliteFolder(string dataDir)
 {
-    private const int Busy = 5;
+    private const int SqliteBusyErrorCode = 5;
 
-    public string Journal { get; } = Path.Combine(dataDir, "journal.db");
+    public string JournalFile { get; } = Path.Combine(dataDir, "journal.db");
 
     /// <summary>A marker file that names the store to which the data was migrated.</summary>
-    public string MovedMarker { get; } = Path.Combine(dataDir, "journal.db.moved");
+    public string MigratedMarkerFile { get; } = Path.Combine(dataDir, "journal.db.moved");
 
     /// <summary>A marker file for a lost journal. The user deletes it after restoring the jobs.</summary>
-    private string LostMarker { get; } = Path.Combine(dataDir, "journal.db.lost");
+    private string LostJournalMarkerFile { get; } = Path.Combine(dataDir, "journal.db.lost");
 
     // An empty file does not count: SQLite creates one when a running node reconnects to a deleted journal.
-    private bool HasJournal => new FileInfo(Journal) is { Exists: true, Length: > 0 };
+    private bool HasJournal => new FileInfo(JournalFile) is { Exists: true, Length: > 0 };
 
-    public string? MovedTo =>
-        File.Exists(MovedMarker) && File.Exists(Journal) ? File.ReadAllText(MovedMarker).Trim() : null;
+    public string? MigrationTarget =>
+        File.Exists(MigratedMarkerFile) && File.Exists(JournalFile)
+            ? File.ReadAllText(MigratedMarkerFile).Trim()
+            : null;
 
     /// <summary>A warning about SQLite jobs that were not migrated, or null if there is no such journal.</summary>
     public string? UnmigratedJournalWarning =>
-        File.Exists(Journal) && MovedTo is null
-            ? $"{Journal} contains this node's jobs from SQLite. Migrate them with 'dcron store copy --data-dir {dataDir}', or move that file away."
+        File.Exists(JournalFile) && MigrationTarget is null
+            ? $"{JournalFile} contains this node's jobs from SQLite. Migrate them with 'dcron store copy --data-dir {dataDir}', or move that file away."
             : null;
 
     /// <exception cref="StartException">The node would start without its jobs, or with jobs that were migrated to
     /// another store.</exception>
-    public static void CheckStart(StorageOptions config)
+    public static void EnsureMigrationStateMatchesConfig(StorageOptions config)
     {
         var folder = new SqliteFolder(config.DataDir);
-        if (config.Etcd?.Managed is not null && folder.UnmigratedJournalWarning is { } left)
-            throw new StartException(NodeExitCode.Configuration, left);
-        if (!IsUsedBy(config) || folder.MovedTo is not { } target)
+        if (config.Etcd?.ManagedSettings is not null && folder.UnmigratedJournalWarning is { } left)
+            throw new StartException(NodeExitCode.ConfigurationError, left);
+        if (!IsUsedBy(config) || folder.MigrationTarget is not { } target)
             return;
         throw new StartException(
-            NodeExitCode.Configuration,
+            NodeExitCode.ConfigurationError,
             $"This node was migrated to {target}, but its settings specify SQLite, so its jobs would run twice. Start it with the settings used for "
-                + $"the copy. To roll back and lose all changes since the copy, delete {folder.MovedMarker}."
+                + $"the copy. To roll back and lose all changes since the copy, delete {folder.MigratedMarkerFile}."
         );
     }
 
@@ -61,14 +63,14 @@ public sealed class SqliteFolder(string dataDir)
             || !File.Exists(Path.Combine(config.DataDir, SqliteHistory.FileName))
         )
             return;
-        PrivateFile.CreateIfMissing(folder.LostMarker);
+        PrivateFile.CreateIfMissing(folder.LostJournalMarkerFile);
     }
 
     /// <summary>Keeps a connection open, so that a store copy can detect the running node. Null if the node does not
     /// use SQLite.</summary>
     public static IDisposable? HoldJournalOpen(StorageOptions config) =>
-        IsUsedBy(config) && new SqliteFolder(config.DataDir) is var folder && File.Exists(folder.Journal)
-            ? folder.Open("PRAGMA schema_version")
+        IsUsedBy(config) && new SqliteFolder(config.DataDir) is var folder && File.Exists(folder.JournalFile)
+            ? folder.OpenJournal("PRAGMA schema_version")
             : null;
 
     /// <summary>
@@ -78,7 +80,7 @@ public sealed class SqliteFolder(string dataDir)
     public static StoreHealth? CreateHealthCheck(StorageOptions config)
     {
         var folder = new SqliteFolder(config.DataDir);
-        return IsUsedBy(config) && File.Exists(folder.Journal) ? new StoreHealth(folder.FindLoss) : null;
+        return IsUsedBy(config) && File.Exists(folder.JournalFile) ? new StoreHealth(folder.DetectJournalLoss) : null;
     }
 
     /// <summary>Opens the journal exclusively, which locks out any node until the connection is closed.</summary>
@@ -90,12 +92,12 @@ public sealed class SqliteFolder(string dataDir)
             // A node of an earlier release may have no connection open while it is idle.
             foreach (var file in Directory.GetFiles(dataDir, "*.starts.lock"))
                 File.Open(file, FileMode.Open, FileAccess.ReadWrite, FileShare.None).Dispose();
-            return Open("PRAGMA locking_mode = EXCLUSIVE", "BEGIN EXCLUSIVE", "COMMIT");
+            return OpenJournal("PRAGMA locking_mode = EXCLUSIVE", "BEGIN EXCLUSIVE", "COMMIT");
         }
-        catch (Exception e) when (e is IOException or SqliteException { SqliteErrorCode: Busy })
+        catch (Exception e) when (e is IOException or SqliteException { SqliteErrorCode: SqliteBusyErrorCode })
         {
             throw new StartException(
-                NodeExitCode.Store,
+                NodeExitCode.StoreUnavailable,
                 $"{dataDir} is in use by a running node or another copy. Stop the node and try again.",
                 e
             );
@@ -105,13 +107,13 @@ public sealed class SqliteFolder(string dataDir)
     /// <summary>Renames the history, so that the next start creates an empty one.</summary>
     /// <returns>The new path of the old history.</returns>
     /// <exception cref="StartException">There is no such file, or the node is running.</exception>
-    public static string SetHistoryAside(StorageOptions config, DateTimeOffset now)
+    public static string ArchiveHistoryFile(StorageOptions config, DateTimeOffset now)
     {
         var folder = new SqliteFolder(config.DataDir);
         var file = Path.Combine(config.DataDir, SqliteHistory.FileName);
         if (config.History is not { IsSqlite: true } || !File.Exists(file))
             throw new StartException(
-                NodeExitCode.Store,
+                NodeExitCode.StoreUnavailable,
                 $"There is no SQLite history in {config.DataDir}. Pass the node's --data-dir, --config and --set."
             );
         using var journal = folder.TryOpenExclusive();
@@ -122,26 +124,26 @@ public sealed class SqliteFolder(string dataDir)
         return target;
     }
 
-    public void MarkMigrated(string target) => StoreFolder.Write(MovedMarker, target + "\n");
+    public void MarkMigrated(string target) => StoreFolder.WriteFileAtomically(MigratedMarkerFile, target + "\n");
 
     private static bool IsUsedBy(StorageOptions config) => config.IsScheduler && config.Journal is { IsSqlite: true };
 
-    private StoreStatus? FindLoss()
+    private StoreStatus? DetectJournalLoss()
     {
         if (!HasJournal)
             return Warning(
                 "was deleted or moved, so a restart would lose all jobs",
                 "Run 'dcron export --full' now, then restart the node."
             );
-        return File.Exists(LostMarker)
+        return File.Exists(LostJournalMarkerFile)
             ? Warning(
                 "was missing when the node started, so its earlier jobs are gone",
-                $"Run 'dcron backup restore' or 'dcron import', then delete {LostMarker}."
+                $"Run 'dcron backup restore' or 'dcron import', then delete {LostJournalMarkerFile}."
             )
             : null;
 
         StoreStatus Warning(string what, string remedy) =>
-            new($"{Journal} {what}", IsHealthy: false, IsCritical: false, remedy);
+            new($"{JournalFile} {what}", IsHealthy: false, IsCritical: false, remedy);
     }
 
     // A missing or corrupt journal needs no lock, because no node can run on it.
@@ -157,11 +159,11 @@ public sealed class SqliteFolder(string dataDir)
         }
     }
 
-    private SqliteConnection Open(params string[] setupStatements)
+    private SqliteConnection OpenJournal(params string[] setupStatements)
     {
         var how = new SqliteConnectionStringBuilder
         {
-            DataSource = Journal,
+            DataSource = JournalFile,
             Mode = SqliteOpenMode.ReadWrite,
             Pooling = false,
             DefaultTimeout = 1,

@@ -22,18 +22,18 @@ internal sealed class SqliteHistory : HistoryDatabase
 
     private static readonly IDataProvider Provider = SQLiteTools.GetDataProvider(SQLiteProvider.Microsoft);
 
-    private readonly string file;
+    private readonly string databasePath;
     private readonly string connectionString;
-    private readonly SemaphoreSlim writer = new(1);
-    private volatile bool isWal;
+    private readonly SemaphoreSlim writeLock = new(1);
+    private volatile bool isWalEnabled;
 
     /// <param name="dataDir">An existing directory.</param>
     public SqliteHistory(string dataDir)
     {
-        file = Path.GetFullPath(Path.Combine(dataDir, FileName));
+        databasePath = Path.GetFullPath(Path.Combine(dataDir, FileName));
         connectionString = new SqliteConnectionStringBuilder
         {
-            DataSource = file,
+            DataSource = databasePath,
             Pooling = true,
             DefaultTimeout = 30,
         }.ToString();
@@ -44,9 +44,9 @@ internal sealed class SqliteHistory : HistoryDatabase
     /// </summary>
     public static bool IsCorruption(Exception? fault) => fault is SqliteException { SqliteErrorCode: 11 or 26 };
 
-    public override string Location => file;
+    public override string Location => databasePath;
 
-    public override string TextType => "text";
+    public override string OrdinalTextSqlType => "text";
 
     public override bool StoresOutputInline => true;
 
@@ -75,11 +75,11 @@ internal sealed class SqliteHistory : HistoryDatabase
         {
             await connection.OpenAsync(cancel);
             await using var command = connection.CreateCommand();
-            command.CommandText = isWal
+            command.CommandText = isWalEnabled
                 ? ConnectionPragmas
                 : "PRAGMA auto_vacuum = INCREMENTAL; PRAGMA journal_mode = WAL; " + ConnectionPragmas;
             await command.ExecuteNonQueryAsync(cancel);
-            isWal = true;
+            isWalEnabled = true;
             return connection;
         }
         catch
@@ -93,24 +93,24 @@ internal sealed class SqliteHistory : HistoryDatabase
     // for 150 ms, and may then find it locked again.
     public override async Task<T> WriteAsync<T>(Func<DbTransaction, Task<T>> write, CancellationToken cancel)
     {
-        await writer.WaitAsync(cancel);
+        await writeLock.WaitAsync(cancel);
         try
         {
             return await base.WriteAsync(write, cancel);
         }
         finally
         {
-            writer.Release();
+            writeLock.Release();
         }
     }
 
-    public override async Task MaintainAsync(CancellationToken cancel)
+    public override async Task ManageDiskSpaceAsync(CancellationToken cancel)
     {
-        var disk = new DriveInfo(Path.GetDirectoryName(file)!);
-        LowSpace = SqliteSpace.GetLowSpaceWarning(file, disk.AvailableFreeSpace, disk.TotalSize);
+        var disk = new DriveInfo(Path.GetDirectoryName(databasePath)!);
+        LowSpaceWarning = SqliteSpace.GetLowSpaceWarning(databasePath, disk.AvailableFreeSpace, disk.TotalSize);
         for (var (isFirst, hasMore) = (true, true); hasMore; isFirst = false)
         {
-            await writer.WaitAsync(cancel);
+            await writeLock.WaitAsync(cancel);
             try
             {
                 hasMore = await TranslateErrorsAsync(async () =>
@@ -121,7 +121,7 @@ internal sealed class SqliteHistory : HistoryDatabase
             }
             finally
             {
-                writer.Release();
+                writeLock.Release();
             }
         }
     }
@@ -133,19 +133,19 @@ internal sealed class SqliteHistory : HistoryDatabase
         DbTransaction transaction,
         IReadOnlyList<AttemptRow> attempts,
         CancellationToken cancel
-    ) => UpsertAsync(transaction, "dcron_attempts", AttemptColumns, OnAttemptConflict, attempts, BindRow, cancel);
+    ) => UpsertAsync(transaction, "dcron_attempts", AttemptColumns, AttemptConflictClause, attempts, BindRow, cancel);
 
     public override Task UpsertAsync(
         DbTransaction transaction,
         IReadOnlyList<SkipRow> skips,
         CancellationToken cancel
-    ) => UpsertAsync(transaction, "dcron_skips", SkipColumns, OnSkipConflict, skips, BindRow, cancel);
+    ) => UpsertAsync(transaction, "dcron_skips", SkipColumns, SkipConflictClause, skips, BindRow, cancel);
 
     public override ValueTask DisposeAsync()
     {
         using var connection = new SqliteConnection(connectionString);
         SqliteConnection.ClearPool(connection);
-        writer.Dispose();
+        writeLock.Dispose();
         return ValueTask.CompletedTask;
     }
 
@@ -156,17 +156,17 @@ internal sealed class SqliteHistory : HistoryDatabase
     protected override bool IsRejectedValue(Exception fault) =>
         fault is SqliteException { SqliteErrorCode: 18 or 19 or 20 };
 
-    protected override string? Explain(Exception fault) =>
-        fault is SqliteException e ? $"The history in {file} {DescribeError(e)}" : null;
+    protected override string? DescribeDatabaseError(Exception fault) =>
+        fault is SqliteException e ? $"The history in {databasePath} {DescribeError(e)}" : null;
 
     private string DescribeError(SqliteException fault) =>
         fault.SqliteErrorCode switch
         {
             // SQLITE_CANTOPEN, SQLITE_READONLY, SQLITE_PERM
-            14 when !Directory.Exists(Path.GetDirectoryName(file)) =>
-                $"cannot be opened: the directory {Path.GetDirectoryName(file)} does not exist. Create it, or set dcron.data-dir to an existing directory.",
+            14 when !Directory.Exists(Path.GetDirectoryName(databasePath)) =>
+                $"cannot be opened: the directory {Path.GetDirectoryName(databasePath)} does not exist. Create it, or set dcron.data-dir to an existing directory.",
             14 or 8 or 3 => $"cannot be opened or written by user '{Environment.UserName}'. "
-                + $"Make that user the owner of {Path.GetDirectoryName(file)} and its files, or use a different dcron.data-dir.",
+                + $"Make that user the owner of {Path.GetDirectoryName(databasePath)} and its files, or use a different dcron.data-dir.",
             // SQLITE_NOTADB, SQLITE_CORRUPT
             26 =>
                 "is not an SQLite database. Stop the node and run 'dcrond store reset-history', or set dcron.data-dir to another directory.",
@@ -199,7 +199,7 @@ internal sealed class SqliteHistory : HistoryDatabase
         foreach (var row in rows)
         {
             cancel.ThrowIfCancellationRequested();
-            bind(statement, row).Run();
+            bind(statement, row).ExecuteAndReset();
         }
 
         return Task.CompletedTask;

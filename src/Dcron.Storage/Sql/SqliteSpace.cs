@@ -6,13 +6,13 @@ namespace Dcron.Storage.Sql;
 internal static class SqliteSpace
 {
     // Smaller amounts are not worth reclaiming, because SQLite soon reuses them.
-    private const long MinFreeBytes = 8L << 20;
+    private const long MinReclaimableBytes = 8L << 20;
 
     // Limited because a vacuum blocks writes, and the pages that it moves go through the WAL.
-    private const long MaxPerStep = 16L << 20,
-        MaxRewritten = 256L << 20;
+    private const long MaxBytesPerStep = 16L << 20,
+        MaxFullVacuumBytes = 256L << 20;
 
-    private const long Incremental = 2;
+    private const long IncrementalVacuumMode = 2;
 
     /// <summary>Runs one vacuum step outside any transaction. Returns whether another step is needed.</summary>
     /// <param name="isFirst">Only the first step checks the minimum free space, so that later steps reclaim all of
@@ -22,24 +22,24 @@ internal static class SqliteSpace
         var pageSize = await RunAsync("PRAGMA page_size");
         var size = await RunAsync("PRAGMA page_count") * pageSize;
         var free = await RunAsync("PRAGMA freelist_count") * pageSize;
-        if (isFirst && free < Math.Max(MinFreeBytes, size / 10))
+        if (isFirst && free < Math.Max(MinReclaimableBytes, size / 10))
             return false;
 
-        var isIncremental = await RunAsync("PRAGMA auto_vacuum") == Incremental;
+        var isIncremental = await RunAsync("PRAGMA auto_vacuum") == IncrementalVacuumMode;
 
         // A file from an earlier release needs a full VACUUM to enable incremental mode.
-        if (!isIncremental && size - free > MaxRewritten)
+        if (!isIncremental && size - free > MaxFullVacuumBytes)
             return false;
 
         await RunAsync(
             isIncremental
-                ? $"PRAGMA incremental_vacuum({MaxPerStep / pageSize})"
+                ? $"PRAGMA incremental_vacuum({MaxBytesPerStep / pageSize})"
                 : "PRAGMA auto_vacuum = INCREMENTAL; VACUUM"
         );
 
         // Truncate the WAL, or it would keep the space just freed. This does not wait for readers.
         await RunAsync("PRAGMA wal_checkpoint(TRUNCATE)");
-        return isIncremental && free > MaxPerStep;
+        return isIncremental && free > MaxBytesPerStep;
 
         // Read all rows, because an incremental vacuum frees one page per row read.
         async Task<long> RunAsync(string sql)

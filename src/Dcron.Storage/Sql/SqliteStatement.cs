@@ -11,38 +11,40 @@ internal sealed class SqliteStatement : IDisposable
 {
     private readonly sqlite3 database;
     private readonly sqlite3_stmt statement;
-    private int bound;
+    private int boundCount;
 
     public SqliteStatement(SqliteConnection connection, string sql)
     {
         database = connection.Handle!;
-        Check(raw.sqlite3_prepare_v2(database, sql, out statement));
+        ThrowIfError(raw.sqlite3_prepare_v2(database, sql, out statement));
     }
 
     /// <summary>Binds the next parameter.</summary>
     public SqliteStatement Bind(string? text) =>
-        Check(
-            text is null ? raw.sqlite3_bind_null(statement, ++bound) : raw.sqlite3_bind_text(statement, ++bound, text)
+        ThrowIfError(
+            text is null
+                ? raw.sqlite3_bind_null(statement, ++boundCount)
+                : raw.sqlite3_bind_text(statement, ++boundCount, text)
         );
 
     /// <inheritdoc cref="Bind(string)"/>
     public SqliteStatement Bind(long? number) =>
-        Check(
+        ThrowIfError(
             number is { } value
-                ? raw.sqlite3_bind_int64(statement, ++bound, value)
-                : raw.sqlite3_bind_null(statement, ++bound)
+                ? raw.sqlite3_bind_int64(statement, ++boundCount, value)
+                : raw.sqlite3_bind_null(statement, ++boundCount)
         );
 
-    public void Run()
+    public void ExecuteAndReset()
     {
-        Check(raw.sqlite3_step(statement));
-        Check(raw.sqlite3_reset(statement));
-        bound = 0;
+        ThrowIfError(raw.sqlite3_step(statement));
+        ThrowIfError(raw.sqlite3_reset(statement));
+        boundCount = 0;
     }
 
     public void Dispose() => statement.Dispose();
 
-    private SqliteStatement Check(int code)
+    private SqliteStatement ThrowIfError(int code)
     {
         SqliteException.ThrowExceptionForRC(code, database);
         return this;

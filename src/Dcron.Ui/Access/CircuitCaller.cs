@@ -5,7 +5,8 @@ using Microsoft.AspNetCore.Components.Server.Circuits;
 namespace Dcron.Ui.Access;
 
 /// <summary>Binds a Blazor circuit, before its first render, to the caller whose connection opened it.</summary>
-internal sealed class CircuitCaller(CallerContext access, AuthenticationStateProvider connection) : CircuitHandler
+internal sealed class CircuitCaller(CallerContext callerContext, AuthenticationStateProvider authenticationState)
+    : CircuitHandler
 {
     /// <summary>Invoked when the circuit reconnects with a different identity. The page must then reload.</summary>
     public Action? CallerChanged { get; set; }
@@ -28,25 +29,25 @@ internal sealed class CircuitCaller(CallerContext access, AuthenticationStatePro
     public override async Task OnCircuitOpenedAsync(Circuit circuit, CancellationToken cancellationToken)
     {
         if (await GetIdentityAsync() is { } carried)
-            access.SetCaller(carried.Caller, carried.From, "ui");
+            callerContext.SetCaller(carried.Caller, carried.RemoteAddress, "ui");
         // OnConnectionUpAsync is too early, because Blazor updates the authentication state only afterwards.
-        connection.AuthenticationStateChanged += state => _ = DetectCallerChangeAsync();
+        authenticationState.AuthenticationStateChanged += state => _ = DetectCallerChangeAsync();
     }
 
     private async Task DetectCallerChangeAsync()
     {
         var now = (await GetIdentityAsync())?.Caller ?? Caller.Anonymous;
-        if ((now.Subject, now.TokenId) != (access.Caller?.Subject, access.Caller?.TokenId))
+        if ((now.Subject, now.TokenId) != (callerContext.Caller?.Subject, callerContext.Caller?.TokenId))
             CallerChanged?.Invoke();
     }
 
     private async Task<CallerIdentity?> GetIdentityAsync() =>
-        (await connection.GetAuthenticationStateAsync()).User.Identity as CallerIdentity;
+        (await authenticationState.GetAuthenticationStateAsync()).User.Identity as CallerIdentity;
 
-    private sealed class CallerIdentity(Caller caller, string from) : ClaimsIdentity
+    private sealed class CallerIdentity(Caller caller, string remoteAddress) : ClaimsIdentity
     {
         public Caller Caller => caller;
 
-        public string From => from;
+        public string RemoteAddress => remoteAddress;
     }
 }

@@ -6,7 +6,7 @@ internal sealed class PendingRequest
     public bool IsBusy { get; private set; }
 
     /// <summary>The last request's error, or null if it succeeded.</summary>
-    public string? Problem { get; set; }
+    public string? Error { get; set; }
 
     public async Task RunAsync(Func<Task> send)
     {
@@ -14,14 +14,14 @@ internal sealed class PendingRequest
         if (IsBusy)
             return;
         IsBusy = true;
-        Problem = null;
+        Error = null;
         try
         {
             await send();
         }
         catch (Exception e) when (e is SchedulerUnavailableException or RefusalException)
         {
-            Problem = e.Message;
+            Error = e.Message;
         }
         finally
         {

@@ -20,18 +20,18 @@ internal sealed class SignInRoutes(
     RequestAuthentication authentication,
     Sessions sessions,
     SessionCookie cookie,
-    NodeOrigin site,
+    NodeOrigin nodeOrigin,
     IAudit audit,
     TimeProvider clock
 )
 {
     private const int MaxFormBytes = 64 << 10;
-    private const string SignInAction = AuditTally.SignIn;
+    private const string SignInAuditAction = AuditTally.SignInAction;
     private const string CrossSiteFormError =
         "The request did not come from a form served by this node. Use the form on this page.";
 
     // Separate from the API's counter, so that a script with an old token cannot lock out users at the same address.
-    private readonly FailedAttempts failed = new(clock);
+    private readonly AuthenticationFailures failedSignIns = new(clock);
 
     public static void Map(WebApplication app)
     {
@@ -42,13 +42,13 @@ internal sealed class SignInRoutes(
         open.MapGet(SessionCookie.SignInPath, (SignInRoutes routes, HttpContext http, string? to, string? session) =>
             routes.ShowFormAsync(http, to, session)
         );
-        if (!app.Services.GetRequiredService<AccessSettings>().Required)
+        if (!app.Services.GetRequiredService<AccessSettings>().IsAuthenticationRequired)
             return;
         open.MapPost(SessionCookie.SignInPath, (SignInRoutes routes, HttpContext http, string? to) =>
             routes.SignInWithTokenAsync(http, to)
         );
         open.MapPost(SessionCookie.SignOutPath, (SignInRoutes routes, HttpContext http) => routes.SignOutAsync(http));
-        if (app.Services.GetRequiredService<SignInSettings>().People is null)
+        if (app.Services.GetRequiredService<SignInSettings>().UserOidc is null)
             return;
         open.MapGet(
             "/sign-in/oidc",
@@ -63,64 +63,71 @@ internal sealed class SignInRoutes(
     private Task<IResult> ShowFormAsync(HttpContext http, string? to, string? session) =>
         WithErrorPageAsync(http, to, async () =>
         {
-            var proof = await authentication.IdentifyAsync(http);
+            var proof = await authentication.IdentifyCallerAsync(http);
             if (proof?.Caller is not null)
-                return RedirectToTarget(http, to);
+                return RedirectToReturnUrl(http, to);
             var note = session switch
             {
                 "ended" => "Your session has ended.",
                 "left" => "You have signed out.",
                 _ => null,
             };
-            return Page(
+            return RenderPage(
                 http,
                 Status200OK,
-                Form(to) with
+                CreateForm(to) with
                 {
-                    Note = note,
-                    Problem = http.Connection.ClientCertificate is null ? null : proof?.Refusal,
+                    InfoMessage = note,
+                    ErrorMessage = http.Connection.ClientCertificate is null ? null : proof?.FailureReason,
                 }
             );
         });
 
     private async Task<IResult> SignInWithTokenAsync(HttpContext http, string? to)
     {
-        if (!site.IsSameOrigin(http.Request) || await ReadFormTokenAsync(http.Request) is not { } text)
-            return ErrorPage(http, Status403Forbidden, to, CrossSiteFormError);
+        if (!nodeOrigin.IsSameOrigin(http.Request) || await ReadFormTokenAsync(http.Request) is not { } text)
+            return RenderErrorPage(http, Status403Forbidden, to, CrossSiteFormError);
         return await WithRateLimitAsync(http, to, async () =>
         {
             // Reject session tokens, because a session created from another one would outlive its sign-out.
             var proof =
-                Token.TryParse(text, out var token, out _) && token.Kind != TokenFactory.KindOf(TokenUse.Api)
+                Token.TryParse(text, out var token, out _) && token.Kind != TokenFactory.GetKindName(TokenUse.Api)
                     ? AuthenticationResult.Refused(
                         "This is not an API token. Use a token printed by 'dcron token create' or 'dcrond init'."
                     )
                     : await authentication.CheckTokenAsync(http, text);
             return proof.Caller is { } caller
                 ? await BeginSessionAsync(http, caller, to)
-                : Refuse(http, to, proof.Refusal!);
+                : RejectSignIn(http, to, proof.FailureReason!);
         });
     }
 
     private Task<IResult> RedirectToProviderAsync(HttpContext http, OidcFlow flow, string? to, string? group) =>
         WithRateLimitAsync(http, to, async () =>
-            await flow.BeginAsync(http, NodeOrigin.SafeReturnPath(to), group) is { } problem
-                ? ErrorPage(http, Status503ServiceUnavailable, to, problem)
+            await flow.RedirectToProviderAsync(http, NodeOrigin.SanitizeReturnPath(to), group) is { } problem
+                ? RenderErrorPage(http, Status503ServiceUnavailable, to, problem)
                 : Results.Empty
         );
 
     private Task<IResult> HandleProviderCallbackAsync(HttpContext http) =>
-        WithRateLimitAsync(http, null, async () => await OidcFlow.FinishAsync(http) switch
+        WithRateLimitAsync(http, null, async () => await OidcFlow.HandleCallbackAsync(http) switch
             {
-                { Refusal: { } why, ReturnUrl: var to } => Refuse(http, to, why),
+                { FailureReason: { } why, ReturnUrl: var to } => RejectSignIn(http, to, why),
                 { Roles: [var only], ReturnUrl: var to } => await BeginSessionAsync(http, only.Caller, to),
-                var several => Page(http, Status200OK, Form(several.ReturnUrl) with { Roles = several.Roles }),
+                var several => RenderPage(
+                    http,
+                    Status200OK,
+                    CreateForm(several.ReturnUrl) with
+                    {
+                        RoleChoices = several.Roles,
+                    }
+                ),
             });
 
     private async Task<IResult> SignOutAsync(HttpContext http)
     {
-        if (!site.IsSameOrigin(http.Request))
-            return ErrorPage(http, Status403Forbidden, null, CrossSiteFormError);
+        if (!nodeOrigin.IsSameOrigin(http.Request))
+            return RenderErrorPage(http, Status403Forbidden, null, CrossSiteFormError);
         cookie.Remove(http);
         try
         {
@@ -131,7 +138,7 @@ internal sealed class SignInRoutes(
         {
             const string PartialSignOut =
                 "You are signed out here, but no scheduler was reachable to end the session. Close your other tabs and revoke it later.";
-            return ErrorPage(http, Status503ServiceUnavailable, null, PartialSignOut);
+            return RenderErrorPage(http, Status503ServiceUnavailable, null, PartialSignOut);
         }
     }
 
@@ -140,32 +147,32 @@ internal sealed class SignInRoutes(
         // End the previous session. Otherwise its open pages would keep working, and could not be signed out once its
         // cookie is replaced.
         await EndSessionAsync(http);
-        var session = await sessions.BeginAsync(caller, TokenUse.Web, http.RequestAborted);
+        var session = await sessions.CreateSessionAsync(caller, TokenUse.Web, http.RequestAborted);
         audit.RecordEvent(
-            CreateAuditEntry(http, session.Token.Caller, SignInAction)
+            CreateAuditEntry(http, session.Token.Caller, SignInAuditAction)
                 .WithOutcome(AuditOutcome.Done, $"as {caller.RoleDescription}")
         );
         cookie.Set(http, session);
-        return RedirectToTarget(http, to);
+        return RedirectToReturnUrl(http, to);
     }
 
     private async Task EndSessionAsync(HttpContext http)
     {
         if (await cookie.AuthenticateAsync(http) is not { Caller: { } caller })
             return;
-        await sessions.EndAsync(caller, CancellationToken.None);
-        audit.RecordEvent(CreateAuditEntry(http, caller, "session.sign-out").AsDone());
+        await sessions.RevokeSessionAsync(caller, CancellationToken.None);
+        audit.RecordEvent(CreateAuditEntry(http, caller, "session.sign-out").WithDoneOutcome());
     }
 
     private async Task<IResult> WithRateLimitAsync(HttpContext http, string? to, Func<Task<IResult>> attempt)
     {
-        if (!failed.IsBlocked(http))
+        if (!failedSignIns.IsBlocked(http))
             return await WithErrorPageAsync(http, to, attempt);
-        http.Response.Headers.RetryAfter = $"{FailedAttempts.Window.TotalSeconds:0}";
-        return Refuse(
+        http.Response.Headers.RetryAfter = $"{AuthenticationFailures.Window.TotalSeconds:0}";
+        return RejectSignIn(
             http,
             to,
-            $"{FailedAttempts.MaxFailures} sign-ins from your address have failed. Wait a minute.",
+            $"{AuthenticationFailures.MaxFailures} sign-ins from your address have failed. Wait a minute.",
             Status429TooManyRequests
         );
     }
@@ -178,7 +185,7 @@ internal sealed class SignInRoutes(
         }
         catch (SchedulerUnavailableException)
         {
-            return ErrorPage(
+            return RenderErrorPage(
                 http,
                 Status503ServiceUnavailable,
                 to,
@@ -187,30 +194,31 @@ internal sealed class SignInRoutes(
         }
         catch (RefusalException e)
         {
-            return Refuse(http, to, e.Message);
+            return RejectSignIn(http, to, e.Message);
         }
     }
 
-    private IResult Refuse(HttpContext http, string? to, string why, int status = Status403Forbidden)
+    private IResult RejectSignIn(HttpContext http, string? to, string why, int status = Status403Forbidden)
     {
-        failed.RecordFailure(http);
-        audit.RecordEvent(CreateAuditEntry(http, null, SignInAction).WithOutcome(AuditOutcome.Denied, why));
-        return ErrorPage(http, status, to, why);
+        failedSignIns.RecordFailure(http);
+        audit.RecordEvent(CreateAuditEntry(http, null, SignInAuditAction).WithOutcome(AuditOutcome.Denied, why));
+        return RenderErrorPage(http, status, to, why);
     }
 
-    private IResult ErrorPage(HttpContext http, int status, string? to, string problem) =>
-        Page(http, status, Form(to) with { Problem = problem });
+    private IResult RenderErrorPage(HttpContext http, int status, string? to, string problem) =>
+        RenderPage(http, status, CreateForm(to) with { ErrorMessage = problem });
 
-    private SignInForm Form(string? to) => new(NodeOrigin.SafeReturnPath(to), settings.People?.Title);
+    private SignInForm CreateForm(string? to) =>
+        new(NodeOrigin.SanitizeReturnPath(to), settings.UserOidc?.ProviderName);
 
-    private static IResult Page(HttpContext http, int status, SignInForm form)
+    private static IResult RenderPage(HttpContext http, int status, SignInForm form)
     {
         http.Response.Headers.ContentSecurityPolicy = "frame-ancestors 'none'";
         return new RazorComponentResult<SignInPage>(new { Form = form }) { StatusCode = status };
     }
 
-    private static IResult RedirectToTarget(HttpContext http, string? to) =>
-        Results.Redirect(http.Request.PathBase.ToUriComponent() + NodeOrigin.SafeReturnPath(to));
+    private static IResult RedirectToReturnUrl(HttpContext http, string? to) =>
+        Results.Redirect(http.Request.PathBase.ToUriComponent() + NodeOrigin.SanitizeReturnPath(to));
 
     private static async Task<string?> ReadFormTokenAsync(HttpRequest request)
     {
@@ -228,8 +236,8 @@ internal sealed class SignInRoutes(
 
     private AuditEntry CreateAuditEntry(HttpContext http, Caller? caller, string action) =>
         new AuditEntry(
-            caller.ForAudit(RequestAuthentication.AddressOf(http).ToString(), "ui"),
+            caller.ToAuditCaller(RequestAuthentication.GetClientAddress(http).ToString(), "ui"),
             action,
             ""
-        ).WithTokenCreator(sessions.CreatorOf(caller));
+        ).WithTokenCreator(sessions.FindTokenCreator(caller));
 }

@@ -10,19 +10,19 @@ internal sealed class AuditFilter
 {
     private const string DayFormat = "yyyy-MM-dd";
 
-    public string? Who { get; set; }
+    public string? Actor { get; set; }
 
     public string? Action { get; set; }
 
-    public string? Thing { get; set; }
+    public string? Resource { get; set; }
 
     public AuditOutcome? Outcome { get; set; }
 
-    public DateOnly? From { get; set; }
+    public DateOnly? FirstDay { get; set; }
 
-    public DateOnly? Through { get; set; }
+    public DateOnly? LastDay { get; set; }
 
-    public string Address => "audit" + BuildQueryString(("from", FormatDay(From)), ("through", FormatDay(Through)));
+    public string PageUrl => "audit" + BuildQueryString(("from", FormatDay(FirstDay)), ("through", FormatDay(LastDay)));
 
     /// <summary>Parses the filter from a URL. Invalid values leave their fields empty.</summary>
     public static AuditFilter FromUrl(string address)
@@ -30,16 +30,16 @@ internal sealed class AuditFilter
         var given = HttpUtility.ParseQueryString(new Uri(address).Query);
         return new AuditFilter
         {
-            Who = given["who"],
+            Actor = given["who"],
             Action = given["action"],
-            Thing = given["thing"],
+            Resource = given["thing"],
             Outcome =
                 Enum.TryParse<AuditOutcome>(given["outcome"], ignoreCase: true, out var outcome)
                 && Enum.IsDefined(outcome)
                     ? outcome
                     : null,
-            From = ParseDay(given["from"]),
-            Through = ParseDay(given["through"]),
+            FirstDay = ParseDay(given["from"]),
+            LastDay = ParseDay(given["through"]),
         };
     }
 
@@ -47,12 +47,12 @@ internal sealed class AuditFilter
     public AuditQuery ToQuery(Viewer viewer) =>
         new()
         {
-            Who = TrimToNull(Who),
+            Who = TrimToNull(Actor),
             Action = TrimToNull(Action),
-            Thing = TrimToNull(Thing),
+            Thing = TrimToNull(Resource),
             Outcome = Outcome,
-            From = StartOfDay(From, viewer),
-            To = StartOfDay(Through?.AddDays(1), viewer),
+            From = StartOfDay(FirstDay, viewer),
+            To = StartOfDay(LastDay?.AddDays(1), viewer),
         };
 
     public string GetExportUrl(string format, Viewer viewer) =>
@@ -67,9 +67,9 @@ internal sealed class AuditFilter
     {
         (string Name, string? Value)[] all =
         [
-            ("who", Who),
+            ("who", Actor),
             ("action", Action),
-            ("thing", Thing),
+            ("thing", Resource),
             ("outcome", $"{Outcome}".ToLowerInvariant()),
             .. more,
         ];

@@ -53,16 +53,16 @@ public sealed class CalendarDraft
             ),
         };
 
-    public void Toggle(DateOnly day) => _ = Dates.Remove(day) || Dates.Add(day);
+    public void ToggleDate(DateOnly day) => _ = Dates.Remove(day) || Dates.Add(day);
 
-    public void Toggle(DayOfWeek day) => _ = Weekly.Remove(day) || Weekly.Add(day);
+    public void ToggleWeekday(DayOfWeek day) => _ = Weekly.Remove(day) || Weekly.Add(day);
 
     /// <summary>Returns null if validation fails.</summary>
     public CalendarDefinition? ToDefinition(CalendarId name, out IReadOnlyList<Problem> problems)
     {
         var labels = new JsonObject();
         var wrong = new List<Problem>();
-        foreach (var line in Split(IsBlackout ? Labels : "", '\n'))
+        foreach (var line in SplitAndTrim(IsBlackout ? Labels : "", '\n'))
         {
             if (!JobLabel.TryParse(line, out var label))
                 wrong.Add(new Problem("appliesTo", $"'{line}' is not a valid label", "team=billing"));
@@ -74,7 +74,7 @@ public sealed class CalendarDraft
         {
             ["description"] = Description,
             ["timezone"] = TrimToNull(Zone),
-            ["dates"] = ToArrayOrNull([.. Split(Yearly, ',', ' '), .. Dates.Select(day => $"{day:O}")]),
+            ["dates"] = ToArrayOrNull([.. SplitAndTrim(Yearly, ',', ' '), .. Dates.Select(day => $"{day:O}")]),
             ["weekly"] = ToArrayOrNull([.. CalendarDocument.FormatWeekdays(Weekly)]),
             ["windows"] = ToArrayOrNull([.. Windows.Select(ToJson)]),
             ["blackout"] = IsBlackout,
@@ -97,7 +97,7 @@ public sealed class CalendarDraft
 
     private static JsonArray? ToArrayOrNull(JsonNode?[] items) => items.Length == 0 ? null : new JsonArray(items);
 
-    private static string[] Split(string text, params char[] at) =>
+    private static string[] SplitAndTrim(string text, params char[] at) =>
         text.Split(at, StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 }
 

@@ -23,16 +23,16 @@ public sealed partial class CalendarPage
 
     private readonly PendingRequest request = new();
     private CalendarId id;
-    private CalendarDefinition? stored;
+    private CalendarDefinition? storedCalendar;
     private CalendarDraft draft = new();
 
     // The last valid version of the draft, or null until the calendar is loaded.
-    private CalendarDefinition? shown;
+    private CalendarDefinition? displayedCalendar;
     private IReadOnlyList<Problem> problems = [];
     private List<JobId> affectedJobs = [];
-    private (string Words, bool IsRefused) import = ("", false);
+    private (string Words, bool IsRefused) importResult = ("", false);
     private bool hasCheckedSavedDraft;
-    private int ticks;
+    private int tickCount;
 
     [Parameter]
     public string Name { get; set; } = "";
@@ -40,22 +40,23 @@ public sealed partial class CalendarPage
     [SupplyParameterFromQuery(Name = "year")]
     private string? YearText { get; set; }
 
-    private bool MayEdit => CallerContext.May(Right.EditAll);
+    private bool MayEdit => CallerContext.HasPermission(Right.EditAll);
 
     private int Year =>
         int.TryParse(YearText, CultureInfo.InvariantCulture, out var year) && year is > 1970 and < 9000
             ? year
             : Clock.GetUtcNow().Year;
 
-    private string Zone => shown?.TimeZone ?? Viewer.Zone;
+    private string Zone => displayedCalendar?.TimeZone ?? Viewer.TimeZoneId;
 
-    private CalendarDefinition Baseline => stored ?? new CalendarDefinition { Name = id };
+    private CalendarDefinition StoredOrEmptyCalendar => storedCalendar ?? new CalendarDefinition { Name = id };
 
-    private bool IsDirty => shown is not null && (problems.Count > 0 || shown != Baseline);
+    private bool IsDirty =>
+        displayedCalendar is not null && (problems.Count > 0 || displayedCalendar != StoredOrEmptyCalendar);
 
     // Polls, because calendar changes are not pushed, and an undo can change this calendar.
     protected override IDisposable? Subscribe() =>
-        Ticker.Watch(() => ++ticks % PollIntervalSeconds == 0 ? RerenderAsync() : Task.CompletedTask);
+        Ticker.Watch(() => ++tickCount % PollIntervalSeconds == 0 ? RerenderAsync() : Task.CompletedTask);
 
     protected override async Task RefreshAsync()
     {
@@ -64,9 +65,13 @@ public sealed partial class CalendarPage
         await new PendingRequest().RunAsync(async () =>
         {
             var asked = id;
-            var before = stored;
-            var found = await FindAsync();
-            if ((asked, before) == (id, stored) && !IsDirty && (shown is null || found != stored))
+            var before = storedCalendar;
+            var found = await FetchCalendarAsync();
+            if (
+                (asked, before) == (id, storedCalendar)
+                && !IsDirty
+                && (displayedCalendar is null || found != storedCalendar)
+            )
                 ResetDraft(found);
         });
     }
@@ -75,17 +80,17 @@ public sealed partial class CalendarPage
     {
         if (id.Value == Name)
             return;
-        stored = null;
-        shown = null;
-        if (CalendarId.TryOf(Name, out id))
-            await request.RunAsync(async () => ResetDraft(await FindAsync()));
+        storedCalendar = null;
+        displayedCalendar = null;
+        if (CalendarId.TryParse(Name, out id))
+            await request.RunAsync(async () => ResetDraft(await FetchCalendarAsync()));
         else
-            request.Problem = $"Invalid calendar name: expected {CalendarId.WhyNot(Name)}.";
+            request.Error = $"Invalid calendar name: expected {CalendarId.DescribeNameError(Name)}.";
     }
 
     protected override async Task OnAfterRenderAsync(bool firstRender)
     {
-        if (hasCheckedSavedDraft || shown is null || !MayEdit)
+        if (hasCheckedSavedDraft || displayedCalendar is null || !MayEdit)
             return;
         hasCheckedSavedDraft = true;
         if (
@@ -98,21 +103,25 @@ public sealed partial class CalendarPage
         StateHasChanged();
     }
 
-    private Task<CalendarDefinition?> FindAsync() => Client.FindCalendarAsync(id, CancellationToken.None);
+    private Task<CalendarDefinition?> FetchCalendarAsync() => Client.FindCalendarAsync(id, CancellationToken.None);
 
     private void ResetDraft(CalendarDefinition? calendar)
     {
-        stored = calendar;
-        draft = CalendarDraft.From(Baseline);
-        shown = Baseline;
+        storedCalendar = calendar;
+        draft = CalendarDraft.From(StoredOrEmptyCalendar);
+        displayedCalendar = StoredOrEmptyCalendar;
         ValidateDraft();
     }
 
     private void ValidateDraft()
     {
-        request.Problem = null;
-        shown = draft.ToDefinition(id, out problems) ?? shown! with { Dates = [.. draft.Dates] };
-        var alone = CalendarCatalogue.Create(0, [shown]);
+        request.Error = null;
+        displayedCalendar = draft.ToDefinition(id, out problems)
+            ?? displayedCalendar! with
+            {
+                Dates = [.. draft.Dates],
+            };
+        var alone = CalendarCatalogue.Create(0, [displayedCalendar]);
         affectedJobs =
         [
             .. Jobs
@@ -124,7 +133,7 @@ public sealed partial class CalendarPage
 
     private void ToggleDay(DateOnly day)
     {
-        draft.Toggle(day);
+        draft.ToggleDate(day);
         ValidateDraft();
     }
 
@@ -133,23 +142,28 @@ public sealed partial class CalendarPage
 
     private async Task SaveAsync()
     {
-        stored = await FindAsync();
-        var wanted = shown!;
-        var present = CalendarDocument.ToJson(Baseline);
+        storedCalendar = await FetchCalendarAsync();
+        var wanted = displayedCalendar!;
+        var present = CalendarDocument.ToJson(StoredOrEmptyCalendar);
         if (problems.Count > 0)
-            request.Problem = $"Calendar not saved: {problems[0]}";
+            request.Error = $"Calendar not saved: {problems[0]}";
         else if (present != draft.BegunAs)
         {
             draft.BegunAs = present;
-            request.Problem = "Someone else changed this calendar. Save again to overwrite their version.";
+            request.Error = "Someone else changed this calendar. Save again to overwrite their version.";
         }
-        else if (await ChangePrompt.ConfirmAsync(Proposal.EditCalendar(stored, wanted), $"Calendar {id} saved"))
+        else if (
+            await ChangePrompt.ConfirmAndApplyAsync(
+                Proposal.EditCalendar(storedCalendar, wanted),
+                $"Calendar {id} saved"
+            )
+        )
             ResetDraft(wanted);
     }
 
     private async Task DeleteAsync()
     {
-        if (!await ChangePrompt.ConfirmAsync(Proposal.DeleteCalendar(id), $"Calendar {id} deleted"))
+        if (!await ChangePrompt.ConfirmAndApplyAsync(Proposal.DeleteCalendar(id), $"Calendar {id} deleted"))
             return;
         ResetDraft(null);
         Navigation.NavigateInScope("calendars");
@@ -159,7 +173,7 @@ public sealed partial class CalendarPage
     {
         if (chosen.File.Size > CalendarImport.MaxBytes)
         {
-            import = ($"The file is larger than {CalendarImport.MaxBytes >> 20} MiB. Export fewer years.", true);
+            importResult = ($"The file is larger than {CalendarImport.MaxBytes >> 20} MiB. Export fewer years.", true);
             return;
         }
 
@@ -172,15 +186,18 @@ public sealed partial class CalendarPage
             draft.Dates = days.Dates.ToHashSet();
             ValidateDraft();
             var left =
-                $" Skipped: {Wording.Count(days.Timed, "event")} with a time of day, {days.Cancelled} cancelled.";
-            import = (
-                $"Imported {Wording.Count(days.Dates.Count, "day")}, ending {days.Dates.Max:O}.{(days.Timed + days.Cancelled == 0 ? "" : left)}",
+                $" Skipped: {Wording.FormatCount(days.TimedEventCount, "event")} with a time of day, {days.CancelledEventCount} cancelled.";
+            importResult = (
+                $"Imported {Wording.FormatCount(days.Dates.Count, "day")}, ending {days.Dates.Max:O}.{(days.TimedEventCount + days.CancelledEventCount == 0 ? "" : left)}",
                 false
             );
         }
         catch (RefusalException refusal)
         {
-            import = (refusal.Fields.Count == 0 ? refusal.Message : $"Import failed: {refusal.Message}", true);
+            importResult = (
+                refusal.FieldErrors.Count == 0 ? refusal.Message : $"Import failed: {refusal.Message}",
+                true
+            );
         }
     }
 

@@ -10,8 +10,8 @@ namespace Dcron.Ui.Changes;
 /// Applies a single change after a <see cref="NextDay"/> preview, then shows a snackbar that offers undo.
 /// </summary>
 internal sealed class ChangePrompt(
-    ChangeService service,
-    UndoService undos,
+    ChangeService changeService,
+    UndoService undoService,
     IDialogService dialogs,
     ISnackbar snackbar,
     ClusterWatch cluster
@@ -21,12 +21,12 @@ internal sealed class ChangePrompt(
 
     /// <summary>Previews the change and applies it if the user confirms. Returns whether it was applied.</summary>
     /// <inheritdoc cref="ApplyAsync"/>
-    public async Task<bool> ConfirmAsync(Proposal proposal, string done)
+    public async Task<bool> ConfirmAndApplyAsync(Proposal proposal, string done)
     {
         var parameters = new DialogParameters<ConfirmDialog>
         {
             { d => d.Proposal, proposal },
-            { d => d.Make, () => ApplyAsync(proposal, done) },
+            { d => d.ApplyChange, () => ApplyAsync(proposal, done) },
         };
         return await (await dialogs.ShowAsync<ConfirmDialog>(proposal.Title, parameters)).Result is { Canceled: false };
     }
@@ -41,14 +41,14 @@ internal sealed class ChangePrompt(
         var request = new PendingRequest();
         await request.RunAsync(async () =>
         {
-            var change = await service
+            var change = await changeService
                 .Start(proposal, by: proposal.Steps is [ChangeStep.Hold { After: { } hold }] ? hold.By : "")
                 .Completion;
-            request.Problem = await GetErrorOrRefreshAsync(change);
-            if (request.Problem is null)
+            request.Error = await GetErrorOrRefreshAsync(change);
+            if (request.Error is null)
                 ShowResult(done, change.LatestProgress, change.CanUndo ? () => UndoAsync(change) : null);
         });
-        return request.Problem;
+        return request.Error;
     }
 
     private async Task UndoAsync(ChangeSummary change)
@@ -56,10 +56,10 @@ internal sealed class ChangePrompt(
         var request = new PendingRequest();
         await request.RunAsync(async () =>
         {
-            change = await (await undos.UndoAsync(change.Header.Id, CancellationToken.None)).Completion;
-            request.Problem = await GetErrorOrRefreshAsync(change);
+            change = await (await undoService.UndoAsync(change.Header.Id, CancellationToken.None)).Completion;
+            request.Error = await GetErrorOrRefreshAsync(change);
         });
-        if (request.Problem is { } why)
+        if (request.Error is { } why)
         {
             var verdict = change.IsPartlyReverted ? "Partly undone" : "Undo failed";
             snackbar.Add($"{verdict}: {why.TrimEnd('.')}.", Severity.Warning, note => note.RequireInteraction = true);

@@ -7,13 +7,13 @@ namespace Dcron.Ui.Changes;
 internal static class ChangeWords
 {
     /// <param name="change">Null if the run is neither a bulk change nor an undo.</param>
-    public static string Summary(ChangeProgress run, ChangeSummary? change)
+    public static string FormatSummary(ChangeProgress run, ChangeSummary? change)
     {
         if (change is { IsAboutJobs: false })
             return change.State.Capitalize();
         var verb = change?.Undoing is null ? "done" : "reverted";
         var partly = run.Refused.Count(remark => remark.IsPartial);
-        return $"{BulkWords.JobCount(run.Done)} {verb}"
+        return $"{BulkWords.FormatJobCount(run.Done)} {verb}"
             + (partly > 0 ? $", {partly:N0} partly {verb}" : "")
             + (run.Answered > run.Done + partly ? $", {run.Answered - run.Done - partly:N0} not {verb}" : "")
             + (

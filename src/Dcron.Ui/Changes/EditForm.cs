@@ -19,25 +19,25 @@ internal sealed class EditForm
         ("owner", "Owner", "Ops <ops@example.org>, or none"),
     ];
 
-    private readonly Dictionary<string, string> lines = [];
+    private readonly Dictionary<string, string> textByField = [];
     private readonly List<Problem> problems = [];
 
     /// <summary>Null if the form is empty or invalid.</summary>
-    public JobEdit? Edit { get; private set; }
+    public JobEdit? ParsedEdit { get; private set; }
 
     public string this[string member]
     {
-        get => lines.GetValueOrDefault(member, "");
+        get => textByField.GetValueOrDefault(member, "");
         set
         {
-            lines[member] = value;
+            textByField[member] = value;
             problems.Clear();
             var document = new JsonObject();
-            foreach (var (name, line) in lines.Where(one => !string.IsNullOrWhiteSpace(one.Value)))
-                Add(document, name, line.Trim());
+            foreach (var (name, line) in textByField.Where(one => !string.IsNullOrWhiteSpace(one.Value)))
+                AddFieldToDocument(document, name, line.Trim());
             JobEdit.TryRead(JsonSerializer.SerializeToElement(document), out var edit, out var found);
             problems.AddRange(found);
-            Edit = problems.Count == 0 && edit is { FieldNames.Length: > 0 } ? edit : null;
+            ParsedEdit = problems.Count == 0 && edit is { EditedFieldNames.Length: > 0 } ? edit : null;
         }
     }
 
@@ -47,7 +47,7 @@ internal sealed class EditForm
             .Find(problem => problem.Field.Split('.')[0].Contains(member, StringComparison.OrdinalIgnoreCase))
             ?.Message;
 
-    private void Add(JsonObject document, string member, string line)
+    private void AddFieldToDocument(JsonObject document, string member, string line)
     {
         if (member is "tags" or "labels")
             (document[member], document[member is "tags" ? "removeTags" : "removeLabels"]) = ParsePairs(member, line);

@@ -3,18 +3,18 @@ using Dcron.Core.Channels;
 namespace Dcron.Ui.Channels;
 
 /// <summary>The values entered in the channel form. It never holds a stored credential.</summary>
-public sealed class ChannelDraft(ManagedChannel? stored)
+public sealed class ChannelDraft(ManagedChannel? storedChannel)
 {
     private readonly Dictionary<string, string> values = new(
-        stored?.Settings ?? ChannelField.NoValues.Add("type", "slack")
+        storedChannel?.Settings ?? ChannelField.EmptyValues.Add("type", "slack")
     );
 
     /// <summary>Null for a new channel.</summary>
-    public ManagedChannel? Stored => stored;
+    public ManagedChannel? StoredChannel => storedChannel;
 
-    public string Name { get; set; } = stored?.Name ?? "";
+    public string Name { get; set; } = storedChannel?.Name ?? "";
 
-    public HashSet<string> Removed { get; } = [];
+    public HashSet<string> CredentialsToRemove { get; } = [];
 
     public IReadOnlyList<Problem> Problems { get; set; } = [];
 
@@ -26,7 +26,7 @@ public sealed class ChannelDraft(ManagedChannel? stored)
 
     public bool HasField(string field) => ChannelField.Find(field)!.AppliesTo(this["type"]);
 
-    public bool IsStored(string credential) => stored?.Credentials.Contains(credential) == true;
+    public bool HasStoredCredential(string credential) => storedChannel?.Credentials.Contains(credential) == true;
 
     public string? ErrorFor(string field) =>
         Problems
@@ -35,19 +35,19 @@ public sealed class ChannelDraft(ManagedChannel? stored)
             )
             ?.Message;
 
-    public void Toggle(string field, string item)
+    public void ToggleListItem(string field, string item)
     {
         var items = ChannelField.SplitItems(this[field]);
         this[field] = string.Join('\n', items.Contains(item) ? items.Remove(item) : items.Add(item));
     }
 
     /// <summary>The values to save, validated like an API request. Sets <see cref="Problems"/>.</summary>
-    public ImmutableSortedDictionary<string, string> Read()
+    public ImmutableSortedDictionary<string, string> ValidateAndGetValues()
     {
-        var entered = ChannelField.NoValues.AddRange(
+        var entered = ChannelField.EmptyValues.AddRange(
             from field in ChannelField.All
             let value = this[field.Name].Trim()
-            where HasField(field.Name) && (value.Length > 0 || Removed.Contains(field.Name))
+            where HasField(field.Name) && (value.Length > 0 || CredentialsToRemove.Contains(field.Name))
             select KeyValuePair.Create(field.Name, value)
         );
         var read = ChannelDocument.Read(ChannelDocument.Write(entered), out var problems);

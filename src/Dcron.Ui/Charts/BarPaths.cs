@@ -13,7 +13,7 @@ internal static class BarPaths
     private const double MinHeight = 3;
 
     // From the bottom up.
-    private static readonly Outcome[] Order =
+    private static readonly Outcome[] StackingOrder =
     [
         Outcome.Succeeded,
         Outcome.Skipped,
@@ -30,11 +30,11 @@ internal static class BarPaths
         for (var i = 0; i < steps.Count; i++)
         {
             var ground = 100.0;
-            foreach (var outcome in Order)
-                if (steps[i].Past.Outcomes.TryGetValue(outcome, out var count))
-                    Add(OutcomeWords.Kind(outcome), i, count, ref ground);
-            if (steps[i].Planned > 0)
-                Add("planned", i, steps[i].Planned, ref ground);
+            foreach (var outcome in StackingOrder)
+                if (steps[i].PastExecutions.Outcomes.TryGetValue(outcome, out var count))
+                    Add(OutcomeWords.GetCssClass(outcome), i, count, ref ground);
+            if (steps[i].FutureDueTimeCount > 0)
+                Add("planned", i, steps[i].FutureDueTimeCount, ref ground);
         }
 
         return paths.Select(p => (p.Key, p.Value.ToString()));
@@ -53,6 +53,6 @@ internal static class BarPaths
     }
 
     /// <summary>The tallest bar's count, but at least 4, so that one run per hour does not fill the chart.</summary>
-    public static int Max(IReadOnlyList<TimelineStep> steps) =>
-        steps.Select(s => s.Past.Total + s.Planned).Append(4).Max();
+    public static int GetScaleMaximum(IReadOnlyList<TimelineStep> steps) =>
+        steps.Select(s => s.PastExecutions.Total + s.FutureDueTimeCount).Append(4).Max();
 }

@@ -12,43 +12,43 @@ public sealed partial class Bars
     private int maxCount;
 
     [CascadingParameter]
-    private Viewer Viewer { get; set; } = Viewer.Unknown;
+    private Viewer Viewer { get; set; } = Viewer.Default;
 
     /// <summary>Must not be empty.</summary>
     [Parameter, EditorRequired]
     public IReadOnlyList<TimelineStep> Steps { get; set; } = [];
 
     [Parameter, EditorRequired]
-    public TimeSpan Width { get; set; }
+    public TimeSpan StepDuration { get; set; }
 
     [Parameter, EditorRequired]
-    public TimeSpan Marks { get; set; }
+    public TimeSpan LabelInterval { get; set; }
 
     /// <summary>Returns a bar's link target. Null disables the links.</summary>
     [Parameter]
-    public Func<TimelineStep, string>? Address { get; set; }
+    public Func<TimelineStep, string>? GetBarUrl { get; set; }
 
     private DateTimeOffset From => Steps[0].From;
 
-    private TimeSpan Length => Width * Steps.Count;
+    private TimeSpan TotalDuration => StepDuration * Steps.Count;
 
-    private string? NowPosition =>
-        Clock.GetUtcNow() is var now && now > From && now < From + Length ? Percent(now) : null;
+    private string? NowPositionPercent =>
+        Clock.GetUtcNow() is var now && now > From && now < From + TotalDuration ? FormatPositionPercent(now) : null;
 
-    private IEnumerable<(string Left, string Words)> Labels
+    private IEnumerable<(string Left, string Words)> AxisLabels
     {
         get
         {
             // Align labels to round times in the viewer's time zone.
-            var past = TimeZoneInfo.ConvertTime(From, Viewer.TimeZone).TimeOfDay.Ticks % Marks.Ticks;
-            var first = From.AddTicks(past == 0 ? 0 : Marks.Ticks - past);
-            var seconds = Marks < TimeSpan.FromMinutes(1);
-            for (var at = first; at < From + Length; at += Marks)
-                yield return (Percent(at), Times.Clock(at, Viewer, seconds));
+            var past = TimeZoneInfo.ConvertTime(From, Viewer.TimeZone).TimeOfDay.Ticks % LabelInterval.Ticks;
+            var first = From.AddTicks(past == 0 ? 0 : LabelInterval.Ticks - past);
+            var seconds = LabelInterval < TimeSpan.FromMinutes(1);
+            for (var at = first; at < From + TotalDuration; at += LabelInterval)
+                yield return (FormatPositionPercent(at), Times.FormatTimeOfDay(at, Viewer, seconds));
         }
     }
 
-    protected override void OnParametersSet() => maxCount = BarPaths.Max(Steps);
+    protected override void OnParametersSet() => maxCount = BarPaths.GetScaleMaximum(Steps);
 
     protected override bool ShouldRender()
     {
@@ -65,6 +65,6 @@ public sealed partial class Bars
         return true;
     }
 
-    private string Percent(DateTimeOffset at) =>
-        (100 * ((at - From) / Length)).ToString("0.###", CultureInfo.InvariantCulture);
+    private string FormatPositionPercent(DateTimeOffset at) =>
+        (100 * ((at - From) / TotalDuration)).ToString("0.###", CultureInfo.InvariantCulture);
 }

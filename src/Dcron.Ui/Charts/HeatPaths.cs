@@ -9,10 +9,10 @@ namespace Dcron.Ui.Charts;
 /// </summary>
 internal static class HeatPaths
 {
-    public const int Columns = 60;
+    public const int MinutesPerRow = 60;
     private const int ShadeCount = 5;
 
-    private const double Height = .84;
+    private const double CellHeight = .84;
 
     // Keeps one failure among a thousand executions visible.
     private const double MinFailureHeight = .2;
@@ -21,20 +21,20 @@ internal static class HeatPaths
 
     public static IEnumerable<(string Kind, string Path)> Build(IReadOnlyList<TimelineStep> minutes)
     {
-        var most = BarPaths.Max(minutes);
+        var most = BarPaths.GetScaleMaximum(minutes);
         var paths = new SortedDictionary<string, StringBuilder>(StringComparer.Ordinal);
         for (var i = 0; i < minutes.Count; i++)
         {
-            var past = minutes[i].Past;
-            var count = minutes[i].Past.Total + minutes[i].Planned;
+            var past = minutes[i].PastExecutions;
+            var count = minutes[i].PastExecutions.Total + minutes[i].FutureDueTimeCount;
             if (count == 0)
                 continue;
             var failed = FailureOutcomes.Sum(outcome => past.Outcomes.GetValueOrDefault(outcome));
-            var red = failed == 0 ? 0 : Math.Max(MinFailureHeight, Height * failed / count);
-            if (red < Height)
-                Add($"{(past.Total > 0 ? "ran" : "planned")} d{GetShade(count, most)}", i, 0, Height - red);
+            var red = failed == 0 ? 0 : Math.Max(MinFailureHeight, CellHeight * failed / count);
+            if (red < CellHeight)
+                Add($"{(past.Total > 0 ? "ran" : "planned")} d{GetShade(count, most)}", i, 0, CellHeight - red);
             if (red > 0)
-                Add("bad", i, Height - red, red);
+                Add("bad", i, CellHeight - red, red);
         }
 
         return paths.Select(p => (p.Key, p.Value.ToString()));
@@ -45,7 +45,7 @@ internal static class HeatPaths
                 paths[kind] = path = new StringBuilder();
             path.Append(
                 CultureInfo.InvariantCulture,
-                $"M{(minute % Columns) + .06:0.##} {(minute / Columns) + .08 + below:0.##}h.88v{height:0.##}h-.88z"
+                $"M{(minute % MinutesPerRow) + .06:0.##} {(minute / MinutesPerRow) + .08 + below:0.##}h.88v{height:0.##}h-.88z"
             );
         }
     }

@@ -8,40 +8,48 @@ internal sealed class SharedTimeline(Timeline timeline, TimeProvider clock)
 {
     private static readonly TimeSpan CacheDuration = TimeSpan.FromSeconds(5);
 
-    private readonly ConcurrentDictionary<(TimeWindow, JobId?), (Task<TimelineView> View, DateTimeOffset At)> reads =
-        new();
+    private readonly ConcurrentDictionary<
+        (TimeWindow, JobId?),
+        (Task<TimelineView> View, DateTimeOffset At)
+    > cachedQueries = new();
 
     /// <summary>Sums the jobs' timelines, reading one at a time to avoid overloading the history.</summary>
-    public async Task<TimelineView> SumAsync(TimeWindow window, IReadOnlyList<JobId?> jobs)
+    public async Task<TimelineView> ReadTotalsAsync(TimeWindow window, IReadOnlyList<JobId?> jobs)
     {
         if (jobs is [var only])
             return await ReadAsync(window, only);
-        var steps = new ChartBuilder(window.From, window.To, window.Step)
+        var steps = new ChartBuilder(window.From, window.To, window.StepDuration)
             .Build()
             .Steps.Select(step => new TimelineStep(step, 0))
             .ToArray();
         var leftOut = 0;
         foreach (var job in jobs)
         {
-            var one = await timeline.ReadAsync(window.From, window.To, window.Step, job, CancellationToken.None);
-            leftOut += one.JobsLeftOut;
+            var one = await timeline.ReadAsync(
+                window.From,
+                window.To,
+                window.StepDuration,
+                job,
+                CancellationToken.None
+            );
+            leftOut += one.OmittedJobCount;
             foreach (var (i, step) in one.Steps.Index())
-                if (step.Past.Total + step.Planned > 0)
+                if (step.PastExecutions.Total + step.FutureDueTimeCount > 0)
                     steps[i] = StepWords.Merge(steps[i], step);
         }
 
-        return new TimelineView(window.Step, [.. steps], leftOut);
+        return new TimelineView(window.StepDuration, [.. steps], leftOut);
     }
 
     public Task<TimelineView> ReadAsync(TimeWindow window, JobId? job)
     {
         var now = clock.GetUtcNow();
-        foreach (var (key, read) in reads)
+        foreach (var (key, read) in cachedQueries)
             if (now - read.At > CacheDuration || read.View.IsFaulted)
-                reads.TryRemove(key, out _);
-        return reads
+                cachedQueries.TryRemove(key, out _);
+        return cachedQueries
             .GetOrAdd((window, job), _ =>
-                (timeline.ReadAsync(window.From, window.To, window.Step, job, CancellationToken.None), now)
+                (timeline.ReadAsync(window.From, window.To, window.StepDuration, job, CancellationToken.None), now)
             )
             .View;
     }

@@ -9,13 +9,15 @@ internal static class StepWords
 {
     /// <summary>Formats a step as <c>14:05: 12 succeeded, 1 failed, 3 planned</c>.</summary>
     public static string Describe(TimelineStep step, TimeSpan width, Viewer viewer) =>
-        $"{Times.Clock(step.From, viewer, seconds: width < TimeSpan.FromMinutes(1))}: {DescribeCounts(step)}";
+        $"{Times.FormatTimeOfDay(step.From, viewer, seconds: width < TimeSpan.FromMinutes(1))}: {DescribeCounts(step)}";
 
     public static string DescribeCounts(TimelineStep step)
     {
-        var words = step.Past.Outcomes.Select(o => $"{o.Value} {OutcomeWords.Name(o.Key).ToLowerInvariant()}").ToList();
-        if (step.Planned > 0)
-            words.Add($"{step.Planned} planned");
+        var words = step
+            .PastExecutions.Outcomes.Select(o => $"{o.Value} {OutcomeWords.GetDisplayName(o.Key).ToLowerInvariant()}")
+            .ToList();
+        if (step.FutureDueTimeCount > 0)
+            words.Add($"{step.FutureDueTimeCount} planned");
         return words.Count == 0 ? "no runs" : string.Join(", ", words);
     }
 
@@ -26,12 +28,12 @@ internal static class StepWords
     public static TimelineStep Merge(params TimelineStep[] steps)
     {
         var outcomes = steps
-            .SelectMany(s => s.Past.Outcomes)
+            .SelectMany(s => s.PastExecutions.Outcomes)
             .GroupBy(o => o.Key, o => o.Value)
             .ToImmutableSortedDictionary(g => g.Key, g => g.Sum());
         return new TimelineStep(
-            new ChartStep(steps[0].From, outcomes, steps.Select(s => s.Past.Lateness).MaxBy(l => l?.P99)),
-            steps.Sum(s => s.Planned)
+            new ChartStep(steps[0].From, outcomes, steps.Select(s => s.PastExecutions.Lateness).MaxBy(l => l?.P99)),
+            steps.Sum(s => s.FutureDueTimeCount)
         );
     }
 }

@@ -5,9 +5,9 @@ using Dcron.Ui.Parts;
 namespace Dcron.Ui.Charts;
 
 /// <summary>The day, hour or minute of the timeline that a URL selects.</summary>
-/// <param name="Step">The duration of one bar in the most detailed chart.</param>
+/// <param name="StepDuration">The duration of one bar in the most detailed chart.</param>
 /// <param name="Date">The day in the viewer's time zone, or null for an hour or a minute.</param>
-internal sealed record TimeWindow(DateTimeOffset From, DateTimeOffset To, TimeSpan Step, DateOnly? Date)
+internal sealed record TimeWindow(DateTimeOffset From, DateTimeOffset To, TimeSpan StepDuration, DateOnly? Date)
 {
     private const string DayFormat = "yyyy-MM-dd";
 
@@ -33,41 +33,41 @@ internal sealed record TimeWindow(DateTimeOffset From, DateTimeOffset To, TimeSp
             : null;
     }
 
-    public string Address => Date is { } date ? DayAddress(date) : BuildAddress(From, Step);
+    public string Url => Date is { } date ? BuildDayUrl(date) : BuildUrl(From, StepDuration);
 
-    public string PreviousAddress =>
-        Date is { } date ? DayAddress(date.AddDays(-1)) : BuildAddress(From - Length, Step);
+    public string PreviousUrl =>
+        Date is { } date ? BuildDayUrl(date.AddDays(-1)) : BuildUrl(From - Length, StepDuration);
 
-    public string NextAddress => Date is { } date ? DayAddress(date.AddDays(1)) : BuildAddress(To, Step);
+    public string NextUrl => Date is { } date ? BuildDayUrl(date.AddDays(1)) : BuildUrl(To, StepDuration);
 
     /// <summary>The link that zooms in on a step, down to a window of one minute.</summary>
-    public static string StepAddress(DateTimeOffset from, TimeSpan width, Viewer viewer)
+    public static string GetZoomInUrl(DateTimeOffset from, TimeSpan width, Viewer viewer)
     {
         if (width <= TimeSpan.FromMinutes(1))
-            return "timeline?minute=" + Times.ForUrl(from);
-        return "timeline?hour=" + Times.ForUrl(StartOfHour(from, viewer));
+            return "timeline?minute=" + Times.FormatForUrl(from);
+        return "timeline?hour=" + Times.FormatForUrl(StartOfHour(from, viewer));
     }
 
     /// <summary>The link from a minute to its hour, or from an hour to its day. Null for a day.</summary>
-    public string? ZoomOutAddress(Viewer viewer)
+    public string? GetZoomOutUrl(Viewer viewer)
     {
         if (Date is not null)
             return null;
-        if (Step < TimeSpan.FromMinutes(1))
-            return "timeline?hour=" + Times.ForUrl(StartOfHour(From, viewer));
-        return DayAddress(DateOnly.FromDateTime(TimeZoneInfo.ConvertTime(From, viewer.TimeZone).Date));
+        if (StepDuration < TimeSpan.FromMinutes(1))
+            return "timeline?hour=" + Times.FormatForUrl(StartOfHour(From, viewer));
+        return BuildDayUrl(DateOnly.FromDateTime(TimeZoneInfo.ConvertTime(From, viewer.TimeZone).Date));
     }
 
     // Uses the viewer's time zone, because some zones have half-hour offsets.
     private static DateTimeOffset StartOfHour(DateTimeOffset at, Viewer viewer) =>
         at.AddMinutes(-TimeZoneInfo.ConvertTime(at, viewer.TimeZone).Minute);
 
-    public string Title(Viewer viewer)
+    public string FormatTitle(Viewer viewer)
     {
         if (Date is { } date)
             return date.ToString("dddd d MMMM yyyy", CultureInfo.InvariantCulture);
-        var start = $"{Times.Date(From, viewer)}, {Times.Clock(From, viewer)}";
-        return Step < TimeSpan.FromMinutes(1) ? start : $"{start} to {Times.Clock(To, viewer)}";
+        var start = $"{Times.FormatDate(From, viewer)}, {Times.FormatTimeOfDay(From, viewer)}";
+        return StepDuration < TimeSpan.FromMinutes(1) ? start : $"{start} to {Times.FormatTimeOfDay(To, viewer)}";
     }
 
     /// <summary>The running executions due in this window, newest first. A null job selects all jobs.</summary>
@@ -76,24 +76,31 @@ internal sealed record TimeWindow(DateTimeOffset From, DateTimeOffset To, TimeSp
             .. (
                 job is { } one
                     ? readModel.GetOpenExecutions(one)
-                    : readModel.Running.SelectMany(j => j.Open).Concat(readModel.OpenOfDeletedJobs)
+                    : readModel
+                        .RunningJobs.SelectMany(j => j.OpenExecutions)
+                        .Concat(readModel.OpenExecutionsOfDeletedJobs)
             )
                 .Where(o => o.Id.Due >= From && o.Id.Due < To && o.Attempts.Any(a => a.State == AttemptState.Running))
                 .OrderByDescending(o => o.Id.Due)
                 .Select(o => ExecutionViews.MergeWithRecord(o, recorded: null, withOutput: false)),
         ];
 
-    private static string BuildAddress(DateTimeOffset from, TimeSpan step) =>
-        $"timeline?{(step < TimeSpan.FromMinutes(1) ? "minute" : "hour")}={Times.ForUrl(from)}";
+    private static string BuildUrl(DateTimeOffset from, TimeSpan step) =>
+        $"timeline?{(step < TimeSpan.FromMinutes(1) ? "minute" : "hour")}={Times.FormatForUrl(from)}";
 
-    private static string DayAddress(DateOnly date) =>
+    private static string BuildDayUrl(DateOnly date) =>
         "timeline?day=" + date.ToString(DayFormat, CultureInfo.InvariantCulture);
 
     private static TimeWindow ForDay(DateOnly date, Viewer viewer) =>
-        new(Midnight(date, viewer.TimeZone), Midnight(date.AddDays(1), viewer.TimeZone), TimeSpan.FromMinutes(1), date);
+        new(
+            StartOfDay(date, viewer.TimeZone),
+            StartOfDay(date.AddDays(1), viewer.TimeZone),
+            TimeSpan.FromMinutes(1),
+            date
+        );
 
     // Some zones start daylight saving time at midnight, so the day begins an hour later.
-    private static DateTimeOffset Midnight(DateOnly date, TimeZoneInfo zone)
+    private static DateTimeOffset StartOfDay(DateOnly date, TimeZoneInfo zone)
     {
         var local = date.ToDateTime(TimeOnly.MinValue);
         while (zone.IsInvalidTime(local))

@@ -6,7 +6,7 @@ namespace Dcron.Ui.Charts;
 public sealed record TimelineFilter(JobId? Job = null, JobLabel? Label = null, Outcome? Outcome = null)
 {
     /// <summary>The history stores no labels, so a label filter needs one query per job.</summary>
-    public const int MaxJobs = 200;
+    public const int MaxJobsPerLabel = 200;
 
     public static readonly TimelineFilter None = new();
 
@@ -15,7 +15,7 @@ public sealed record TimelineFilter(JobId? Job = null, JobLabel? Label = null, O
     public static TimelineFilter Parse(string? job, string? label, string? outcome, out string? error)
     {
         var read = new TimelineFilter(
-            JobId.TryOf(job, out var name) ? name : null,
+            JobId.TryParse(job, out var name) ? name : null,
             JobLabel.TryParse(label ?? "", out var pair) ? pair : null,
             Enum.TryParse<Outcome>(outcome, ignoreCase: true, out var end) && Enum.IsDefined(end) ? end : null
         );
@@ -42,15 +42,17 @@ public sealed record TimelineFilter(JobId? Job = null, JobLabel? Label = null, O
     public TimelineStep FilterByOutcome(TimelineStep step) =>
         Outcome is { } only
             ? new TimelineStep(
-                step.Past with
+                step.PastExecutions with
                 {
-                    Outcomes = step.Past.Outcomes.RemoveRange(step.Past.Outcomes.Keys.Where(other => other != only)),
+                    Outcomes = step.PastExecutions.Outcomes.RemoveRange(
+                        step.PastExecutions.Outcomes.Keys.Where(other => other != only)
+                    ),
                 },
                 0
             )
             : step;
 
-    public string AddTo(string address) =>
+    public string AddToUrl(string address) =>
         QueryHelpers.AddQueryString(
             address,
             new Dictionary<string, string?>

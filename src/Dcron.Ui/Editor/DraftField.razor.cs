@@ -27,7 +27,7 @@ public sealed partial class DraftField
     private string? lastDocumentText;
 
     // Input that is not yet written to the document.
-    private string? pending;
+    private string? pendingText;
 
     private readonly EventCallback<ChangeEventArgs> onInput;
 
@@ -61,52 +61,52 @@ public sealed partial class DraftField
 
     /// <summary>Uses a monospace font and disables spell checking.</summary>
     [Parameter]
-    public bool Code { get; set; }
+    public bool IsCode { get; set; }
 
     [Parameter]
     public bool Disabled { get; set; }
 
     /// <summary>The ID of a datalist of common values.</summary>
     [Parameter]
-    public string? Choices { get; set; }
+    public string? DatalistId { get; set; }
 
     /// <summary>Existing items or pairs to suggest, most likely first.</summary>
     [Parameter]
-    public IEnumerable<string> Known { get; set; } = [];
+    public IEnumerable<string> Suggestions { get; set; } = [];
 
     [Parameter]
     public EventCallback Changed { get; set; }
 
     protected override void OnParametersSet()
     {
-        var now = Read();
+        var now = ReadFromDraft();
         if (now == lastDocumentText)
             return;
         text = lastDocumentText = now;
-        pending = null;
+        pendingText = null;
         Draft.ClearPendingWrite(Path);
     }
 
     // The input is written to the document after the debounce interval, or on a flush.
     internal void HandleInput(string typed)
     {
-        pending = typed;
-        Draft.SetPendingWrite(Path, () => Write(typed));
+        pendingText = typed;
+        Draft.SetPendingWrite(Path, () => WriteToDraft(typed));
     }
 
-    private Task WritePendingAsync() => pending is null ? Task.CompletedTask : ChangeAsync(pending);
+    private Task WritePendingAsync() => pendingText is null ? Task.CompletedTask : WriteAndNotifyAsync(pendingText);
 
-    private Task ChangeAsync(string? typed)
+    private Task WriteAndNotifyAsync(string? typed)
     {
-        Write(typed);
+        WriteToDraft(typed);
         return Changed.InvokeAsync();
     }
 
-    private void Write(string? typed)
+    private void WriteToDraft(string? typed)
     {
         Draft.ClearPendingWrite(Path);
         text = typed ?? "";
-        pending = null;
+        pendingText = null;
         switch (Kind)
         {
             case FieldKind.Number:
@@ -133,14 +133,14 @@ public sealed partial class DraftField
         }
 
         Draft.MarkTouched(Path);
-        lastDocumentText = Read();
+        lastDocumentText = ReadFromDraft();
     }
 
-    private string Read() =>
+    private string ReadFromDraft() =>
         Kind switch
         {
-            FieldKind.Items or FieldKind.Numbers => string.Join(", ", Draft.Items(Path)),
-            FieldKind.Pairs => Draft.PairText(Path),
-            _ => Draft.Text(Path),
+            FieldKind.Items or FieldKind.Numbers => string.Join(", ", Draft.GetItems(Path)),
+            FieldKind.Pairs => Draft.GetPairsAsText(Path),
+            _ => Draft.GetText(Path),
         };
 }

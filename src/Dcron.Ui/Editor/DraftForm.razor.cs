@@ -9,14 +9,14 @@ namespace Dcron.Ui.Editor;
 /// <summary>The job editor's form, shown next to the YAML.</summary>
 public sealed partial class DraftForm
 {
-    private static readonly (string Kind, string Words)[] WorkKinds =
+    private static readonly (string Kind, string Words)[] JobTypeChoices =
     [
         ("shell", "Command"),
         ("http", "HTTP request"),
         ("noop", "No-op"),
     ];
 
-    private static readonly (string Text, string Words)[] Schedules =
+    private static readonly (string Text, string Words)[] SuggestedSchedules =
     [
         ("*/5 * * * *", "every 5 minutes"),
         ("0 * * * *", "every hour"),
@@ -34,8 +34,8 @@ public sealed partial class DraftForm
     private readonly Dictionary<string, JsonNode> savedWorkByKind = [];
     private readonly Dictionary<string, JsonNode?> savedTriggerFields = [];
 
-    private string[] labels = [];
-    private string[] calendars = [];
+    private string[] suggestedLabels = [];
+    private string[] suggestedCalendars = [];
 
     [Parameter, EditorRequired]
     public JobDraft Draft { get; set; } = null!;
@@ -46,28 +46,28 @@ public sealed partial class DraftForm
     [Parameter]
     public EventCallback Changed { get; set; }
 
-    private IEnumerable<string> Tags =>
+    private IEnumerable<string> SuggestedNodeTags =>
         (Cluster.Current?.Members ?? [])
             .SelectMany(node => node.Tags)
             .Select(tag => $"{tag.Key}={tag.Value}")
             .Distinct();
 
     private IEnumerable<string> OtherJobs =>
-        Jobs.Current.Jobs.Select(job => job.Definition.Name.Value).Except([Draft.Text("name")]);
+        Jobs.Current.Jobs.Select(job => job.Definition.Name.Value).Except([Draft.GetText("name")]);
 
     private string? MissingUpstreamWarning =>
-        Jobs.Current is { Complete: true } readModel
+        Jobs.Current is { IsComplete: true } readModel
         && Draft.FindMissingUpstreamJobs(job => readModel.Find(job) is not null) is { Count: > 0 } missing
             ? $"Upstream job not found: {string.Join(", ", missing)}. This job is not triggered until it exists"
             : null;
 
-    private string Kind => Draft.Text("work.kind");
+    private string SelectedWorkKind => Draft.GetText("work.kind");
 
-    private string Zone => Draft.Text("timezone") is { Length: > 0 } zone ? zone : "UTC";
+    private string Zone => Draft.GetText("timezone") is { Length: > 0 } zone ? zone : "UTC";
 
-    private bool IsDependent => Draft.Has("after");
+    private bool IsDependent => Draft.HasField("after");
 
-    private bool IsLocked => Draft.YamlError is not null;
+    private bool HasYamlError => Draft.YamlError is not null;
 
     // Loads suggestions after the first render, so the form works if no scheduler responds.
     protected override Task OnAfterRenderAsync(bool firstRender) =>
@@ -75,7 +75,7 @@ public sealed partial class DraftForm
             ? Task.CompletedTask
             : new PendingRequest().RunAsync(async () =>
             {
-                labels =
+                suggestedLabels =
                 [
                     .. LabelCounts
                         .FromJobs(Jobs.Current.Jobs)
@@ -83,7 +83,7 @@ public sealed partial class DraftForm
                         .OrderByDescending(one => one.Count)
                         .Select(one => one.Label.ToString()),
                 ];
-                calendars =
+                suggestedCalendars =
                 [
                     .. (await Client.ListCalendarsAsync(CancellationToken.None)).Select(calendar =>
                         calendar.Name.Value
@@ -113,17 +113,17 @@ public sealed partial class DraftForm
             members[name] = savedTriggerFields.GetValueOrDefault(name)?.DeepClone();
         if (to is ["after"])
             members["after"] ??= new JsonObject();
-        return SetMembersAsync(members);
+        return SetTopLevelFieldsAsync(members);
     }
 
     private Task SelectWorkKindAsync(string kind)
     {
-        var now = Draft.Text("work.kind");
+        var now = Draft.GetText("work.kind");
         if (now == kind)
             return Task.CompletedTask;
         if (Draft.Document["work"] is { } before)
             savedWorkByKind[now] = before.DeepClone();
-        return SetMembersAsync(
+        return SetTopLevelFieldsAsync(
             new JsonObject
             {
                 ["work"] = savedWorkByKind.TryGetValue(kind, out var earlier)
@@ -133,9 +133,9 @@ public sealed partial class DraftForm
         );
     }
 
-    private Task SetMembersAsync(JsonObject members)
+    private Task SetTopLevelFieldsAsync(JsonObject members)
     {
-        Draft.SetMembers(members);
+        Draft.SetTopLevelFields(members);
         return Changed.InvokeAsync();
     }
 }

@@ -7,7 +7,7 @@ internal static class FieldSuggestions
 
     /// <summary>Suggests completions of the last entry, or else additional entries. Each suggestion includes the
     /// field's full text after it is applied.</summary>
-    public static List<(string Entry, string Text)> For(string text, FieldKind kind, IEnumerable<string> known)
+    public static List<(string Entry, string Text)> Suggest(string text, FieldKind kind, IEnumerable<string> known)
     {
         var separator = kind == FieldKind.Pairs ? "\n" : ", ";
         var written = text.Split(separator[0], StringSplitOptions.TrimEntries);
@@ -19,7 +19,7 @@ internal static class FieldSuggestions
                 .. known
                     .Where(entry =>
                         entry.Contains(begun, StringComparison.OrdinalIgnoreCase)
-                        && !kept.Any(other => NameOf(other) == NameOf(entry))
+                        && !kept.Any(other => GetEntryName(other) == GetEntryName(entry))
                     )
                     .Take(MaxSuggestions)
                     .Select(entry =>
@@ -28,5 +28,5 @@ internal static class FieldSuggestions
             ];
     }
 
-    private static string NameOf(string entry) => entry.Split('=')[0];
+    private static string GetEntryName(string entry) => entry.Split('=')[0];
 }

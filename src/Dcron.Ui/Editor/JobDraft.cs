@@ -15,10 +15,13 @@ namespace Dcron.Ui.Editor;
 /// </summary>
 public sealed class JobDraft
 {
-    private static readonly JsonSerializerOptions JsonText = new() { Encoder = JobDocument.WriterOptions.Encoder };
+    private static readonly JsonSerializerOptions SerializerOptions = new()
+    {
+        Encoder = JobDocument.WriterOptions.Encoder,
+    };
 
-    private readonly JobId? fixedName;
-    private readonly Func<JobId, bool>? isTaken;
+    private readonly JobId? existingJobName;
+    private readonly Func<JobId, bool>? isNameTaken;
     private readonly HashSet<string> touchedPaths = [];
     private readonly Dictionary<string, Action> pendingWrites = [];
     private JsonObject document;
@@ -30,8 +33,8 @@ public sealed class JobDraft
     public JobDraft(JsonObject document, JobId? fixedName, Func<JobId, bool>? isTaken = null)
     {
         this.document = document;
-        this.fixedName = fixedName;
-        this.isTaken = isTaken;
+        this.existingJobName = fixedName;
+        this.isNameTaken = isTaken;
         Yaml = "";
         RegenerateYaml();
     }
@@ -51,11 +54,11 @@ public sealed class JobDraft
         return new JobDraft(document, null, isTaken);
     }
 
-    public static JobDraft ForEdit(JobDefinition job) => new(Parse(job), job.Name);
+    public static JobDraft ForEdit(JobDefinition job) => new(ToJsonObject(job), job.Name);
 
     /// <summary>A draft of a copy of the job, under a new name.</summary>
     public static JobDraft CopyOf(JobDefinition job, JobId name, Func<JobId, bool>? isTaken = null) =>
-        new(Parse(job with { Name = name }), null, isTaken);
+        new(ToJsonObject(job with { Name = name }), null, isTaken);
 
     public JsonObject Document => document;
 
@@ -76,10 +79,10 @@ public sealed class JobDraft
         {
             if (Definition is not null)
                 return Definition;
-            var name = JobId.TryOf(Text("name"), out var given) ? given : JobId.Of("job");
+            var name = JobId.TryParse(GetText("name"), out var given) ? given : JobId.Parse("job");
             return ScheduleParser.TryParse(
-                Text("schedule"),
-                Text("timezone") is { Length: > 0 } zone ? zone : null,
+                GetText("schedule"),
+                GetText("timezone") is { Length: > 0 } zone ? zone : null,
                 name,
                 out var schedule,
                 out _
@@ -97,47 +100,53 @@ public sealed class JobDraft
     /// <summary>The node selector, also available while the draft is incomplete.</summary>
     public Target Target =>
         Definition?.EffectiveTarget
-        ?? new Target(Pairs("target.tags").ToImmutableSortedDictionary(), Text("target.nodes") == "all" ? null : 1);
+        ?? new Target(
+            GetPairs("target.tags").ToImmutableSortedDictionary(),
+            GetText("target.nodes") == "all" ? null : 1
+        );
 
     public IReadOnlyList<string> FindMissingUpstreamJobs(Func<JobId, bool> exists)
     {
-        var parents = Items("after.jobs").Where(name => JobId.TryOf(name, out _)).Select(JobId.Of);
-        return [.. MissingParentRules.Find(parents, exists).Select(job => job.Value)];
+        var parents = GetItems("after.jobs").Where(name => JobId.TryParse(name, out _)).Select(JobId.Parse);
+        return [.. MissingParentRules.FindMissingParents(parents, exists).Select(job => job.Value)];
     }
 
-    public bool Has(string path) => Find(path) is not null;
+    public bool HasField(string path) => FindAtPath(path) is not null;
 
     /// <summary>A field's value as form text, or empty if it is not set.</summary>
-    public string Text(string path) =>
-        Find(path) switch
+    public string GetText(string path) =>
+        FindAtPath(path) switch
         {
             null => "",
             JsonValue value when value.GetValueKind() == JsonValueKind.String => value.GetValue<string>(),
-            var other => other.ToJsonString(JsonText),
+            var other => other.ToJsonString(SerializerOptions),
         };
 
     /// <summary>The items of an array. A scalar counts as one item.</summary>
-    public IReadOnlyList<string> Items(string path) =>
-        Find(path) switch
+    public IReadOnlyList<string> GetItems(string path) =>
+        FindAtPath(path) switch
         {
             null => [],
-            JsonArray items => [.. items.Select(TextOf)],
-            var one => [TextOf(one)],
+            JsonArray items => [.. items.Select(FormatValue)],
+            var one => [FormatValue(one)],
         };
 
-    public IReadOnlyList<KeyValuePair<string, string>> Pairs(string path) =>
-        Find(path) is JsonObject map ? [.. map.Select(m => KeyValuePair.Create(m.Key, TextOf(m.Value)))] : [];
+    public IReadOnlyList<KeyValuePair<string, string>> GetPairs(string path) =>
+        FindAtPath(path) is JsonObject map
+            ? [.. map.Select(m => KeyValuePair.Create(m.Key, FormatValue(m.Value)))]
+            : [];
 
-    public string PairText(string path) => PairLines.Write(Find(path));
+    public string GetPairsAsText(string path) => PairLines.Format(FindAtPath(path));
 
     public void Set(string path, string text) => SetAtPath(path, text.Length == 0 ? null : JsonValue.Create(text));
 
     /// <summary>Stores text in canonical number form as a JSON number, and other text as a string to
     /// validate.</summary>
-    public void SetNumber(string path, string text) => SetAtPath(path, text.Length == 0 ? null : NumberOrText(text));
+    public void SetNumber(string path, string text) =>
+        SetAtPath(path, text.Length == 0 ? null : ToNumberOrString(text));
 
     public void SetNumbers(string path, IReadOnlyList<string> items) =>
-        SetAtPath(path, items.Count == 0 ? null : new JsonArray([.. items.Select(NumberOrText)]));
+        SetAtPath(path, items.Count == 0 ? null : new JsonArray([.. items.Select(ToNumberOrString)]));
 
     public void Set(string path, bool flag) => SetAtPath(path, flag ? JsonValue.Create(true) : null);
 
@@ -145,31 +154,31 @@ public sealed class JobDraft
         SetAtPath(path, items.Count == 0 ? null : new JsonArray([.. items.Select(i => (JsonNode)JsonValue.Create(i))]));
 
     public void SetPairs(string path, string lines) =>
-        SetAtPath(path, PairLines.Read(lines, Find(path)) is { Count: > 0 } map ? map : null);
+        SetAtPath(path, PairLines.Parse(lines, FindAtPath(path)) is { Count: > 0 } map ? map : null);
 
     /// <summary>A null value removes the field.</summary>
-    public void SetMembers(JsonObject members)
+    public void SetTopLevelFields(JsonObject members)
     {
         if (YamlError is not null)
             return;
         foreach (var (name, value) in members)
-            SetMember(name, value?.DeepClone());
+            SetTopLevelField(name, value?.DeepClone());
         RegenerateYaml();
     }
 
     /// <summary>Applies a crontab line's schedule and command, and its name unless the user typed one.</summary>
     public void ApplyCrontabLine(JobDefinition line)
     {
-        var members = Parse(line);
+        var members = ToJsonObject(line);
         // Keep replacing a generated name, because it can change with each keystroke.
-        if (Has("name") && Text("name") != nameFromCrontabLine)
+        if (HasField("name") && GetText("name") != nameFromCrontabLine)
             members.Remove("name");
         else
             nameFromCrontabLine = line.Name.Value;
         if (!members.ContainsKey("timezone"))
             members["timezone"] = null;
         members["after"] = null;
-        SetMembers(members);
+        SetTopLevelFields(members);
     }
 
     /// <summary>Replaces the document with the user's YAML.</summary>
@@ -215,38 +224,39 @@ public sealed class JobDraft
 
     public void MarkAllTouched() => isAllTouched = true;
 
-    public bool IsTouched(Problem problem) => isAllTouched || touchedPaths.Any(path => Concerns(problem, path));
+    public bool IsTouched(Problem problem) =>
+        isAllTouched || touchedPaths.Any(path => IsProblemUnderPath(problem, path));
 
     /// <summary>The first problem with a field or its children.</summary>
-    public Problem? FindProblem(string path) => Problems.FirstOrDefault(p => Concerns(p, path));
+    public Problem? FindProblem(string path) => Problems.FirstOrDefault(p => IsProblemUnderPath(p, path));
 
     /// <summary>A field's error message, or null if it is valid or untouched.</summary>
     public string? ErrorFor(string path)
     {
         if (!isAllTouched && !touchedPaths.Contains(path))
             return null;
-        return FindProblem(path)?.Sentence();
+        return FindProblem(path)?.ToDisplayText();
     }
 
-    private static bool Concerns(Problem problem, string path) =>
+    private static bool IsProblemUnderPath(Problem problem, string path) =>
         problem.Field.StartsWith(path, StringComparison.Ordinal)
         && (problem.Field.Length == path.Length || problem.Field[path.Length] is '.' or '[');
 
-    public static JsonObject Parse(JobDefinition job) => (JsonObject)JsonNode.Parse(JobDocument.ToJson(job))!;
+    public static JsonObject ToJsonObject(JobDefinition job) => (JsonObject)JsonNode.Parse(JobDocument.ToJson(job))!;
 
-    public static string TextOf(JsonNode? node) =>
+    public static string FormatValue(JsonNode? node) =>
         node is JsonValue value && value.GetValueKind() == JsonValueKind.String
             ? value.GetValue<string>()
-            : node?.ToJsonString(JsonText) ?? "";
+            : node?.ToJsonString(SerializerOptions) ?? "";
 
-    private static JsonNode NumberOrText(string text) =>
+    private static JsonNode ToNumberOrString(string text) =>
         double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number)
         && double.IsFinite(number)
         && number.ToString(CultureInfo.InvariantCulture) == text
             ? JsonNode.Parse(text)!
             : JsonValue.Create(text);
 
-    private JsonNode? Find(string path)
+    private JsonNode? FindAtPath(string path)
     {
         JsonNode? at = document;
         foreach (var name in path.Split('.'))
@@ -266,7 +276,7 @@ public sealed class JobDraft
         var names = path.Split('.');
         if (names.Length == 1)
         {
-            SetMember(path, value);
+            SetTopLevelField(path, value);
         }
         else
         {
@@ -279,13 +289,13 @@ public sealed class JobDraft
             // Keep an empty 'after', which marks the job as dependent instead of scheduled.
             var isEmpty = parent.Count == 0 && names[0] != "after";
             if (parent.Parent is null || isEmpty)
-                SetMember(names[0], isEmpty ? null : parent);
+                SetTopLevelField(names[0], isEmpty ? null : parent);
         }
 
         RegenerateYaml();
     }
 
-    private void SetMember(string name, JsonNode? value)
+    private void SetTopLevelField(string name, JsonNode? value)
     {
         if (value is null)
         {
@@ -317,13 +327,13 @@ public sealed class JobDraft
         Problems = [];
         if (YamlError is not null)
             return;
-        JobDocument.TryRead(ToJsonElement(), fixedName, out var definition, out var problems);
-        Problems = [.. problems, .. PairLines.MissingValues(Find)];
+        JobDocument.TryRead(ToJsonElement(), existingJobName, out var definition, out var problems);
+        Problems = [.. problems, .. PairLines.FindMissingValues(FindAtPath)];
         if (Problems.Count == 0)
             Definition = definition;
-        if (isTaken is not null && JobId.TryOf(Text("name"), out var name) && isTaken(name))
+        if (isNameTaken is not null && JobId.TryParse(GetText("name"), out var name) && isNameTaken(name))
             Problems = [new Problem("name", "is already used by another job"), .. Problems];
     }
 
-    private JsonElement ToJsonElement() => JsonElement.Parse(document.ToJsonString(JsonText));
+    private JsonElement ToJsonElement() => JsonElement.Parse(document.ToJsonString(SerializerOptions));
 }

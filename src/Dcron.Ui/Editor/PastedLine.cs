@@ -5,13 +5,13 @@ namespace Dcron.Ui.Editor;
 
 /// <summary>A parsed crontab line.</summary>
 /// <param name="Job">Null unless the text yields exactly one job.</param>
-/// <param name="Note">The parse error, or else remarks about the job.</param>
-/// <param name="AmbiguousWord">A word that could be a user name or part of the command, or null. The job has no command
+/// <param name="Message">The parse error, or else remarks about the job.</param>
+/// <param name="PossibleUserName">A word that could be a user name or part of the command, or null. The job has no command
 /// until the user decides.</param>
-public sealed record PastedLine(JobDefinition? Job, int Lines, string? Note, string? AmbiguousWord = null)
+public sealed record PastedLine(JobDefinition? Job, int JobLineCount, string? Message, string? PossibleUserName = null)
 {
     /// <param name="hasUserField">Whether the line has a user field. Null detects it automatically.</param>
-    public static PastedLine Read(string text, string zone, bool? hasUserField = null)
+    public static PastedLine Parse(string text, string zone, bool? hasUserField = null)
     {
         var options = new CrontabOptions(hasUserField, TimeZone: zone);
         var read = CrontabReader.Read(text, options);
@@ -24,9 +24,9 @@ public sealed record PastedLine(JobDefinition? Job, int Lines, string? Note, str
         if (lines > 1)
             return new PastedLine(null, lines, null);
 
-        var unclear = read.Format == CrontabFormat.Unclear;
+        var unclear = read.Format == CrontabFormat.Ambiguous;
         if (unclear)
-            read = CrontabReader.Read(text, options with { System = true });
+            read = CrontabReader.Read(text, options with { IsSystemFormat = true });
         if (read.Jobs is not [{ Definition: var job }])
             return new PastedLine(
                 null,

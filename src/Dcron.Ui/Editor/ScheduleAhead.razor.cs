@@ -11,7 +11,7 @@ public sealed partial class ScheduleAhead
     private const int MaxShown = 4;
 
     private readonly Dictionary<CalendarId, CalendarDefinition?> calendars = [];
-    private IReadOnlyList<(DateTimeOffset At, string? Excluded)> due = [];
+    private IReadOnlyList<(DateTimeOffset At, string? Excluded)> nextDueTimes = [];
     private bool hasLoadedBlackouts;
 
     /// <summary>Null while the schedule is invalid.</summary>
@@ -20,7 +20,7 @@ public sealed partial class ScheduleAhead
 
     private string JobZone => Job?.Schedule.TimeZone ?? "UTC";
 
-    private bool ShowsBothZones => JobZone != Viewer.Zone;
+    private bool ShowsBothZones => JobZone != Viewer.TimeZoneId;
 
     protected override IDisposable? Subscribe() => Ticker.Watch(RerenderAsync);
 
@@ -47,7 +47,7 @@ public sealed partial class ScheduleAhead
             at = known!.NextDue(next)
         )
             found.Add((next, known!.WhyExcluded(next)));
-        due = found;
+        nextDueTimes = found;
     }
 
     // If no scheduler is reachable, the preview ignores calendars.
@@ -75,7 +75,7 @@ public sealed partial class ScheduleAhead
     }
 
     /// <summary>A note that explains a one-hour shift on the day of a DST change. Null on other days.</summary>
-    internal static string? ClockChange(DateTimeOffset at, string zoneName)
+    internal static string? DescribeDstChange(DateTimeOffset at, string zoneName)
     {
         var zone = TimeZones.Find(zoneName) ?? TimeZoneInfo.Utc;
         // Clocks change at night, so comparing offsets at noon works for any due time.

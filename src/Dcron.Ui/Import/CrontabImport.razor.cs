@@ -12,23 +12,24 @@ namespace Dcron.Ui.Import;
 public sealed partial class CrontabImport
 {
     private const int MaxShown = 200;
-    private const string Example = "*/5 * * * *  /usr/local/bin/invoices\n0 3 * * *    /usr/local/bin/backup --all";
+    private const string ExampleCrontab =
+        "*/5 * * * *  /usr/local/bin/invoices\n0 3 * * *    /usr/local/bin/backup --all";
 
     private string text = "";
     private string zone = "UTC";
-    private string prefix = "";
+    private string jobNamePrefix = "";
     private string? zoneError;
-    private bool isZoneTyped;
+    private bool isZoneSetByUser;
     private bool? hasUserField;
-    private Crontab? parsed;
+    private Crontab? parsedCrontab;
 
     [CascadingParameter]
-    private Viewer Viewer { get; set; } = Viewer.Unknown;
+    private Viewer Viewer { get; set; } = Viewer.Default;
 
     // Picks up multiline text that was pasted into the job editor.
     protected override void OnInitialized()
     {
-        zone = Viewer.Zone;
+        zone = Viewer.TimeZoneId;
         if (Navigation.HistoryEntryState is { Length: > 0 } pasted)
             ParseCrontab(pasted);
     }
@@ -52,21 +53,21 @@ public sealed partial class CrontabImport
         zoneError = null;
         try
         {
-            var letters = prefix.ToLowerInvariant().Where(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_');
+            var letters = jobNamePrefix.ToLowerInvariant().Where(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_');
             var options = new CrontabOptions(hasUserField, new string([.. letters]))
             {
                 JobExists = name => Projection.Current.Find(name) is not null,
             };
             var given = zone.Trim() is "" ? null : zone.Trim();
             // The viewer's time zone is only a default for new jobs. It must not change existing jobs.
-            parsed = CrontabReader.Read(
+            parsedCrontab = CrontabReader.Read(
                 text,
-                isZoneTyped ? options with { TimeZone = given } : options with { MachineZone = given }
+                isZoneSetByUser ? options with { TimeZone = given } : options with { MachineZone = given }
             );
         }
         catch (ArgumentException)
         {
-            parsed = null;
+            parsedCrontab = null;
             zoneError = "Unknown time zone. Use an IANA name such as Europe/Berlin";
         }
     }
@@ -74,19 +75,19 @@ public sealed partial class CrontabImport
     private void SetTimeZone(string? typed)
     {
         zone = typed ?? "";
-        isZoneTyped = true;
+        isZoneSetByUser = true;
         ParseCrontab(text);
     }
 
     private void SetPrefix(string? typed)
     {
-        prefix = typed ?? "";
+        jobNamePrefix = typed ?? "";
         ParseCrontab(text);
     }
 
     private bool UpdatesExistingJob(CrontabJob line) =>
         Projection.Current.Find(line.Definition.Name)?.Definition is { } known
-        && !known.Equals(Jobs.AsImported(line, known));
+        && !known.Equals(Jobs.BuildImportedDefinition(line, known));
 
     private void SetHasUserField(bool names)
     {
@@ -96,7 +97,7 @@ public sealed partial class CrontabImport
 
     private async Task ImportAsync()
     {
-        var run = Jobs.ImportAll(parsed!.Jobs);
+        var run = Jobs.ImportAll(parsedCrontab!.Jobs);
         // The dialog stays open even when the page behind it changes to the job list.
         var dialog = await Dialogs.ShowAsync<ImportDialog>(
             "Import crontab",

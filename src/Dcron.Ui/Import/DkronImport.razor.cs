@@ -11,23 +11,23 @@ public sealed partial class DkronImport
 {
     private const int MaxShown = 200;
 
-    private string address = "";
+    private string dkronUrl = "";
     private string? error;
     private bool isLoading;
     private bool pauseCopies = true;
-    private IReadOnlyList<DkronImporter.JobPreview>? found;
+    private IReadOnlyList<DkronImporter.JobPreview>? previewedJobs;
 
     private IReadOnlyList<DkronJob> ImportableJobs =>
-        [.. (found ?? []).Where(j => j.Refusal is null).Select(j => j.Job)];
+        [.. (previewedJobs ?? []).Where(j => j.RejectionReason is null).Select(j => j.Job)];
 
     private async Task LoadPreviewAsync()
     {
         error = null;
-        found = null;
+        previewedJobs = null;
         isLoading = true;
         try
         {
-            found = await Dkron.PreviewAsync(address, CancellationToken.None);
+            previewedJobs = await Dkron.PreviewAsync(dkronUrl, CancellationToken.None);
         }
         catch (Exception e) when (e is RefusalException or SchedulerUnavailableException)
         {
@@ -39,7 +39,7 @@ public sealed partial class DkronImport
 
     private async Task CopyAsync()
     {
-        var run = Dkron.CopyAll(ImportableJobs, pauseCopies);
+        var run = Dkron.ImportAll(ImportableJobs, pauseCopies);
         var dialog = await Dialogs.ShowAsync<ImportDialog>(
             "Copy jobs",
             new DialogParameters<ImportDialog> { { d => d.Run, run } }

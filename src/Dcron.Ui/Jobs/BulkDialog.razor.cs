@@ -21,7 +21,7 @@ public sealed partial class BulkDialog
     private int pauseHours;
 
     [CascadingParameter]
-    private Viewer Viewer { get; set; } = Viewer.Unknown;
+    private Viewer Viewer { get; set; } = Viewer.Default;
 
     [Parameter, EditorRequired]
     public BulkKind Kind { get; set; }
@@ -29,14 +29,14 @@ public sealed partial class BulkDialog
     [Parameter, EditorRequired]
     public IReadOnlyList<JobView> Jobs { get; set; } = [];
 
-    private IReadOnlyList<JobId> Names => [.. Jobs.Select(job => job.Definition.Name)];
+    private IReadOnlyList<JobId> JobNameList => [.. Jobs.Select(job => job.Definition.Name)];
 
     private DateTimeOffset? PausedUntil =>
         pauseHours == 0
             ? null
             : DateTimeOffset.FromUnixTimeSeconds(Clock.GetUtcNow().AddHours(pauseHours).ToUnixTimeSeconds());
 
-    private Proposal Proposed =>
+    private Proposal ProposedChange =>
         Kind switch
         {
             BulkKind.Pause => Proposal.Pause(Jobs, reason.Trim(), Viewer.Name, PausedUntil),

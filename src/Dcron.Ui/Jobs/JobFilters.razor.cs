@@ -9,9 +9,9 @@ namespace Dcron.Ui.Jobs;
 /// <summary>The job list's search box, filter menus and removable filter chips.</summary>
 public sealed partial class JobFilters
 {
-    private const int MaxListed = 30;
+    private const int MaxNodesInMenu = 30;
 
-    private string nodeText = "";
+    private string nodeSearchText = "";
 
     [Parameter, EditorRequired]
     public JobQuery Query { get; set; } = JobQuery.All;
@@ -28,18 +28,18 @@ public sealed partial class JobFilters
     private IEnumerable<NodeView> Executors =>
         (Cluster.Current?.Members ?? []).Where(member => member.Roles.Contains(NodeRoles.Executor));
 
-    private IEnumerable<(string Words, JobQuery Without)> Chips
+    private IEnumerable<(string Words, JobQuery Without)> FilterChips
     {
         get
         {
-            if (Query.State is { } state and not (ShownJobs.Failing or "running" or "paused"))
+            if (Query.State is { } state and not (ShownJobs.FailingStateName or "running" or "paused"))
                 yield return (state.Capitalize(), Query with { State = null });
-            if (Query.Outcome is { } outcome)
+            if (Query.LastOutcome is { } outcome)
             {
                 var word = Enum.TryParse<Outcome>(outcome, ignoreCase: true, out var known)
-                    ? OutcomeWords.Name(known).ToLowerInvariant()
+                    ? OutcomeWords.GetDisplayName(known).ToLowerInvariant()
                     : outcome;
-                yield return ($"Last outcome: {word}", Query with { Outcome = null });
+                yield return ($"Last outcome: {word}", Query with { LastOutcome = null });
             }
 
             if (Query.Node is { } node)
@@ -48,7 +48,7 @@ public sealed partial class JobFilters
     }
 
     private Task SetSearchTextAsync(string? typed) =>
-        SetQueryAsync(Query with { Text = typed is { Length: > 0 } ? typed : null });
+        SetQueryAsync(Query with { SearchText = typed is { Length: > 0 } ? typed : null });
 
     private Task SetQueryAsync(JobQuery query) => Changed.InvokeAsync(query);
 

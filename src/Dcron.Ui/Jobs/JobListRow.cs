@@ -7,18 +7,18 @@ namespace Dcron.Ui.Jobs;
 public sealed record JobListRow(string Key, IReadOnlyList<JobView> Jobs)
 {
     /// <summary>The row is listed under an expanded group.</summary>
-    public bool IsMember { get; private init; }
+    public bool IsGroupMember { get; private init; }
 
     public bool IsExpanded { get; private init; }
 
     public static JobListRow ForJob(JobView job) => new(job.Definition.Name.Value, [job]);
 
     /// <summary>Each group appears at the position of its first job.</summary>
-    public static IEnumerable<JobListRow> Grouped(IEnumerable<JobView> jobs, IReadOnlySet<string> expanded)
+    public static IEnumerable<JobListRow> BuildGroupedRows(IEnumerable<JobView> jobs, IReadOnlySet<string> expanded)
     {
-        foreach (var same in jobs.GroupBy(KeyOf))
+        foreach (var same in jobs.GroupBy(GetGroupKey))
         {
-            var isGroup = same.Skip(1).Any(job => NodeOf(job) != NodeOf(same.First()));
+            var isGroup = same.Skip(1).Any(job => GetCrontabNode(job) != GetCrontabNode(same.First()));
             if (isGroup)
                 yield return new JobListRow(same.Key, [.. same]) { IsExpanded = expanded.Contains(same.Key) };
             if (isGroup && !expanded.Contains(same.Key))
@@ -26,15 +26,15 @@ public sealed record JobListRow(string Key, IReadOnlyList<JobView> Jobs)
             foreach (var job in same)
                 yield return ForJob(job) with
                 {
-                    IsMember = isGroup,
+                    IsGroupMember = isGroup,
                 };
         }
     }
 
-    public static string NodeOf(JobView mirror) => mirror.Definition.Crontab!.Nodes[0];
+    public static string GetCrontabNode(JobView mirror) => mirror.Definition.Crontab!.Nodes[0];
 
     // Job names contain no slash, so a group's key cannot collide with one.
-    private static string KeyOf(JobView job) =>
+    private static string GetGroupKey(JobView job) =>
         job.Definition.Crontab is { IsLocal: true } source
             ? $"{source.Digest}/{Path.GetFileName(source.File)}"
             : job.Definition.Name.Value;

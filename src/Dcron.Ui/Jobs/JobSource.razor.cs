@@ -6,8 +6,8 @@ namespace Dcron.Ui.Jobs;
 /// <summary>Shows the job's current and earlier definitions.</summary>
 public sealed partial class JobSource
 {
-    private ImmutableArray<EarlierDefinition> earlier = [];
-    private string? problem;
+    private ImmutableArray<EarlierDefinition> earlierRevisions = [];
+    private string? loadError;
     private (JobId Job, long Revision)? loadedRevision;
 
     [Parameter, EditorRequired]
@@ -15,11 +15,12 @@ public sealed partial class JobSource
 
     /// <summary>The earlier revision to compare with, if any.</summary>
     [Parameter]
-    public long? Revision { get; set; }
+    public long? RevisionToCompare { get; set; }
 
-    private EarlierDefinition? Compared => earlier.FirstOrDefault(one => one.Revision == Revision);
+    private EarlierDefinition? ComparedDefinition =>
+        earlierRevisions.FirstOrDefault(one => one.Revision == RevisionToCompare);
 
-    private string Source => JobDocument.ToJson(Job.Definition);
+    private string CurrentJson => JobDocument.ToJson(Job.Definition);
 
     private string JobUrl => "jobs/" + Uri.EscapeDataString(Job.Definition.Name.Value);
 
@@ -31,19 +32,20 @@ public sealed partial class JobSource
         loadedRevision = latest;
         try
         {
-            earlier = await Client.ListEarlierAsync(Job.Definition.Name, CancellationToken.None) ?? [];
-            problem = null;
+            earlierRevisions = await Client.ListEarlierDefinitionsAsync(Job.Definition.Name, CancellationToken.None)
+                ?? [];
+            loadError = null;
         }
         catch (SchedulerUnavailableException e)
         {
             // The next render, a few seconds later, retries the request.
-            problem = e.Message;
+            loadError = e.Message;
             loadedRevision = null;
         }
     }
 
-    private string Address(EarlierDefinition? one) =>
+    private string GetRevisionUrl(EarlierDefinition? one) =>
         $"{JobUrl}?tab=definition{(one is null ? "" : $"&revision={one.Revision}")}";
 
-    private static string SourceOf(EarlierDefinition one) => Encoding.UTF8.GetString(one.Document.AsSpan());
+    private static string GetJson(EarlierDefinition one) => Encoding.UTF8.GetString(one.Document.AsSpan());
 }

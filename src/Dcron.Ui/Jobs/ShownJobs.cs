@@ -13,41 +13,41 @@ internal sealed class ShownJobs(IJobProjection jobs, JobSummaries summaries, Tim
     public const int InitialRowCount = 40;
 
     /// <summary>A filter value that the read model cannot evaluate, because it depends on node status.</summary>
-    public const string Failing = "failing";
+    public const string FailingStateName = "failing";
 
-    private static readonly TimeSpan ReorderIntervalWhenHeld = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan ReorderIntervalWhenFrozen = TimeSpan.FromMinutes(1);
 
-    private readonly HashSet<string> expanded = [];
-    private JobReadModel orderedModel = JobReadModel.Empty;
-    private JobQuery selection = JobQuery.All;
-    private long orderedAt;
+    private readonly HashSet<string> expandedGroupKeys = [];
+    private JobReadModel modelAtLastReorder = JobReadModel.Empty;
+    private JobQuery effectiveQuery = JobQuery.All;
+    private long lastReorderTimestamp;
 
     // Null if there are no per-node crontab lines. In that case only the visible rows need sorting.
-    private List<JobListRow>? grouped;
+    private List<JobListRow>? groupedRows;
 
     public JobQuery Query { get; private set; } = JobQuery.All;
 
     public IReadOnlyList<JobListRow> InitialRows { get; private set; } = [];
 
-    public int Total { get; private set; }
+    public int MatchingJobCount { get; private set; }
 
-    public int RowCount => grouped?.Count ?? Total;
+    public int RowCount => groupedRows?.Count ?? MatchingJobCount;
 
     /// <summary>Set while the user interacts with the list, so that rows do not move under the pointer.</summary>
-    public bool IsOrderHeld { get; set; }
+    public bool IsOrderFrozen { get; set; }
 
     public void SetQuery(JobQuery query)
     {
-        if (query == Query && orderedModel.Version > 0)
+        if (query == Query && modelAtLastReorder.Version > 0)
             return;
         Query = query;
         Reorder();
     }
 
-    public void Toggle(JobListRow group)
+    public void ToggleGroup(JobListRow group)
     {
-        if (!expanded.Remove(group.Key))
-            expanded.Add(group.Key);
+        if (!expandedGroupKeys.Remove(group.Key))
+            expandedGroupKeys.Add(group.Key);
         RebuildRows();
     }
 
@@ -57,13 +57,13 @@ internal sealed class ShownJobs(IJobProjection jobs, JobSummaries summaries, Tim
         var latest = jobs.Current;
         // Sorting 100,000 jobs takes several milliseconds per viewer.
         var pace =
-            !orderedModel.Complete ? TimeSpan.Zero
-            : IsOrderHeld ? ReorderIntervalWhenHeld
+            !modelAtLastReorder.IsComplete ? TimeSpan.Zero
+            : IsOrderFrozen ? ReorderIntervalWhenFrozen
             : TimeSpan.FromSeconds(latest.Count / 50_000d);
         // Reorder even if the read model is unchanged, because a job can start failing when its node goes down.
         if (
-            clock.GetElapsedTime(orderedAt)
-            < pace + TimeSpan.FromSeconds(latest.Version == orderedModel.Version ? 2 : 0)
+            clock.GetElapsedTime(lastReorderTimestamp)
+            < pace + TimeSpan.FromSeconds(latest.Version == modelAtLastReorder.Version ? 2 : 0)
         )
             return false;
         Reorder();
@@ -78,7 +78,7 @@ internal sealed class ShownJobs(IJobProjection jobs, JobSummaries summaries, Tim
         };
 
     public IReadOnlyList<JobView> GetMatchingJobs() =>
-        Total == 0 ? [] : jobs.Current.Select(selection, 0, int.MaxValue).Items;
+        MatchingJobCount == 0 ? [] : jobs.Current.SelectPage(effectiveQuery, 0, int.MaxValue).Items;
 
     /// <summary>Provides the virtualized rows that follow <see cref="InitialRows"/>.</summary>
     public ValueTask<ItemsProviderResult<JobListRow>> GetRemainingRowsAsync(ItemsProviderRequest request)
@@ -90,28 +90,43 @@ internal sealed class ShownJobs(IJobProjection jobs, JobSummaries summaries, Tim
 
     private void Reorder()
     {
-        var failing = summaries.GetSummary(Query.Label).Failing;
-        selection =
-            Query.State == Failing ? Query with { State = null, Where = job => failing.Contains(job.Definition.Name) }
-            : Query is { Sort: JobSort.Name, Descending: false } && failing.Count > 0 ? Query with { First = failing }
+        var failing = summaries.GetSummary(Query.Label).FailingJobNames;
+        effectiveQuery =
+            Query.State == FailingStateName
+                ? Query with
+                {
+                    State = null,
+                    ExtraFilter = job => failing.Contains(job.Definition.Name),
+                }
+            : Query is { Sort: JobSort.Name, Descending: false } && failing.Count > 0
+                ? Query with
+                {
+                    PinnedJobs = failing,
+                }
             : Query;
-        orderedModel = jobs.Current;
-        orderedAt = clock.GetTimestamp();
+        modelAtLastReorder = jobs.Current;
+        lastReorderTimestamp = clock.GetTimestamp();
         RebuildRows();
     }
 
     private void RebuildRows()
     {
-        grouped = orderedModel.Jobs.Any(job => job.Definition.IsLocal)
-            ? [.. JobListRow.Grouped(orderedModel.Select(selection, 0, int.MaxValue).Items, expanded)]
+        groupedRows = modelAtLastReorder.Jobs.Any(job => job.Definition.IsLocal)
+            ?
+            [
+                .. JobListRow.BuildGroupedRows(
+                    modelAtLastReorder.SelectPage(effectiveQuery, 0, int.MaxValue).Items,
+                    expandedGroupKeys
+                ),
+            ]
             : null;
         InitialRows = GetRows(0, InitialRowCount);
-        Total = orderedModel.Select(selection, 0, InitialRowCount).Total;
+        MatchingJobCount = modelAtLastReorder.SelectPage(effectiveQuery, 0, InitialRowCount).Total;
     }
 
     private List<JobListRow> GetRows(int offset, int count) =>
         [
-            .. grouped?.Skip(offset).Take(count)
-                ?? orderedModel.Select(selection, offset, count).Items.Select(JobListRow.ForJob),
+            .. groupedRows?.Skip(offset).Take(count)
+                ?? modelAtLastReorder.SelectPage(effectiveQuery, offset, count).Items.Select(JobListRow.ForJob),
         ];
 }

@@ -17,38 +17,40 @@ public sealed partial class MainLayout : IDisposable
         ("dark", "Dark"),
     ];
 
-    private DotNetObjectReference<MainLayout>? self;
-    private ErrorBoundary? boundary;
+    private DotNetObjectReference<MainLayout>? jsReference;
+    private ErrorBoundary? errorBoundary;
     private string theme = "system";
-    private bool dark;
+    private bool isDarkMode;
     private bool isHelpOpen;
 
     [CascadingParameter]
-    private Viewer Viewer { get; set; } = Viewer.Unknown;
+    private Viewer Viewer { get; set; } = Viewer.Default;
 
     private string Path => Navigation.ToBaseRelativePath(Navigation.Uri).Split('?', '#')[0];
 
     private string ZoneLabel =>
-        Viewer.Zone == "UTC" ? "UTC" : Viewer.Zone[(Viewer.Zone.LastIndexOf('/') + 1)..].Replace('_', ' ');
+        Viewer.TimeZoneId == "UTC"
+            ? "UTC"
+            : Viewer.TimeZoneId[(Viewer.TimeZoneId.LastIndexOf('/') + 1)..].Replace('_', ' ');
 
-    private string OtherZone => Viewer.Zone == "UTC" ? "your browser's time zone" : "UTC";
+    private string AlternateZoneLabel => Viewer.TimeZoneId == "UTC" ? "your browser's time zone" : "UTC";
 
     protected override void OnInitialized()
     {
         theme = Viewer.Theme;
-        dark = Viewer.Dark;
+        isDarkMode = Viewer.IsDark;
     }
 
     // Reset the error boundary, so that a failed page does not block the next one.
-    protected override void OnParametersSet() => boundary?.Recover();
+    protected override void OnParametersSet() => errorBoundary?.Recover();
 
     protected override async Task OnAfterRenderAsync(bool firstRender)
     {
         if (!firstRender)
             return;
-        self = DotNetObjectReference.Create(this);
-        await Script.InvokeVoidAsync("dcron.watch", self);
-        await Script.InvokeVoidAsync("dcron.keys", self);
+        jsReference = DotNetObjectReference.Create(this);
+        await Script.InvokeVoidAsync("dcron.watch", jsReference);
+        await Script.InvokeVoidAsync("dcron.keys", jsReference);
     }
 
     [JSInvokable]
@@ -59,8 +61,8 @@ public sealed partial class MainLayout : IDisposable
     {
         if (chord == "?")
             await ShowHelpAsync();
-        else if (SidebarSection.All.FirstOrDefault(p => chord[^1] == p.Key) is { } place)
-            Navigation.NavigateInScope(place.Tabs[0].Address);
+        else if (SidebarSection.All.FirstOrDefault(p => chord[^1] == p.ShortcutKey) is { } place)
+            Navigation.NavigateInScope(place.Tabs[0].Url);
     }
 
     private async Task SelectThemeAsync(string choice)
@@ -71,12 +73,13 @@ public sealed partial class MainLayout : IDisposable
 
     private async Task ApplyThemeAsync(bool isDark)
     {
-        dark = isDark;
+        isDarkMode = isDark;
         await Script.InvokeVoidAsync("dcron.paint", isDark);
         StateHasChanged();
     }
 
-    private async Task SwitchZone() => await Script.InvokeVoidAsync("dcron.zone", Viewer.Zone == "UTC" ? "" : "UTC");
+    private async Task ToggleTimeZoneAsync() =>
+        await Script.InvokeVoidAsync("dcron.zone", Viewer.TimeZoneId == "UTC" ? "" : "UTC");
 
     private async Task ShowHelpAsync()
     {
@@ -89,7 +92,7 @@ public sealed partial class MainLayout : IDisposable
 
     private Task ShowNameDialogAsync() => Dialogs.ShowAsync<NameDialog>("Identify yourself");
 
-    private void Recover() => boundary?.Recover();
+    private void ResetErrorBoundary() => errorBoundary?.Recover();
 
-    public void Dispose() => self?.Dispose();
+    public void Dispose() => jsReference?.Dispose();
 }

@@ -9,11 +9,11 @@ namespace Dcron.Ui.Layout;
 /// </summary>
 internal sealed class OrderedCircuit : CircuitHandler
 {
-    private SynchronizationContext? renderer;
+    private SynchronizationContext? rendererContext;
 
     public override Task OnCircuitOpenedAsync(Circuit circuit, CancellationToken cancellationToken)
     {
-        renderer = SynchronizationContext.Current;
+        rendererContext = SynchronizationContext.Current;
         return Task.CompletedTask;
     }
 
@@ -22,7 +22,7 @@ internal sealed class OrderedCircuit : CircuitHandler
     ) =>
         activity =>
         {
-            if (renderer is not { } queue || queue == SynchronizationContext.Current)
+            if (rendererContext is not { } queue || queue == SynchronizationContext.Current)
                 return next(activity);
             var started = new TaskCompletionSource<Task>(TaskCreationOptions.RunContinuationsAsynchronously);
             queue.Post(_ => started.SetResult(StartAsync()), null);

@@ -11,25 +11,26 @@ namespace Dcron.Ui.Layout;
 internal sealed class SharedViews(
     CallerViews callerViews,
     HealthReader health,
-    UpdateRing ring,
+    UpdateRing recentUpdates,
     TimeProvider clock,
-    ILoggerFactory logs
+    ILoggerFactory loggerFactory
 )
 {
-    private readonly ConditionalWeakTable<CallerView, Views> byCallerView = [];
+    private readonly ConditionalWeakTable<CallerView, Views> viewsByCallerView = [];
 
     /// <summary>The views of the caller that owns this service scope.</summary>
     public static Views ForScope(IServiceProvider page) =>
-        page.GetRequiredService<SharedViews>().ForCaller(page.GetRequiredService<CallerContext>().Demand(Right.See));
+        page.GetRequiredService<SharedViews>()
+            .ForCaller(page.GetRequiredService<CallerContext>().RequirePermission(Right.See));
 
-    private Views ForCaller(Caller caller) => byCallerView.GetValue(callerViews.GetView(caller), sight =>
+    private Views ForCaller(Caller caller) => viewsByCallerView.GetValue(callerViews.GetView(caller), sight =>
         {
             var cluster = new ClusterWatch(
                 sight.Client,
                 cancel => health.ReadAsync(caller, cancel),
-                ring,
+                recentUpdates,
                 clock,
-                logs.CreateLogger<ClusterWatch>()
+                loggerFactory.CreateLogger<ClusterWatch>()
             )
             {
                 SeesAllJobs = !caller.IsLimitedToLabels,

@@ -4,8 +4,8 @@ namespace Dcron.Ui.Layout;
 
 /// <summary>A sidebar entry. Its shortcut is <c>g</c> followed by its first letter.</summary>
 /// <param name="Tabs">The sidebar entry links to the first tab.</param>
-/// <param name="Others">Pages and actions that are reachable only through links and search.</param>
-internal sealed record SidebarSection(string Name, string Icon, PageLink[] Tabs, params PageLink[] Others)
+/// <param name="OtherPages">Pages and actions that are reachable only through links and search.</param>
+internal sealed record SidebarSection(string Name, string Icon, PageLink[] Tabs, params PageLink[] OtherPages)
 {
     public static readonly IReadOnlyList<SidebarSection> All =
     [
@@ -52,21 +52,21 @@ internal sealed record SidebarSection(string Name, string Icon, PageLink[] Tabs,
         ),
     ];
 
-    public char Key => char.ToLowerInvariant(Name[0]);
+    public char ShortcutKey => char.ToLowerInvariant(Name[0]);
 
-    public IEnumerable<PageLink> Pages => Tabs.Concat(Others);
+    public IEnumerable<PageLink> Pages => Tabs.Concat(OtherPages);
 
     /// <param name="path">The path relative to the base URL, without the query.</param>
     public static SidebarSection? FindByPath(string path) =>
         All.FirstOrDefault(place =>
             place.Pages.Any(page =>
-                page.Address == path.Split('/')[0].Replace("executions", "runs", StringComparison.Ordinal)
+                page.Url == path.Split('/')[0].Replace("executions", "runs", StringComparison.Ordinal)
             )
         );
 }
 
-internal sealed record PageLink(string Name, string Address, Right Needs = Right.See, bool NeedsSignIn = false)
+internal sealed record PageLink(string Name, string Url, Right RequiredRight = Right.See, bool NeedsSignIn = false)
 {
-    public bool IsOpenTo(Caller? caller) =>
-        caller is { Kind: not CallerKind.Anonymous } ? caller.HasRight(Needs) : !NeedsSignIn;
+    public bool IsAccessibleTo(Caller? caller) =>
+        caller is { Kind: not CallerKind.Anonymous } ? caller.HasRight(RequiredRight) : !NeedsSignIn;
 }

@@ -10,7 +10,7 @@ namespace Dcron.Ui.Live;
 internal sealed class ClusterWatch(
     IDcronClient client,
     Func<CancellationToken, Task<HealthReport>> readHealth,
-    UpdateRing ring,
+    UpdateRing recentUpdates,
     TimeProvider clock,
     ILogger<ClusterWatch> log
 ) : SharedWatch(clock, log)
@@ -30,10 +30,10 @@ internal sealed class ClusterWatch(
     public HealthReport? Health { get; private set; }
 
     /// <summary>Why no scheduler responded, or null if the last request succeeded.</summary>
-    public string? Problem { get; private set; }
+    public string? SchedulerError { get; private set; }
 
     public JobBlockers GetBlockers(JobReadModel readModel, DateTimeOffset now) =>
-        readModel.Complete
+        readModel.IsComplete
             ? new JobBlockers(Current?.Members ?? [], job => !SeesAllJobs || readModel.Find(job) is not null, now)
             : JobBlockers.None;
 
@@ -42,11 +42,11 @@ internal sealed class ClusterWatch(
 
     protected override async Task RunUpdateLoopAsync(CancellationToken ended)
     {
-        var place = ring.LastNumber;
+        var place = recentUpdates.LastSequenceNumber;
         while (true)
         {
             await LoadAsync(ended);
-            if (Problem is null && Health?.Severity != Severity.Critical)
+            if (SchedulerError is null && Health?.Severity != Severity.Critical)
                 place = await WaitForClusterChangeAsync(place, ended);
             else
                 await Task.Delay(RetryDelay, Clock, ended);
@@ -58,7 +58,7 @@ internal sealed class ClusterWatch(
         var anew = Task.Delay(PollInterval, Clock, ended);
         while (true)
         {
-            var found = ring.ReadAfter(place, int.MaxValue, out var missed, out var changed);
+            var found = recentUpdates.ReadAfter(place, int.MaxValue, out var missed, out var changed);
             if (found.Count > 0)
                 place = found[^1].Number;
             if (
@@ -89,12 +89,12 @@ internal sealed class ClusterWatch(
     {
         try
         {
-            Current = await client.ShowClusterAsync(ended);
-            Problem = null;
+            Current = await client.GetClusterStatusAsync(ended);
+            SchedulerError = null;
         }
         catch (SchedulerUnavailableException e)
         {
-            Problem = e.Message;
+            SchedulerError = e.Message;
         }
 
         NotifyWatchers();

@@ -11,14 +11,15 @@ internal static class ReadModelWatch
         return new Subscription(ended);
     }
 
-    public static IDisposable And(this IDisposable one, IDisposable other) => new CombinedSubscription(one, other);
+    public static IDisposable CombineWith(this IDisposable one, IDisposable other) =>
+        new CombinedSubscription(one, other);
 
     private static async Task NotifyChangesAsync(IJobProjection jobs, Func<Task> changed, CancellationToken ended)
     {
         try
         {
             for (var seen = jobs.Current; ; await changed())
-                seen = await jobs.NextAsync(seen, ended);
+                seen = await jobs.WaitForNewerAsync(seen, ended);
         }
         catch (OperationCanceledException)
         {
@@ -26,21 +27,21 @@ internal static class ReadModelWatch
         }
     }
 
-    private sealed class Subscription(CancellationTokenSource ended) : IDisposable
+    private sealed class Subscription(CancellationTokenSource cancellation) : IDisposable
     {
         public void Dispose()
         {
-            ended.Cancel();
-            ended.Dispose();
+            cancellation.Cancel();
+            cancellation.Dispose();
         }
     }
 
-    private sealed class CombinedSubscription(IDisposable one, IDisposable other) : IDisposable
+    private sealed class CombinedSubscription(IDisposable first, IDisposable second) : IDisposable
     {
         public void Dispose()
         {
-            one.Dispose();
-            other.Dispose();
+            first.Dispose();
+            second.Dispose();
         }
     }
 }

@@ -10,7 +10,7 @@ internal abstract class SharedWatch(TimeProvider clock, ILogger log)
 
     private readonly Lock gate = new();
     private readonly HashSet<Func<Task>> watchers = [];
-    private CancellationTokenSource? watching;
+    private CancellationTokenSource? loopCancellation;
 
     protected TimeProvider Clock => clock;
 
@@ -20,10 +20,10 @@ internal abstract class SharedWatch(TimeProvider clock, ILogger log)
         lock (gate)
         {
             watchers.Add(changed);
-            if (watching is null)
+            if (loopCancellation is null)
             {
-                watching = new CancellationTokenSource();
-                _ = RunWithRestartsAsync(watching.Token);
+                loopCancellation = new CancellationTokenSource();
+                _ = RunWithRestartsAsync(loopCancellation.Token);
             }
         }
 
@@ -73,16 +73,16 @@ internal abstract class SharedWatch(TimeProvider clock, ILogger log)
         lock (gate)
         {
             watchers.Remove(changed);
-            if (watchers.Count > 0 || watching is null)
+            if (watchers.Count > 0 || loopCancellation is null)
                 return;
-            watching.Cancel();
-            watching.Dispose();
-            watching = null;
+            loopCancellation.Cancel();
+            loopCancellation.Dispose();
+            loopCancellation = null;
         }
     }
 
-    private sealed class Watcher(SharedWatch shared, Func<Task> changed) : IDisposable
+    private sealed class Watcher(SharedWatch owner, Func<Task> onChanged) : IDisposable
     {
-        public void Dispose() => shared.Unsubscribe(changed);
+        public void Dispose() => owner.Unsubscribe(onChanged);
     }
 }

@@ -3,7 +3,7 @@ namespace Dcron.Ui.Live;
 /// <summary>A one-second timer that all pages share. It runs only while it has subscribers.</summary>
 public sealed class Ticker(TimeProvider clock)
 {
-    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan TickInterval = TimeSpan.FromSeconds(1);
 
     private readonly Lock gate = new();
     private readonly HashSet<Func<Task>> watchers = [];
@@ -15,7 +15,7 @@ public sealed class Ticker(TimeProvider clock)
         lock (gate)
         {
             watchers.Add(tick);
-            timer ??= clock.CreateTimer(_ => NotifyWatchers(), null, Second, Second);
+            timer ??= clock.CreateTimer(_ => NotifyWatchers(), null, TickInterval, TickInterval);
         }
 
         return new Watcher(this, tick);
@@ -42,8 +42,8 @@ public sealed class Ticker(TimeProvider clock)
         }
     }
 
-    private sealed class Watcher(Ticker ticker, Func<Task> tick) : IDisposable
+    private sealed class Watcher(Ticker ticker, Func<Task> onTick) : IDisposable
     {
-        public void Dispose() => ticker.Unsubscribe(tick);
+        public void Dispose() => ticker.Unsubscribe(onTick);
     }
 }

@@ -5,9 +5,9 @@ namespace Dcron.Ui.Live;
 /// first render has the right theme and time zone.
 /// </summary>
 /// <param name="Theme">The selected theme: <c>system</c>, <c>light</c> or <c>dark</c>.</param>
-/// <param name="Dark">Whether the effective theme is dark.</param>
-/// <param name="Zone">IANA name of the zone in which times are shown.</param>
-public sealed record Viewer(string Theme, bool Dark, string Zone)
+/// <param name="IsDark">Whether the effective theme is dark.</param>
+/// <param name="TimeZoneId">IANA name of the zone in which times are shown.</param>
+public sealed record Viewer(string Theme, bool IsDark, string TimeZoneId)
 {
     public const int MaxNameLength = OperatorNote.MaxAuthorLength;
 
@@ -17,12 +17,12 @@ public sealed record Viewer(string Theme, bool Dark, string Zone)
     /// </summary>
     public string Name { get; init; } = "";
 
-    public static readonly Viewer Unknown = new("system", Dark: false, "UTC");
+    public static readonly Viewer Default = new("system", IsDark: false, "UTC");
 
     public static Viewer FromCookies(HttpContext? http)
     {
         if (http?.Request.Cookies is not { } cookies)
-            return Unknown;
+            return Default;
         var theme = cookies["dcron-theme"] is "light" or "dark" ? cookies["dcron-theme"]! : "system";
         var zone =
             cookies["dcron-zone"] is { Length: > 0 and < 100 } name && TimeZones.Find(name) is not null ? name : "UTC";
@@ -32,5 +32,5 @@ public sealed record Viewer(string Theme, bool Dark, string Zone)
     private static string SanitizeName(string? text) =>
         text is { Length: <= MaxNameLength } && !text.Any(char.IsControl) ? text.Trim() : "";
 
-    public TimeZoneInfo TimeZone => TimeZones.Find(Zone) ?? TimeZoneInfo.Utc;
+    public TimeZoneInfo TimeZone => TimeZones.Find(TimeZoneId) ?? TimeZoneInfo.Utc;
 }

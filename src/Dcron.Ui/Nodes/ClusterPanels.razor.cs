@@ -14,10 +14,10 @@ public sealed partial class ClusterPanels
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5);
 
     private ImmutableArray<MembersSeen> memberViews = [];
-    private ClusterView? cluster;
+    private ClusterView? fetchedCluster;
     private DateTimeOffset lastRefreshAt;
 
-    private ClusterView? Shown => cluster ?? Cluster.Current;
+    private ClusterView? DisplayedCluster => fetchedCluster ?? Cluster.Current;
 
     // Polls, because membership views and journal statistics publish no update events.
     protected override IDisposable? Subscribe()
@@ -25,7 +25,7 @@ public sealed partial class ClusterPanels
         _ = RerenderAsync();
         return Cluster
             .Watch(RerenderAsync)
-            .And(
+            .CombineWith(
                 Ticker.Watch(() =>
                     Clock.GetUtcNow() - lastRefreshAt > PollInterval ? RerenderAsync() : Task.CompletedTask
                 )
@@ -35,15 +35,15 @@ public sealed partial class ClusterPanels
     protected override async Task RefreshAsync()
     {
         lastRefreshAt = Clock.GetUtcNow();
-        memberViews = await Client.CompareMembersAsync(CancellationToken.None);
+        memberViews = await Client.GetMembershipViewsAsync(CancellationToken.None);
         try
         {
-            cluster = await Client.ShowClusterAsync(CancellationToken.None);
+            fetchedCluster = await Client.GetClusterStatusAsync(CancellationToken.None);
         }
         catch (SchedulerUnavailableException)
         {
             // The page already reports the outage through ClusterWatch.
-            cluster = null;
+            fetchedCluster = null;
         }
     }
 
@@ -79,7 +79,7 @@ public sealed partial class ClusterPanels
             );
             Snackbar.Add($"{before.SchedulerNode} is handing over", Severity.Success);
         });
-        if (request.Problem is { } why)
+        if (request.Error is { } why)
             await Dialogs.ShowMessageBoxAsync("Cannot hand over", why, "OK");
     }
 }

@@ -6,12 +6,12 @@ namespace Dcron.Ui.Nodes;
 /// <summary>Selects the nodes that a panel shows in a large cluster.</summary>
 internal static class FewNodes
 {
-    public const int Max = 24;
+    public const int MaxShown = 24;
 
     /// <summary>Scheduler nodes first, then nodes that need attention.</summary>
-    public static IEnumerable<NodeView> Pick(ClusterView cluster) =>
+    public static IEnumerable<NodeView> SelectNodesToShow(ClusterView cluster) =>
         cluster
             .Members.OrderBy(node => !node.Roles.Contains(NodeRoles.Scheduler))
             .ThenBy(node => node is { Status: NodeStatus.Up, Warning: null })
-            .Take(Max);
+            .Take(MaxShown);
 }

@@ -6,18 +6,18 @@ namespace Dcron.Ui.Nodes;
 internal static class NodeWords
 {
     /// <summary>The class is defined in <c>ui.css</c>.</summary>
-    public static string Kind(NodeView node)
+    public static string GetCssClass(NodeView node)
     {
         if (node.Status != NodeStatus.Up)
             return "bad";
         if (node.Drain is not null)
             return "stopped";
-        return (node.Warning ?? CrontabProblems(node)) is null ? "ok" : "warn";
+        return (node.Warning ?? GetCrontabProblems(node)) is null ? "ok" : "warn";
     }
 
     /// <summary>Null if there are no problems. Empty if the details are only in the node's log.</summary>
-    public static string? CrontabProblems(NodeView node) => node.Problems.GetValueOrDefault("crontabs");
+    public static string? GetCrontabProblems(NodeView node) => node.Problems.GetValueOrDefault("crontabs");
 
-    public static string State(NodeView node) =>
+    public static string GetStateLabel(NodeView node) =>
         node is { Status: NodeStatus.Up, Drain: not null } ? "drained" : node.Status.ToWireName();
 }

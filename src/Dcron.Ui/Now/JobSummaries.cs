@@ -6,19 +6,20 @@ using Dcron.Ui.Parts;
 namespace Dcron.Ui.Now;
 
 /// <summary>The health of all jobs, or of those with a label. It is computed without reading the history.</summary>
-/// <param name="Recovered">Jobs that are healthy after a failure within the last day.</param>
+/// <param name="RecoveredJobs">Jobs that are healthy after a failure within the last day.</param>
 internal sealed record JobSummary(
     JobsHealth Health,
-    NowView Now,
-    IReadOnlyDictionary<string, int> ByState,
-    IReadOnlyList<JobView> Recovered
+    NowView Activity,
+    IReadOnlyDictionary<string, int> JobCountByState,
+    IReadOnlyList<JobView> RecoveredJobs
 )
 {
-    public int Paused => ByState.GetValueOrDefault("paused");
+    public int PausedCount => JobCountByState.GetValueOrDefault("paused");
 
-    public IReadOnlySet<JobId> Failing { get; } = Health.Failing.Select(one => one.Job.Definition.Name).ToHashSet();
+    public IReadOnlySet<JobId> FailingJobNames { get; } =
+        Health.FailingJobs.Select(one => one.Job.Definition.Name).ToHashSet();
 
-    public IReadOnlyList<ProblemGroup> Problems => field ??= ProblemGroup.GroupByCause(Health.Failing);
+    public IReadOnlyList<ProblemGroup> ProblemGroups => field ??= ProblemGroup.GroupByCause(Health.FailingJobs);
 }
 
 /// <summary>Briefly caches summaries for all viewers, because computing one visits every job.</summary>
@@ -41,26 +42,24 @@ internal sealed class JobSummaries(IJobProjection projection, ClusterWatch clust
     }
 
     /// <summary>The overall status text and colour. Never green if it is unknown or no job is active.</summary>
-    public (string Kind, string Words) GetVerdict(JobLabel? label) =>
+    public (string Kind, string Words) GetOverallStatus(JobLabel? label) =>
         (GetSummary(label).Health, cluster.Health?.GetNonJobProblems(label is not null)) switch
         {
-            _ when projection.Current is not { Complete: true, StaleSince: null } || cluster.Problem is not null => (
-                "warn",
-                "No scheduler is reachable"
-            ),
+            _ when projection.Current is not { IsComplete: true, StaleSince: null }
+                    || cluster.SchedulerError is not null => ("warn", "No scheduler is reachable"),
             (_, [{ Severity: Severity.Critical }, ..]) => ("bad", "Jobs are stalled"),
-            ({ Failing: [{ IsUnreported: true }, ..] }, _) => ("warn", "Crontab lines are unreported"),
-            ({ Failing: [_, ..] failing }, _) when failing.All(one => one.StatusText == "cannot run") => (
+            ({ FailingJobs: [{ IsOutcomeUnreported: true }, ..] }, _) => ("warn", "Crontab lines are unreported"),
+            ({ FailingJobs: [_, ..] failing }, _) when failing.All(one => one.StatusText == "cannot run") => (
                 "bad",
-                $"{BulkWords.JobCount(failing.Length)} cannot run"
+                $"{BulkWords.FormatJobCount(failing.Length)} cannot run"
             ),
-            ({ Failing.Length: > 0 and var count }, _) => (
+            ({ FailingJobs.Length: > 0 and var count }, _) => (
                 "bad",
-                $"{BulkWords.JobCount(count)} {(count == 1 ? "is" : "are")} failing"
+                $"{BulkWords.FormatJobCount(count)} {(count == 1 ? "is" : "are")} failing"
             ),
             (_, [_, ..]) => ("warn", "The cluster is degraded"),
-            ({ Total: 0 }, _) => ("warn", label is null ? "No jobs" : "No jobs have this label"),
-            ({ Healthy: 0 }, _) => ("warn", "All jobs are paused"),
+            ({ TotalCount: 0 }, _) => ("warn", label is null ? "No jobs" : "No jobs have this label"),
+            ({ HealthyCount: 0 }, _) => ("warn", "All jobs are paused"),
             (_, null) => ("warn", "Checking the cluster…"),
             _ => ("ok", "No jobs are failing"),
         };
@@ -71,13 +70,13 @@ internal sealed class JobSummaries(IJobProjection projection, ClusterWatch clust
         var jobs = label is { } wanted ? [.. model.Jobs.Where(job => wanted.IsSetOn(job.Definition))] : model.Jobs;
         var blockers = cluster.GetBlockers(model, now);
         var recovered = jobs.Where(job =>
-            job is { Pause: null, Last: [{ Outcome: Outcome.Succeeded }, ..] }
-            && job.Last.Any(last =>
+            job is { Pause: null, LastOutcomes: [{ Outcome: Outcome.Succeeded }, ..] }
+            && job.LastOutcomes.Any(last =>
                 last.Outcome is Outcome.Failed or Outcome.TimedOut or Outcome.Lost && last.At > now.AddDays(-1)
             )
-            && JobFindings.Evaluate(job, blockers.Find(job)) is null
+            && JobFindings.Evaluate(job, blockers.FindBlockingProblem(job)) is null
         );
-        var view = NowView.Create(jobs, label is null ? model.OpenOfDeletedJobs : [], now);
+        var view = NowView.Create(jobs, label is null ? model.OpenExecutionsOfDeletedJobs : [], now);
         return new JobSummary(
             JobsHealth.Evaluate(jobs, blockers),
             view,

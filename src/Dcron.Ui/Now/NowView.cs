@@ -1,17 +1,17 @@
 namespace Dcron.Ui.Now;
 
 /// <summary>Running, waiting and upcoming work: the first few of each, with totals.</summary>
-/// <param name="Running">Running attempts, longest first.</param>
-/// <param name="Waiting">Attempts that should have started, longest wait first.</param>
-/// <param name="Next">The next due times. Each job appears once.</param>
-/// <param name="NextTotal">The number of jobs that are due within <see cref="Lookahead"/>.</param>
+/// <param name="RunningAttempts">Running attempts, longest first.</param>
+/// <param name="WaitingAttempts">Attempts that should have started, longest wait first.</param>
+/// <param name="NextDueTimes">The next due times. Each job appears once.</param>
+/// <param name="JobsDueSoonCount">The number of jobs that are due within <see cref="Lookahead"/>.</param>
 public sealed record NowView(
-    ImmutableArray<ActiveAttemptRow> Running,
+    ImmutableArray<ActiveAttemptRow> RunningAttempts,
     int RunningTotal,
-    ImmutableArray<ActiveAttemptRow> Waiting,
+    ImmutableArray<ActiveAttemptRow> WaitingAttempts,
     int WaitingTotal,
-    ImmutableArray<DueTimeGroup> Next,
-    int NextTotal
+    ImmutableArray<DueTimeGroup> NextDueTimes,
+    int JobsDueSoonCount
 )
 {
     public const int MaxShown = 8;
@@ -36,7 +36,7 @@ public sealed record NowView(
         var next = new List<(DateTimeOffset Due, JobId Job)>();
         foreach (var job in jobs)
         {
-            foreach (var due in job.Next)
+            foreach (var due in job.NextDueTimes)
             {
                 if (due <= now)
                     continue;
@@ -45,18 +45,20 @@ public sealed record NowView(
             }
         }
 
-        foreach (var execution in jobs.SelectMany(job => job.Open).Concat(ofDeletedJobs))
+        foreach (var execution in jobs.SelectMany(job => job.OpenExecutions).Concat(ofDeletedJobs))
         foreach (var attempt in execution.Attempts)
             if (attempt.State == AttemptState.Running)
-                running.Add(new ActiveAttemptRow(execution.Id, attempt.Id, attempt.Since, ""));
+                running.Add(new ActiveAttemptRow(execution.Id, attempt.Id, attempt.ActualOrPlannedStart, ""));
             // A late attempt has reached its node, but is waiting for a slot there.
-            else if (WaitingStates.Contains(attempt.State) || ExecutionViews.IsLate(attempt, now))
-                waiting.Add(new ActiveAttemptRow(execution.Id, attempt.Id, attempt.Since, attempt.Reason));
+            else if (WaitingStates.Contains(attempt.State) || ExecutionViews.IsOverdueToStart(attempt, now))
+                waiting.Add(
+                    new ActiveAttemptRow(execution.Id, attempt.Id, attempt.ActualOrPlannedStart, attempt.Reason)
+                );
 
         var together = next.GroupBy(n => n.Due, n => n.Job)
             .OrderBy(g => g.Key)
             .Take(MaxShown)
-            .Select(g => new DueTimeGroup(g.Key, [.. g.Take(DueTimeGroup.MaxNamed)], g.Count()));
+            .Select(g => new DueTimeGroup(g.Key, [.. g.Take(DueTimeGroup.MaxListedJobs)], g.Count()));
         return new NowView(
             TakeOldest(running),
             running.Count,
@@ -76,7 +78,7 @@ public sealed record NowView(
 public sealed record ActiveAttemptRow(ExecutionId Execution, AttemptId Attempt, DateTimeOffset Since, string Reason);
 
 /// <param name="Jobs">The first few of the jobs that are due at this time.</param>
-public sealed record DueTimeGroup(DateTimeOffset Due, ImmutableArray<JobId> Jobs, int Total)
+public sealed record DueTimeGroup(DateTimeOffset Due, ImmutableArray<JobId> Jobs, int JobCount)
 {
-    public const int MaxNamed = 3;
+    public const int MaxListedJobs = 3;
 }

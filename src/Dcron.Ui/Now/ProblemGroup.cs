@@ -3,7 +3,7 @@ using Dcron.Core.Findings;
 namespace Dcron.Ui.Now;
 
 /// <summary>Jobs that fail for the same cause, and the dependent jobs that did not run as a result.</summary>
-public sealed record ProblemGroup(IReadOnlyList<FailingJob> Jobs, IReadOnlyList<JobView> Blocked)
+public sealed record ProblemGroup(IReadOnlyList<FailingJob> Jobs, IReadOnlyList<JobView> BlockedDependents)
 {
     /// <summary>The most severe first, then those that affect the most jobs.</summary>
     public static List<ProblemGroup> GroupByCause(IReadOnlyList<FailingJob> failing)
@@ -11,7 +11,7 @@ public sealed record ProblemGroup(IReadOnlyList<FailingJob> Jobs, IReadOnlyList<
         var byName = failing.ToDictionary(one => one.Job.Definition.Name);
         var groups = failing
             .Select(one => (Job: one, Root: RootOf(one)))
-            .GroupBy(one => KeyOf(one.Root))
+            .GroupBy(one => GetGroupKey(one.Root))
             .Select(same => new ProblemGroup(
                 [.. same.Where(one => ReferenceEquals(one.Job, one.Root)).Select(one => one.Job)],
                 [.. same.Where(one => !ReferenceEquals(one.Job, one.Root)).Select(one => one.Job.Job)]
@@ -19,7 +19,7 @@ public sealed record ProblemGroup(IReadOnlyList<FailingJob> Jobs, IReadOnlyList<
         return
         [
             .. groups.OrderByDescending(group =>
-                (group.Jobs[0].Finding.Severity, group.Jobs.Count + group.Blocked.Count)
+                (group.Jobs[0].Finding.Severity, group.Jobs.Count + group.BlockedDependents.Count)
             ),
         ];
 
@@ -30,7 +30,7 @@ public sealed record ProblemGroup(IReadOnlyList<FailingJob> Jobs, IReadOnlyList<
             for (var depth = 0; depth < 1000; depth++)
             {
                 if (
-                    root.Finding.Code != MissReason.Upstream.Code()
+                    root.Finding.Code != MissReason.Upstream.ToCode()
                     || root.Job.Definition.Schedule is not AfterSchedule after
                 )
                     return root;
@@ -47,11 +47,11 @@ public sealed record ProblemGroup(IReadOnlyList<FailingJob> Jobs, IReadOnlyList<
     }
 
     // An exit code without an error message is no evidence of a shared cause, so such jobs stay separate.
-    private static (string, string, JobId?) KeyOf(FailingJob one) =>
+    private static (string, string, JobId?) GetGroupKey(FailingJob one) =>
         (
             one.Finding.Code,
             one.Finding.Cause,
-            one.StatusText == "failed" && one.Job.Last.Any(last => last.Reason == one.Finding.Cause)
+            one.StatusText == "failed" && one.Job.LastOutcomes.Any(last => last.Reason == one.Finding.Cause)
                 ? one.Job.Definition.Name
                 : (JobId?)null
         );

@@ -19,14 +19,14 @@ public sealed partial class EditorPage
     private JobDraft? draft;
     private JobView? baseVersion;
     private JobView? latestVersion;
-    private bool deleted;
+    private bool isJobDeleted;
     private string initialYaml = "";
     private string? missingJobName;
     private CrontabSource? crontabSource;
-    private (string Yaml, string Why)? refusal;
-    private bool saving;
+    private (string Yaml, string Why)? lastSaveError;
+    private bool isSaving;
     private bool hasCheckedSavedDraft;
-    private bool saved;
+    private bool isSaved;
 
     /// <summary>The job to edit, or null for a new job.</summary>
     [Parameter]
@@ -45,10 +45,10 @@ public sealed partial class EditorPage
             ? Proposal.Edit(baseVersion, job)
             : null;
 
-    private bool IsDirty => draft is not null && !saved && draft.Yaml != initialYaml;
+    private bool IsDirty => draft is not null && !isSaved && draft.Yaml != initialYaml;
 
     // The error is shown only until the next edit, which may fix it.
-    private string? Refusal => refusal is { } told && told.Yaml == draft?.Yaml ? told.Why : null;
+    private string? VisibleSaveError => lastSaveError is { } told && told.Yaml == draft?.Yaml ? told.Why : null;
 
     // Compares versions with '>' because the read model may lag. Ignored during a save, when the read model may already
     // contain this page's own change.
@@ -56,9 +56,9 @@ public sealed partial class EditorPage
     {
         get
         {
-            if (baseVersion is null || saving || saved)
+            if (baseVersion is null || isSaving || isSaved)
                 return false;
-            return deleted
+            return isJobDeleted
                 || latestVersion?.CreatedAt > baseVersion.CreatedAt
                 || latestVersion?.Revision > baseVersion.Revision;
         }
@@ -70,7 +70,7 @@ public sealed partial class EditorPage
         {
             if (baseVersion is null || draft!.YamlError is not null)
                 return "";
-            var count = DocumentChanges.Between(JobDraft.Parse(baseVersion.Definition), draft.Document).Count;
+            var count = DocumentChanges.Between(JobDraft.ToJsonObject(baseVersion.Definition), draft.Document).Count;
             return count == 0 ? "No changes yet"
                 : count == 1 ? "1 change"
                 : $"{count} changes";
@@ -84,11 +84,11 @@ public sealed partial class EditorPage
         crontabSource = null;
         if ((Name ?? From) is not { Length: > 0 } wanted)
         {
-            SetDraft(JobDraft.New(Viewer.Zone, IsTaken, LabelsOfNewJob));
+            SetDraft(JobDraft.New(Viewer.TimeZoneId, IsNameTaken, LabelsOfNewJob));
             return;
         }
 
-        var view = JobId.TryOf(wanted, out var job) ? await Client.FindJobAsync(job, CancellationToken.None) : null;
+        var view = JobId.TryParse(wanted, out var job) ? await Client.FindJobAsync(job, CancellationToken.None) : null;
         if (view is null)
             missingJobName = wanted;
         else if (view.Definition.Crontab is { } source)
@@ -96,12 +96,14 @@ public sealed partial class EditorPage
         else if (Name is not null)
             await StartEditingRevisionAsync(view);
         else
-            SetDraft(JobDraft.CopyOf(view.Definition, FindUnusedName(job), IsTaken));
+            SetDraft(JobDraft.CopyOf(view.Definition, FindUnusedName(job), IsNameTaken));
     }
 
     // Includes the current label filter, so that the new job appears in the filtered view.
     private IEnumerable<JobLabel> LabelsOfNewJob =>
-        CallerContext.Caller!.Labels.UnionBy(Navigation.Label() is { } chosen ? [chosen] : [], label => label.Name);
+        CallerContext.Caller!.Labels.UnionBy(Navigation.GetSelectedLabel() is { } chosen ? [chosen] : [], label =>
+            label.Name
+        );
 
     protected override IDisposable? Subscribe() => Jobs.Watch(RerenderAsync);
 
@@ -125,9 +127,9 @@ public sealed partial class EditorPage
     // The job changed after the draft was saved. Load the draft's base revision, so that the page shows the conflict.
     private async Task LoadBaseRevisionAsync(JobView now, long revision)
     {
-        var earlier = (await Client.ListEarlierAsync(now.Definition.Name, CancellationToken.None) ?? []).FirstOrDefault(
-            one => one.Revision == revision
-        );
+        var earlier = (
+            await Client.ListEarlierDefinitionsAsync(now.Definition.Name, CancellationToken.None) ?? []
+        ).FirstOrDefault(one => one.Revision == revision);
         using var document = earlier is null ? null : JsonDocument.Parse(earlier.Document.AsMemory());
         if (
             document is not null
@@ -153,7 +155,7 @@ public sealed partial class EditorPage
             return Task.CompletedTask;
         var latest = Jobs.Current.Find(baseVersion.Definition.Name);
         // A job that the read model has never contained is newly created, not deleted.
-        deleted = latest is null && latestVersion is not null && Jobs.Current.Complete;
+        isJobDeleted = latest is null && latestVersion is not null && Jobs.Current.IsComplete;
         latestVersion = latest ?? latestVersion;
         return Task.CompletedTask;
     }
@@ -161,7 +163,7 @@ public sealed partial class EditorPage
     private void StartEditing(JobView view)
     {
         baseVersion = view;
-        refusal = null;
+        lastSaveError = null;
         SetDraft(JobDraft.ForEdit(view.Definition));
     }
 
@@ -171,7 +173,7 @@ public sealed partial class EditorPage
         if (Revision is null)
             return;
         var earlier = (
-            await Client.ListEarlierAsync(view.Definition.Name, CancellationToken.None) ?? []
+            await Client.ListEarlierDefinitionsAsync(view.Definition.Name, CancellationToken.None) ?? []
         ).FirstOrDefault(one => one.Revision == Revision);
         if (earlier is null)
             Snackbar.Add(
@@ -192,7 +194,7 @@ public sealed partial class EditorPage
     private void RebaseDraft()
     {
         draft!.FlushPendingWrites();
-        var mine = DocumentChanges.Between(JobDraft.Parse(baseVersion!.Definition), draft!.Document);
+        var mine = DocumentChanges.Between(JobDraft.ToJsonObject(baseVersion!.Definition), draft!.Document);
         StartEditing(latestVersion!);
         draft = new JobDraft(DocumentChanges.Apply(draft!.Document, mine), latestVersion!.Definition.Name);
     }
@@ -202,31 +204,31 @@ public sealed partial class EditorPage
         draft = new JobDraft(draft!.Document, null);
         baseVersion = null;
         latestVersion = null;
-        deleted = false;
+        isJobDeleted = false;
     }
 
     private async Task SaveAsync()
     {
         // A second click may arrive before the button is disabled.
-        if (saving || saved)
+        if (isSaving || isSaved)
             return;
         draft!.FlushPendingWrites();
         draft.MarkAllTouched();
-        refusal = null;
+        lastSaveError = null;
         if (draft.Definition is not { } job)
         {
             ShowSaveError(draft.YamlError ?? "Correct the highlighted fields.");
             return;
         }
 
-        saving = true;
+        isSaving = true;
         if (baseVersion is null)
             await CreateAsync(job);
         else if (await ChangePrompt.ApplyAsync(Proposal.Edit(baseVersion, job), $"{job.Name} saved") is { } whyNot)
             ShowSaveError($"{whyNot.TrimEnd('.')}.");
         else
             OpenSavedJob(job);
-        saving = false;
+        isSaving = false;
     }
 
     private async Task CreateAsync(JobDefinition job)
@@ -258,7 +260,7 @@ public sealed partial class EditorPage
         }
     }
 
-    private void ShowSaveError(string why) => refusal = (draft!.Yaml, why);
+    private void ShowSaveError(string why) => lastSaveError = (draft!.Yaml, why);
 
     private void ShowSavedAndOpenJob(JobDefinition job, JobReply reply)
     {
@@ -272,8 +274,8 @@ public sealed partial class EditorPage
 
     private void OpenSavedJob(JobDefinition job)
     {
-        saved = true;
-        Navigation.NavigateInScope(Address(job.Name.Value));
+        isSaved = true;
+        Navigation.NavigateInScope(GetJobUrl(job.Name.Value));
     }
 
     private async Task ConfirmLeaveAsync(LocationChangingContext change)
@@ -296,13 +298,13 @@ public sealed partial class EditorPage
         for (var number = 2; ; number++)
         {
             var suffix = $"-{number}";
-            var name = JobId.Of(job.Value[..Math.Min(job.Value.Length, JobId.MaxLength - suffix.Length)] + suffix);
-            if (!IsTaken(name))
+            var name = JobId.Parse(job.Value[..Math.Min(job.Value.Length, JobId.MaxLength - suffix.Length)] + suffix);
+            if (!IsNameTaken(name))
                 return name;
         }
     }
 
-    private bool IsTaken(JobId name) => Jobs.Current.Find(name) is not null;
+    private bool IsNameTaken(JobId name) => Jobs.Current.Find(name) is not null;
 
-    private static string Address(string job) => "jobs/" + Uri.EscapeDataString(job);
+    private static string GetJobUrl(string job) => "jobs/" + Uri.EscapeDataString(job);
 }

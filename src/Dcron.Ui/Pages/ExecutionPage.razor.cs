@@ -13,9 +13,9 @@ public sealed partial class ExecutionPage
     // How long the history may lag after the read model reports the execution as finished.
     private static readonly TimeSpan MaxHistoryDelay = TimeSpan.FromSeconds(30);
 
-    private ExecutionView? run;
+    private ExecutionView? execution;
     private JobView? job;
-    private string? problem;
+    private string? loadError;
     private string? loadedName;
     private string? lastAttemptStates;
     private bool hasLoaded;
@@ -36,39 +36,43 @@ public sealed partial class ExecutionPage
     private string? Asked { get; set; }
 
     private string Title =>
-        $"{(job is null ? run!.Id.Job.Value : JobWords.Name(job.Definition))} at {Times.Short(run!.Id.Due, Clock.GetUtcNow(), Viewer)}";
+        $"{(job is null ? execution!.Id.Job.Value : JobWords.GetDisplayName(job.Definition))} at {Times.FormatShort(execution!.Id.Due, Clock.GetUtcNow(), Viewer)}";
 
-    private ExecutionId OriginalExecutionId => run!.InPlaceOf ?? run.Id;
+    private ExecutionId OriginalExecutionId => execution!.InPlaceOf ?? execution.Id;
 
     private AttemptView? SelectedAttempt => StartedAttempts.FirstOrDefault(a => a.Id == selectedAttemptId);
 
-    private bool HasResourceUsage => run!.Attempts.Any(a => a.Result?.Usage is not null);
+    private bool HasResourceUsage => execution!.Attempts.Any(a => a.Result?.Usage is not null);
 
-    private IEnumerable<AttemptView> StartedAttempts => run!.Attempts.Where(a => a.StartedAt is not null);
+    private IEnumerable<AttemptView> StartedAttempts => execution!.Attempts.Where(a => a.StartedAt is not null);
 
     protected override IDisposable? Subscribe() =>
-        Jobs.Watch(RerenderAsync).And(Ticker.Watch(() => !IsFullyRecorded ? RerenderAsync() : Task.CompletedTask));
+        Jobs.Watch(RerenderAsync)
+            .CombineWith(Ticker.Watch(() => !IsFullyRecorded ? RerenderAsync() : Task.CompletedTask));
 
     private bool IsFullyRecorded =>
-        run is { Outcome: not null }
-        && (run.Attempts.Length >= expectedAttemptCount || Clock.GetUtcNow() - lastSeenUnfinishedAt > MaxHistoryDelay);
+        execution is { Outcome: not null }
+        && (
+            execution.Attempts.Length >= expectedAttemptCount
+            || Clock.GetUtcNow() - lastSeenUnfinishedAt > MaxHistoryDelay
+        );
 
     protected override async Task OnParametersSetAsync()
     {
         // Blazor reuses the component when the user navigates to another execution.
         if (Name != loadedName)
         {
-            run = null;
+            execution = null;
             job = null;
             lastAttemptStates = null;
-            problem = null;
+            loadError = null;
             hasLoaded = false;
             expectedAttemptCount = 0;
             hasFailed = false;
             isSkipped = false;
         }
         loadedName = Name;
-        await ReadAsync();
+        await LoadExecutionAsync();
         hasLoaded = true;
     }
 
@@ -78,7 +82,7 @@ public sealed partial class ExecutionPage
         if (IsFullyRecorded)
             return;
         var open = ExecutionId.TryParse(Name, out var id)
-            ? Jobs.Current.Find(id.Job)?.Open.FirstOrDefault(o => o.Id == id)
+            ? Jobs.Current.Find(id.Job)?.OpenExecutions.FirstOrDefault(o => o.Id == id)
             : null;
         var now = open is null ? "" : string.Join(",", open.Attempts.Select(a => $"{a.Id.Number}{a.State}"));
         if (open is not null)
@@ -86,13 +90,13 @@ public sealed partial class ExecutionPage
             expectedAttemptCount = Math.Max(expectedAttemptCount, open.Attempts.Length);
             lastSeenUnfinishedAt = Clock.GetUtcNow();
         }
-        if (now == lastAttemptStates && run is not null && open is not null)
+        if (now == lastAttemptStates && execution is not null && open is not null)
             return;
         lastAttemptStates = now;
-        await ReadAsync();
+        await LoadExecutionAsync();
     }
 
-    private async Task ReadAsync()
+    private async Task LoadExecutionAsync()
     {
         var asked = Name;
         if (!ExecutionId.TryParse(asked, out var id))
@@ -102,27 +106,27 @@ public sealed partial class ExecutionPage
             var found = await Client.FindExecutionAsync(id, CancellationToken.None);
             if (Name != asked)
                 return;
-            run = (
+            execution = (
                 found is not null && CallerContext.Caller is { IsLimitedToLabels: true }
-                    ? new JobChains(Jobs.Current.Find).Redact(found)
+                    ? new JobChains(Jobs.Current.Find).RedactHiddenUpstreamJob(found)
                     : found
-            ) ?? run;
-            if (run is not null)
+            ) ?? execution;
+            if (execution is not null)
                 SelectAttempt();
-            hasFailed |= run is { Outcome: not (null or Outcome.Succeeded) };
+            hasFailed |= execution is { Outcome: not (null or Outcome.Succeeded) };
             job = Jobs.Current.Find(id.Job);
-            problem = null;
+            loadError = null;
         }
         catch (SchedulerUnavailableException e)
         {
-            problem = e.Message;
+            loadError = e.Message;
         }
     }
 
-    private Task OnFateChangedAsync(DueFate due)
+    private Task HandleOutcomeChangedAsync(DueFate due)
     {
         isSkipped = due.Fate is Fate.NeverRan or Fate.LeftOut || due.IsRerun;
-        return ReadAsync();
+        return LoadExecutionAsync();
     }
 
     // Keeps the selected attempt until a later one starts.
@@ -139,21 +143,22 @@ public sealed partial class ExecutionPage
             selectedAttemptId = now.Id;
     }
 
-    private string AttemptAddress(AttemptId attempt) =>
+    private string GetAttemptUrl(AttemptId attempt) =>
         $"executions/{Uri.EscapeDataString(Name)}?attempt={Uri.EscapeDataString($"{attempt.Node}/{attempt.Number}")}";
 
-    private Task KillAsync() => KillDialog.ShowAsync(Dialogs, run!.Id);
+    private Task KillAsync() => KillDialog.ShowAsync(Dialogs, execution!.Id);
 
-    private Task DeleteOutputAsync() => DeleteOutputDialog.ShowAsync(Dialogs, Navigation, run!.Id.Job, run.Id);
+    private Task DeleteOutputAsync() =>
+        DeleteOutputDialog.ShowAsync(Dialogs, Navigation, execution!.Id.Job, execution.Id);
 
     private Task RunAgainAsync() =>
         Dialogs.ShowAsync<RunDialog>(
-            $"Run {run!.Id.Job}",
+            $"Run {execution!.Id.Job}",
             new DialogParameters<RunDialog>
             {
                 { d => d.Job, job! },
-                { d => d.Given, run.Request.Overrides.Masked() },
-                { d => d.Again, run.Outcome is null ? null : OriginalExecutionId },
+                { d => d.InitialOverrides, execution.Request.Overrides.WithSecretsMasked() },
+                { d => d.ExecutionToRerun, execution.Outcome is null ? null : OriginalExecutionId },
             }
         );
 }

@@ -26,7 +26,7 @@ public sealed partial class JobPage
 
     private JobView? job;
     private JobProblem? blocker;
-    private ImmutableArray<JobId> pausedUpstream = [];
+    private ImmutableArray<JobId> pausedUpstreamJobs = [];
     private bool hasLoaded;
 
     [Parameter]
@@ -42,7 +42,7 @@ public sealed partial class JobPage
     [SupplyParameterFromQuery(Name = "at")]
     private string? AskedAt { get; set; }
 
-    private IEnumerable<(string Key, string Words)> Tabs =>
+    private IEnumerable<(string Key, string Words)> VisibleTabs =>
         AllTabs.Where(tab =>
             tab.Key switch
             {
@@ -57,18 +57,18 @@ public sealed partial class JobPage
         job?.Definition
             is not ({ IsLocal: true } or { Schedule: AfterSchedule or ManualSchedule or ClusterStartSchedule });
 
-    private string Tab => Tabs.Any(t => t.Key == AskedTab) ? AskedTab! : "";
+    private string SelectedTabKey => VisibleTabs.Any(t => t.Key == AskedTab) ? AskedTab! : "";
 
     private JobId Id { get; set; }
 
     private string EscapedName => Uri.EscapeDataString(Name);
 
-    protected override IDisposable? Subscribe() => Jobs.Watch(RerenderAsync).And(Ticker.Watch(RerenderAsync));
+    protected override IDisposable? Subscribe() => Jobs.Watch(RerenderAsync).CombineWith(Ticker.Watch(RerenderAsync));
 
     // Uses the read model, and asks the scheduler only for a job that is not in it yet.
     protected override async Task OnParametersSetAsync()
     {
-        if (!JobId.TryOf(Name, out var id))
+        if (!JobId.TryParse(Name, out var id))
         {
             Id = default;
             job = null;
@@ -96,8 +96,8 @@ public sealed partial class JobPage
 
     private void UpdateBlockers()
     {
-        blocker = job is null ? null : Cluster.GetBlockers(Jobs.Current, Clock.GetUtcNow()).Find(job);
-        pausedUpstream = job is null ? [] : PausedUpstream.Find(job, Jobs.Current.Find);
+        blocker = job is null ? null : Cluster.GetBlockers(Jobs.Current, Clock.GetUtcNow()).FindBlockingProblem(job);
+        pausedUpstreamJobs = job is null ? [] : PausedUpstream.FindPausedUpstreamJobs(job, Jobs.Current.Find);
     }
 
     protected override Task RefreshAsync()
@@ -109,7 +109,7 @@ public sealed partial class JobPage
             job = found;
         else if (
             job is not null
-            && Jobs.Current is { Complete: true, StaleSince: null }
+            && Jobs.Current is { IsComplete: true, StaleSince: null }
             && job.UpdatedAt < Clock.GetUtcNow().AddSeconds(-10)
         )
             job = null;
@@ -119,17 +119,17 @@ public sealed partial class JobPage
 
     // Turning true reloads the audit list, because a change's outcome is recorded shortly after the change becomes
     // visible.
-    private bool HasSettled => Clock.GetUtcNow() - job?.UpdatedAt > MaxAuditDelay;
+    private bool HasAuditDelayElapsed => Clock.GetUtcNow() - job?.UpdatedAt > MaxAuditDelay;
 
-    private string TabAddress(string key) => $"jobs/{EscapedName}{(key.Length == 0 ? "" : "?tab=" + key)}";
+    private string GetTabUrl(string key) => $"jobs/{EscapedName}{(key.Length == 0 ? "" : "?tab=" + key)}";
 
-    private Task RunAsync() =>
+    private Task ShowRunDialogAsync() =>
         Dialogs.ShowAsync<RunDialog>($"Run {Name}", new DialogParameters<RunDialog> { { d => d.Job, job! } });
 
     private async Task ShowActionDialogAsync(BulkKind kind)
     {
         var dialog = await Dialogs.ShowAsync<BulkDialog>(
-            BulkWords.Title(kind, 1),
+            BulkWords.GetDialogTitle(kind, 1),
             new DialogParameters<BulkDialog> { { d => d.Kind, kind }, { d => d.Jobs, [job!] } }
         );
         if (kind == BulkKind.Delete && await dialog.Result is { Data: true })

@@ -14,7 +14,7 @@ namespace Dcron.Ui.Pages;
 /// <summary>The job list, with search, filters and bulk actions.</summary>
 public sealed partial class JobsPage
 {
-    private readonly HashSet<JobId> picked = [];
+    private readonly HashSet<JobId> selectedJobIds = [];
     private readonly Queue<string> pendingUrls = new();
     private ShownJobs jobList = null!;
     private Virtualize<JobListRow>? virtualizedRows;
@@ -26,26 +26,26 @@ public sealed partial class JobsPage
     [SupplyParameterFromQuery]
     private string? Label { get; set; }
 
-    private bool MayPick => CallerContext.May(Right.Operate);
+    private bool CanSelectJobs => CallerContext.HasPermission(Right.Operate);
 
     private IEnumerable<BulkKind> BulkActions =>
         Enum.GetValues<BulkKind>()
-            .Where(kind => kind is not (BulkKind.Edit or BulkKind.Delete) || CallerContext.May(Right.Edit));
+            .Where(kind => kind is not (BulkKind.Edit or BulkKind.Delete) || CallerContext.HasPermission(Right.Edit));
 
-    private bool IsEmpty => Jobs.Current is { Complete: true, Count: 0 };
+    private bool HasNoJobs => Jobs.Current is { IsComplete: true, Count: 0 };
 
-    private (string? State, int Count)[] Counts
+    private (string? State, int Count)[] JobCountsByState
     {
         get
         {
             var summary = Summaries.GetSummary(jobList.Query.Label);
-            var running = summary.ByState.GetValueOrDefault("running");
+            var running = summary.JobCountByState.GetValueOrDefault("running");
             return
             [
-                (null, summary.Health.Total),
-                (ShownJobs.Failing, summary.Failing.Count),
+                (null, summary.Health.TotalCount),
+                (ShownJobs.FailingStateName, summary.FailingJobNames.Count),
                 ("running", running),
-                ("paused", summary.Paused),
+                ("paused", summary.PausedCount),
             ];
         }
     }
@@ -53,13 +53,13 @@ public sealed partial class JobsPage
     private string MatchCountText =>
         jobList.Query == JobQuery.All with { Sort = jobList.Query.Sort, Descending = jobList.Query.Descending }
             ? ""
-            : $"{FormatCount(jobList.Total)} of {FormatCount(Jobs.Current.Count)}";
+            : $"{FormatCount(jobList.MatchingJobCount)} of {FormatCount(Jobs.Current.Count)}";
 
     protected override void OnInitialized()
     {
         jobList = new ShownJobs(Jobs, Summaries, Clock);
         blockers = Cluster.GetBlockers(Jobs.Current, Clock.GetUtcNow());
-        now = ThisSecond();
+        now = GetNowTruncatedToSeconds();
     }
 
     protected override Task OnParametersSetAsync()
@@ -76,13 +76,13 @@ public sealed partial class JobsPage
         return virtualizedRows?.RefreshDataAsync() ?? Task.CompletedTask;
     }
 
-    protected override IDisposable? Subscribe() => Jobs.Watch(RerenderAsync).And(Ticker.Watch(RerenderAsync));
+    protected override IDisposable? Subscribe() => Jobs.Watch(RerenderAsync).CombineWith(Ticker.Watch(RerenderAsync));
 
     protected override async Task RefreshAsync()
     {
-        now = ThisSecond();
+        now = GetNowTruncatedToSeconds();
         blockers = Cluster.GetBlockers(Jobs.Current, Clock.GetUtcNow());
-        jobList.IsOrderHeld = isPointerOverList || picked.Count > 0;
+        jobList.IsOrderFrozen = isPointerOverList || selectedJobIds.Count > 0;
         if (jobList.ReorderIfDue() && virtualizedRows is not null)
             await virtualizedRows.RefreshDataAsync();
     }
@@ -90,7 +90,7 @@ public sealed partial class JobsPage
     private void NavigateToQuery(JobQuery query)
     {
         // Typing replaces the history entry instead of adding one per keystroke.
-        var typing = query with { Text = null } == jobList.Query with { Text = null };
+        var typing = query with { SearchText = null } == jobList.Query with { SearchText = null };
         ApplyQuery(query);
         var address = Navigation.ToAbsoluteUri(JobsAddress.FromQuery(query)).AbsoluteUri;
         if (address == Navigation.Uri)
@@ -104,54 +104,56 @@ public sealed partial class JobsPage
         var before = jobList.Query;
         jobList.SetQuery(query);
         // Deselect jobs that the filter hides, so that a bulk action does not change them.
-        if (picked.Count > 0 && query with { Sort = before.Sort, Descending = before.Descending } != before)
-            picked.IntersectWith(jobList.GetMatchingJobs().Select(j => j.Definition.Name));
+        if (selectedJobIds.Count > 0 && query with { Sort = before.Sort, Descending = before.Descending } != before)
+            selectedJobIds.IntersectWith(jobList.GetMatchingJobs().Select(j => j.Definition.Name));
     }
 
-    private Task ToggleAsync(JobListRow group)
+    private Task ToggleGroupAsync(JobListRow group)
     {
-        jobList.Toggle(group);
+        jobList.ToggleGroup(group);
         return virtualizedRows?.RefreshDataAsync() ?? Task.CompletedTask;
     }
 
-    private bool IsPicked(JobListRow row) => row.Jobs.All(j => picked.Contains(j.Definition.Name));
+    private bool IsRowSelected(JobListRow row) => row.Jobs.All(j => selectedJobIds.Contains(j.Definition.Name));
 
-    private void Pick(JobListRow row, bool on)
+    private void SetRowSelected(JobListRow row, bool on)
     {
         if (on)
-            picked.UnionWith(row.Jobs.Select(j => j.Definition.Name));
+            selectedJobIds.UnionWith(row.Jobs.Select(j => j.Definition.Name));
         else
-            picked.ExceptWith(row.Jobs.Select(j => j.Definition.Name));
+            selectedJobIds.ExceptWith(row.Jobs.Select(j => j.Definition.Name));
     }
 
-    private void PickInitialRows(ChangeEventArgs change)
+    private void SetInitialRowsSelected(ChangeEventArgs change)
     {
         if (change.Value is true)
-            picked.UnionWith(jobList.InitialRows.SelectMany(row => row.Jobs).Select(j => j.Definition.Name));
+            selectedJobIds.UnionWith(jobList.InitialRows.SelectMany(row => row.Jobs).Select(j => j.Definition.Name));
         else
-            picked.Clear();
+            selectedJobIds.Clear();
     }
 
-    private void PickAll() => picked.UnionWith(jobList.GetMatchingJobs().Select(j => j.Definition.Name));
+    private void SelectAllMatchingJobs() =>
+        selectedJobIds.UnionWith(jobList.GetMatchingJobs().Select(j => j.Definition.Name));
 
     private async Task ShowBulkDialogAsync(BulkKind kind)
     {
         var readModel = Jobs.Current;
-        var jobs = picked.Order().Select(readModel.Find).OfType<JobView>().ToList();
+        var jobs = selectedJobIds.Order().Select(readModel.Find).OfType<JobView>().ToList();
         var parameters = new DialogParameters<BulkDialog> { { d => d.Kind, kind }, { d => d.Jobs, jobs } };
-        var dialog = await Dialogs.ShowAsync<BulkDialog>(BulkWords.Title(kind, jobs.Count), parameters);
+        var dialog = await Dialogs.ShowAsync<BulkDialog>(BulkWords.GetDialogTitle(kind, jobs.Count), parameters);
         if (await dialog.Result is { Canceled: false })
-            picked.Clear();
+            selectedJobIds.Clear();
     }
 
-    private Task PauseAsync(bool all) =>
+    private Task ShowPauseDialogAsync(bool all) =>
         Dialogs.ShowAsync<PauseDialog>(
             all ? "Pause all jobs" : "Pause by label",
-            new DialogParameters<PauseDialog> { { d => d.OfAll, all } }
+            new DialogParameters<PauseDialog> { { d => d.PausesAllJobs, all } }
         );
 
     // Truncated to seconds, so that rows do not render again within the same second.
-    private DateTimeOffset ThisSecond() => DateTimeOffset.FromUnixTimeSeconds(Clock.GetUtcNow().ToUnixTimeSeconds());
+    private DateTimeOffset GetNowTruncatedToSeconds() =>
+        DateTimeOffset.FromUnixTimeSeconds(Clock.GetUtcNow().ToUnixTimeSeconds());
 
     private static string FormatCount(int count) => count.ToString("N0", CultureInfo.InvariantCulture);
 }

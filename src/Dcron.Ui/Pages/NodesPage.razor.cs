@@ -15,9 +15,9 @@ public sealed partial class NodesPage
 
     private readonly Queue<string?> pendingSearchTexts = new();
     private string? searchText;
-    private int visibleCount = PageSize;
+    private int visibleRowCount = PageSize;
     private IReadOnlyList<NodeView>? polledNodes;
-    private int ticks;
+    private int tickCount;
 
     [SupplyParameterFromQuery(Name = "q")]
     private string? Text { get; set; }
@@ -34,7 +34,7 @@ public sealed partial class NodesPage
     [SupplyParameterFromQuery]
     private string? Group { get; set; }
 
-    private (string Label, string Parameter, IReadOnlyList<string> Choices)[] Menus =>
+    private (string Label, string Parameter, IReadOnlyList<string> Choices)[] FilterMenus =>
         [
             ("Status", "status", NodeQuery.Statuses),
             ("Role", "role", NodeRoles.All),
@@ -46,21 +46,21 @@ public sealed partial class NodesPage
         ];
 
     /// <summary>The active filters, each with the URL that removes it.</summary>
-    private IEnumerable<(string Words, string Without)> Chips
+    private IEnumerable<(string Words, string Without)> FilterChips
     {
         get
         {
             if (Status is not null)
-                yield return (Status, WithParameter("status", null));
+                yield return (Status, GetUrlWithParameter("status", null));
             if (Role is not null)
-                yield return (Role, WithParameter("role", null));
+                yield return (Role, GetUrlWithParameter("role", null));
             foreach (var tag in Tags ?? [])
                 yield return (
                     tag.EndsWith('=') ? $"no {tag[..^1]}" : tag,
-                    WithParameter("tag", Tags!.Except([tag]).ToArray())
+                    GetUrlWithParameter("tag", Tags!.Except([tag]).ToArray())
                 );
             if (Group is not null)
-                yield return ($"by {Group}", WithParameter("group", null));
+                yield return ($"by {Group}", GetUrlWithParameter("group", null));
         }
     }
 
@@ -70,7 +70,9 @@ public sealed partial class NodesPage
     protected override IDisposable? Subscribe() =>
         Cluster
             .Watch(RerenderAsync)
-            .And(Ticker.Watch(() => ++ticks % PollIntervalSeconds == 0 ? RerenderAsync() : Task.CompletedTask));
+            .CombineWith(
+                Ticker.Watch(() => ++tickCount % PollIntervalSeconds == 0 ? RerenderAsync() : Task.CompletedTask)
+            );
 
     protected override async Task RefreshAsync() => polledNodes = await Client.ListNodesAsync(CancellationToken.None);
 
@@ -89,13 +91,13 @@ public sealed partial class NodesPage
     {
         var text = searchText is "" ? null : searchText;
         pendingSearchTexts.Enqueue(text);
-        Navigation.NavigateTo(WithParameter("q", text), replace: true);
+        Navigation.NavigateTo(GetUrlWithParameter("q", text), replace: true);
     }
 
-    private string WithParameter(string parameter, object? value) =>
+    private string GetUrlWithParameter(string parameter, object? value) =>
         Navigation.GetUriWithQueryParameters(new Dictionary<string, object?> { [parameter] = value });
 
-    private string WithTag(string tag) =>
+    private string GetUrlWithTag(string tag) =>
         Navigation.GetUriWithQueryParameters(
             new Dictionary<string, object?> { ["tag"] = (Tags ?? []).Union([tag]).ToArray(), ["group"] = null }
         );

@@ -8,23 +8,23 @@ namespace Dcron.Ui.Pages;
 /// <summary>Shows the past and planned runs of a day, an hour or a minute.</summary>
 public sealed partial class TimelinePage
 {
-    private const int MaxListed = 50;
-    private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
+    private const int MaxListedRuns = 50;
+    private static readonly TimeSpan OneMinute = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan RefreshInterval = TimeSpan.FromSeconds(10);
 
-    private TimeWindow? window;
+    private TimeWindow? parsedWindow;
     private (TimeWindow, TimelineFilter)? loadedQuery;
     private TimelineFilter filter = TimelineFilter.None;
-    private IReadOnlyList<JobId?> jobs = [null];
-    private TimelineStep? sum;
+    private IReadOnlyList<JobId?> jobsToQuery = [null];
+    private TimelineStep? windowTotals;
     private string? parameterError;
-    private string? problem;
-    private TimelineView? view;
-    private IReadOnlyList<TimelineStep> bars = [];
-    private ImmutableArray<ExecutionView> ended = [];
-    private IReadOnlyList<ExecutionView> running = [];
-    private ImmutableArray<JobDue> due = [];
-    private DateTimeOffset readAt;
+    private string? loadError;
+    private TimelineView? timelineView;
+    private IReadOnlyList<TimelineStep> chartBars = [];
+    private ImmutableArray<ExecutionView> finishedExecutions = [];
+    private IReadOnlyList<ExecutionView> runningExecutions = [];
+    private ImmutableArray<JobDue> dueJobs = [];
+    private DateTimeOffset lastLoadedAt;
 
     [SupplyParameterFromQuery(Name = "day")]
     private string? DayText { get; set; }
@@ -46,82 +46,88 @@ public sealed partial class TimelinePage
 
     private bool ShowsRunList => Window.Date is null || filter.Outcome is not null;
 
-    private TimeWindow Window => window ?? TimeWindow.Parse(null, null, null, Clock.GetUtcNow(), Viewer)!;
+    private TimeWindow Window => parsedWindow ?? TimeWindow.Parse(null, null, null, Clock.GetUtcNow(), Viewer)!;
 
-    private TimeSpan BarWidth => Window.Date is null ? Window.Step : TimeSpan.FromMinutes(15);
+    private TimeSpan BarWidth => Window.Date is null ? Window.StepDuration : TimeSpan.FromMinutes(15);
 
-    private TimeSpan AxisLabelInterval => Window.Date is not null ? TimeSpan.FromHours(3) : Window.Step * 15;
+    private TimeSpan AxisLabelInterval => Window.Date is not null ? TimeSpan.FromHours(3) : Window.StepDuration * 15;
 
     private string CountsText =>
         filter.Outcome is null
-            ? FormattableString.Invariant($"{running.Count:N0} running, {sum!.Planned:N0} planned")
+            ? FormattableString.Invariant(
+                $"{runningExecutions.Count:N0} running, {windowTotals!.FutureDueTimeCount:N0} planned"
+            )
             : "";
 
     protected override IDisposable? Subscribe() =>
         Ticker.Watch(() =>
-            Window.To > readAt && Clock.GetUtcNow() - readAt > RefreshInterval ? RerenderAsync() : Task.CompletedTask
+            Window.To > lastLoadedAt && Clock.GetUtcNow() - lastLoadedAt > RefreshInterval
+                ? RerenderAsync()
+                : Task.CompletedTask
         );
 
     protected override Task OnParametersSetAsync()
     {
-        window = TimeWindow.Parse(DayText, HourText, MinuteText, Clock.GetUtcNow(), Viewer);
+        parsedWindow = TimeWindow.Parse(DayText, HourText, MinuteText, Clock.GetUtcNow(), Viewer);
         filter = TimelineFilter.Parse(JobText, LabelText, OutcomeText, out parameterError);
-        jobs = filter.GetJobsToQuery(Jobs.Current);
-        if (jobs.Count > TimelineFilter.MaxJobs)
+        jobsToQuery = filter.GetJobsToQuery(Jobs.Current);
+        if (jobsToQuery.Count > TimelineFilter.MaxJobsPerLabel)
         {
-            parameterError = $"{filter.Label} matches over {TimelineFilter.MaxJobs} jobs, too many to count";
+            parameterError = $"{filter.Label} matches over {TimelineFilter.MaxJobsPerLabel} jobs, too many to count";
             filter = filter with { Label = null };
-            jobs = [null];
+            jobsToQuery = [null];
         }
-        if (window is null)
+        if (parsedWindow is null)
             parameterError = $"'{MinuteText ?? HourText ?? DayText}' is not a valid date or time";
-        return ReadAsync();
+        return LoadTimelineAsync();
     }
 
     protected override Task RefreshAsync()
     {
         // The default window moves to the next day at midnight.
         if (DayText is null && HourText is null && MinuteText is null)
-            window = TimeWindow.Parse(null, null, null, Clock.GetUtcNow(), Viewer);
-        return ReadAsync();
+            parsedWindow = TimeWindow.Parse(null, null, null, Clock.GetUtcNow(), Viewer);
+        return LoadTimelineAsync();
     }
 
-    private async Task ReadAsync()
+    private async Task LoadTimelineAsync()
     {
         var asked = Window;
         var only = filter;
-        var of = jobs;
+        var of = jobsToQuery;
         // Querying many jobs is slow, so each job postpones the next refresh.
-        readAt = Clock.GetUtcNow().AddSeconds(of.Count / 2);
+        lastLoadedAt = Clock.GetUtcNow().AddSeconds(of.Count / 2);
         try
         {
-            var read = await Timelines.SumAsync(asked, of);
-            var (ran, comes) = ShowsRunList ? await ListAsync(asked, of, only.Outcome) : ([], []);
+            var read = await Timelines.ReadTotalsAsync(asked, of);
+            var (ran, comes) = ShowsRunList ? await ListFinishedAndDueRunsAsync(asked, of, only.Outcome) : ([], []);
             if (asked != Window || only != filter)
                 return;
-            sum = StepWords.Merge([.. read.Steps]);
-            view = read with { Steps = [.. read.Steps.Select(only.FilterByOutcome)] };
-            ended = ran;
-            due = comes;
-            problem = null;
+            windowTotals = StepWords.Merge([.. read.Steps]);
+            timelineView = read with { Steps = [.. read.Steps.Select(only.FilterByOutcome)] };
+            finishedExecutions = ran;
+            dueJobs = comes;
+            loadError = null;
             loadedQuery = (asked, only);
-            running = only.Outcome is null
+            runningExecutions = only.Outcome is null
                 ? [.. of.SelectMany(job => asked.GetRunningExecutions(Jobs.Current, job))]
                 : [];
-            bars = asked.Date is null ? view.Steps : view.Steps.MergeEvery((int)(BarWidth / read.Step));
+            chartBars = asked.Date is null
+                ? timelineView.Steps
+                : timelineView.Steps.MergeEvery((int)(BarWidth / read.StepDuration));
         }
         catch (Exception e) when (e is SchedulerUnavailableException or RefusalException)
         {
             if (asked != Window || only != filter)
                 return;
-            problem = e.Message;
+            loadError = e.Message;
             // Discard earlier data if it belongs to another window or filter.
             if (loadedQuery != (asked, only))
-                view = null;
+                timelineView = null;
         }
     }
 
-    private async Task<(ImmutableArray<ExecutionView> Ended, ImmutableArray<JobDue> Due)> ListAsync(
+    private async Task<(ImmutableArray<ExecutionView> Ended, ImmutableArray<JobDue> Due)> ListFinishedAndDueRunsAsync(
         TimeWindow asked,
         IEnumerable<JobId?> of,
         Outcome? outcome
@@ -138,18 +144,18 @@ public sealed partial class TimelinePage
                 To = asked.To.AddSeconds(-1),
                 Outcomes = outcome is { } one ? [one] : [],
             };
-            ran.AddRange((await Client.FindExecutionsAsync(query, null, MaxListed, CancellationToken.None)).Items);
+            ran.AddRange((await Client.FindExecutionsAsync(query, null, MaxListedRuns, CancellationToken.None)).Items);
             if (outcome is null)
                 comes.AddRange(
-                    await Timeline.ListDueJobsAsync(asked.From, asked.To, job, MaxListed, CancellationToken.None)
+                    await Timeline.ListDueJobsAsync(asked.From, asked.To, job, MaxListedRuns, CancellationToken.None)
                 );
         }
 
         return (
-            [.. ran.OrderByDescending(run => run.Id.Due).Take(MaxListed)],
-            [.. comes.OrderBy(job => job.First).Take(MaxListed)]
+            [.. ran.OrderByDescending(run => run.Id.Due).Take(MaxListedRuns)],
+            [.. comes.OrderBy(job => job.FirstDueTime).Take(MaxListedRuns)]
         );
     }
 
-    private string WithFilter(string address) => filter.AddTo(address);
+    private string AddFilterToUrl(string address) => filter.AddToUrl(address);
 }

@@ -15,21 +15,21 @@ public enum BulkKind
 /// <summary>Labels and descriptions of bulk actions.</summary>
 internal static class BulkWords
 {
-    public static string Button(BulkKind kind) =>
+    public static string GetButtonLabel(BulkKind kind) =>
         kind switch
         {
             BulkKind.Run => "Run now",
             _ => kind.ToString(),
         };
 
-    public static string Title(BulkKind kind, int count) =>
+    public static string GetDialogTitle(BulkKind kind, int count) =>
         kind switch
         {
-            BulkKind.Run => $"Run {JobCount(count)} now",
-            _ => $"{kind} {JobCount(count)}",
+            BulkKind.Run => $"Run {FormatJobCount(count)} now",
+            _ => $"{kind} {FormatJobCount(count)}",
         };
 
-    public static string Consequence(BulkKind kind, int count) =>
+    public static string DescribeEffect(BulkKind kind, int count) =>
         (kind, count) switch
         {
             (BulkKind.Run, 1) =>
@@ -51,6 +51,6 @@ internal static class BulkWords
             ),
         };
 
-    public static string JobCount(int count) =>
+    public static string FormatJobCount(int count) =>
         count == 1 ? "1 job" : count.ToString("N0", CultureInfo.InvariantCulture) + " jobs";
 }

@@ -5,7 +5,7 @@ namespace Dcron.Ui.Parts;
 internal static class FindingStyles
 {
     /// <summary>The class is defined in <c>ui.css</c>.</summary>
-    public static string Kind(Severity severity) =>
+    public static string GetCssClass(Severity severity) =>
         severity switch
         {
             Severity.Critical => "bad",
@@ -13,10 +13,10 @@ internal static class FindingStyles
             _ => "ok",
         };
 
-    public static string Kind(FailingJob job)
+    public static string GetCssClass(FailingJob job)
     {
-        if (job.HasRun)
+        if (job.FailedAfterStarting)
             return "bad";
-        return job.IsUnreported ? "stopped" : Kind(job.Finding.Severity);
+        return job.IsOutcomeUnreported ? "stopped" : GetCssClass(job.Finding.Severity);
     }
 }

@@ -9,14 +9,14 @@ public abstract class JobHistoryComponent<T> : LiveComponent
     where T : class
 {
     // A result reaches the history shortly after it reaches the read model.
-    private static readonly TimeSpan RecordLag = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan HistoryWriteLag = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan IdleRefreshInterval = TimeSpan.FromSeconds(30);
 
-    private IReadOnlyList<JobId> watched = [];
+    private IReadOnlyList<JobId> watchedJobs = [];
     private DateTimeOffset earliestReloadAt = DateTimeOffset.MaxValue,
         latestReloadAt;
-    private object? loadedKey;
-    private int fingerprint,
+    private object? loadedQueryKey;
+    private int watchedJobsHash,
         latestRequestId;
 
     [Inject]
@@ -32,34 +32,34 @@ public abstract class JobHistoryComponent<T> : LiveComponent
     private Ticker Ticker { get; set; } = null!;
 
     /// <summary>Null before the first load, or if there is nothing to show.</summary>
-    protected T? Found { get; private set; }
+    protected T? LoadedData { get; private set; }
 
-    protected string? Problem { get; private set; }
+    protected string? LoadError { get; private set; }
 
-    protected bool HasRead { get; private set; }
+    protected bool HasLoaded { get; private set; }
 
     /// <summary>The parameters of the query. When they change, the old result is discarded.</summary>
     protected abstract object QueryKey { get; }
 
     /// <summary>Returns the data, and the jobs whose changes trigger a reload.</summary>
-    protected abstract Task<(T? Found, IEnumerable<JobId> Watched)> ReadAsync(JobReadModel jobs);
+    protected abstract Task<(T? Found, IEnumerable<JobId> Watched)> QueryHistoryAsync(JobReadModel jobs);
 
-    protected virtual Task OnReadAsync() => Task.CompletedTask;
+    protected virtual Task OnLoadedAsync() => Task.CompletedTask;
 
     protected sealed override IDisposable? Subscribe() =>
         Ticker.Watch(() => Clock.GetUtcNow() >= earliestReloadAt ? RerenderAsync() : Task.CompletedTask);
 
     protected sealed override async Task OnParametersSetAsync()
     {
-        if (QueryKey.Equals(loadedKey))
+        if (QueryKey.Equals(loadedQueryKey))
             return;
-        loadedKey = QueryKey;
-        Found = null;
-        Problem = null;
-        HasRead = false;
+        loadedQueryKey = QueryKey;
+        LoadedData = null;
+        LoadError = null;
+        HasLoaded = false;
         // Skip prerendering, which would load the data twice.
         if (RendererInfo.IsInteractive)
-            await ReadNowAsync();
+            await ReloadAsync();
     }
 
     protected sealed override async Task RefreshAsync()
@@ -68,59 +68,60 @@ public abstract class JobHistoryComponent<T> : LiveComponent
         {
             if (
                 Clock.GetUtcNow() >= earliestReloadAt
-                && (Clock.GetUtcNow() >= latestReloadAt || FingerprintOf(Projection.Current) != fingerprint)
+                && (Clock.GetUtcNow() >= latestReloadAt || HashWatchedJobs(Projection.Current) != watchedJobsHash)
             )
-                await ReadNowAsync();
+                await ReloadAsync();
         }
         catch (Exception e) when (e is SchedulerUnavailableException or RefusalException)
         {
-            Problem = e.Message;
+            LoadError = e.Message;
         }
     }
 
-    protected async Task ReadNowAsync()
+    protected async Task ReloadAsync()
     {
         var read = ++latestRequestId;
         var began = Clock.GetUtcNow();
-        var before = fingerprint;
+        var before = watchedJobsHash;
         earliestReloadAt = DateTimeOffset.MaxValue;
         try
         {
-            var jobs = await Projection.FreshAsync(CancellationToken.None);
-            var (found, names) = await ReadAsync(jobs);
+            var jobs = await Projection.GetWithLocalChangesAsync(CancellationToken.None);
+            var (found, names) = await QueryHistoryAsync(jobs);
             if (read != latestRequestId)
                 return;
-            Found = found;
-            Problem = null;
-            HasRead = true;
-            watched = [.. names];
-            fingerprint = FingerprintOf(jobs);
+            LoadedData = found;
+            LoadError = null;
+            HasLoaded = true;
+            watchedJobs = [.. names];
+            watchedJobsHash = HashWatchedJobs(jobs);
         }
         catch (Exception e) when (e is SchedulerUnavailableException or RefusalException or TooManyDueTimesException)
         {
             if (read != latestRequestId)
                 return;
-            Problem = e.Message;
+            LoadError = e.Message;
         }
 
         // The slower a query is, the less often it is repeated.
         var now = Clock.GetUtcNow();
         earliestReloadAt = now + (3 * (now - began));
-        latestReloadAt = now + (Problem is not null || fingerprint != before ? RecordLag : IdleRefreshInterval);
-        await OnReadAsync();
+        latestReloadAt =
+            now + (LoadError is not null || watchedJobsHash != before ? HistoryWriteLag : IdleRefreshInterval);
+        await OnLoadedAsync();
     }
 
-    private int FingerprintOf(JobReadModel jobs) =>
-        watched
+    private int HashWatchedJobs(JobReadModel jobs) =>
+        watchedJobs
             .Select(jobs.Find)
             .Aggregate(0, (hash, job) =>
                 HashCode.Combine(
                     hash,
                     job?.Revision,
                     job?.Pause,
-                    job?.Open.Length,
+                    job?.OpenExecutions.Length,
                     job?.IsRunning,
-                    job?.Last.FirstOrDefault()
+                    job?.LastOutcomes.FirstOrDefault()
                 )
             );
 }

@@ -6,7 +6,7 @@ namespace Dcron.Ui.Parts;
 /// <summary>Converts between a job list query and its URL, so that a view can be shared or restored.</summary>
 internal static class JobsAddress
 {
-    private static readonly (string Word, JobSort Sort)[] Sorts =
+    private static readonly (string Word, JobSort Sort)[] SortParameterValues =
     [
         ("name", JobSort.Name),
         ("next", JobSort.Next),
@@ -17,13 +17,13 @@ internal static class JobsAddress
     public static string FromQuery(JobQuery query)
     {
         var parts = new QueryBuilder();
-        Add("q", query.Text);
+        Add("q", query.SearchText);
         Add("label", query.Label?.ToString());
         Add("state", query.State);
-        Add("outcome", query.Outcome?.ToLowerInvariant());
+        Add("outcome", query.LastOutcome?.ToLowerInvariant());
         Add("node", query.Node);
         if (query.Sort != JobSort.Name)
-            parts.Add("sort", Sorts.First(s => s.Sort == query.Sort).Word);
+            parts.Add("sort", SortParameterValues.First(s => s.Sort == query.Sort).Word);
         if (query.Descending)
             parts.Add("order", "desc");
         return "jobs" + parts;
@@ -45,7 +45,7 @@ internal static class JobsAddress
             Text("state"),
             Text("outcome"),
             Text("node"),
-            Sorts.FirstOrDefault(s => s.Word == Text("sort")).Sort,
+            SortParameterValues.FirstOrDefault(s => s.Word == Text("sort")).Sort,
             Text("order") == "desc"
         );
 

@@ -8,9 +8,9 @@ internal sealed class LabelCounts
     private LabelCounts(IEnumerable<KeyValuePair<JobLabel, int>> counts) =>
         this.counts = [.. counts.Select(c => (c.Key.ToString(), c.Key, c.Value))];
 
-    public static readonly LabelCounts None = new([]);
+    public static readonly LabelCounts Empty = new([]);
 
-    public int Total => counts.Count;
+    public int DistinctLabelCount => counts.Count;
 
     public static LabelCounts FromJobs(IEnumerable<JobView> jobs) =>
         new(jobs.SelectMany(j => j.Definition.Labels).CountBy(l => new JobLabel(l.Key, l.Value)));

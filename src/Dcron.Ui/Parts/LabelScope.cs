@@ -10,17 +10,20 @@ namespace Dcron.Ui.Parts;
 internal static class LabelScope
 {
     /// <summary>Null if no label is selected.</summary>
-    public static JobLabel? Label(this NavigationManager navigation) =>
+    public static JobLabel? GetSelectedLabel(this NavigationManager navigation) =>
         QueryHelpers.ParseQuery(new Uri(navigation.Uri).Query).TryGetValue("label", out var texts)
         && JobLabel.TryParse(texts[^1] ?? "", out var label)
             ? label
             : null;
 
     public static bool IsInScope(this NavigationManager navigation, JobReadModel jobs, JobId job) =>
-        navigation.Label() is not { } label || (jobs.Find(job) is { } view && label.IsSetOn(view.Definition));
+        navigation.GetSelectedLabel() is not { } label
+        || (jobs.Find(job) is { } view && label.IsSetOn(view.Definition));
 
     public static void NavigateInScope(this NavigationManager navigation, string address) =>
         navigation.NavigateTo(
-            navigation.Label() is { } label ? QueryHelpers.AddQueryString(address, "label", label.ToString()) : address
+            navigation.GetSelectedLabel() is { } label
+                ? QueryHelpers.AddQueryString(address, "label", label.ToString())
+                : address
         );
 }

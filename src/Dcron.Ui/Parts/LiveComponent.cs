@@ -10,11 +10,11 @@ namespace Dcron.Ui.Parts;
 public abstract class LiveComponent : ComponentBase, IDisposable
 {
     private IDisposable? subscription;
-    private CancellationTokenRegistration hostStopped;
+    private CancellationTokenRegistration hostStoppedRegistration;
     private volatile bool isUnsubscribed;
 
     [CascadingParameter]
-    protected Viewer Viewer { get; set; } = Viewer.Unknown;
+    protected Viewer Viewer { get; set; } = Viewer.Default;
 
     [Inject]
     private IHostApplicationLifetime HostLifetime { get; set; } = null!;
@@ -31,7 +31,7 @@ public abstract class LiveComponent : ComponentBase, IDisposable
             return;
         subscription = Subscribe();
         // Blazor keeps a disconnected circuit for a reconnect, and does not dispose it with the host.
-        hostStopped = HostLifetime.ApplicationStopped.Register(Unsubscribe);
+        hostStoppedRegistration = HostLifetime.ApplicationStopped.Register(Unsubscribe);
     }
 
     /// <summary>Refreshes and renders the component. Safe to call from any thread.</summary>
@@ -60,7 +60,7 @@ public abstract class LiveComponent : ComponentBase, IDisposable
     public void Dispose()
     {
         Unsubscribe();
-        hostStopped.Dispose();
+        hostStoppedRegistration.Dispose();
         GC.SuppressFinalize(this);
     }
 

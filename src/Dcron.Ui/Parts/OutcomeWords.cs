@@ -4,7 +4,7 @@ namespace Dcron.Ui.Parts;
 internal static class OutcomeWords
 {
     /// <summary>The class is defined in <c>ui.css</c>.</summary>
-    public static string Kind(Outcome? outcome) =>
+    public static string GetCssClass(Outcome? outcome) =>
         outcome switch
         {
             null => "run",
@@ -15,13 +15,13 @@ internal static class OutcomeWords
             _ => "skip",
         };
 
-    public static string Kind(Outcome? outcome, string? reason) =>
-        StoredReason.IsMark(outcome, reason) ? "marked" : Kind(outcome);
+    public static string GetCssClass(Outcome? outcome, string? reason) =>
+        StoredReason.IsMarkedSucceeded(outcome, reason) ? "marked" : GetCssClass(outcome);
 
-    public static string Name(Outcome? outcome, string? reason) =>
-        StoredReason.IsMark(outcome, reason) ? "Marked" : Name(outcome);
+    public static string GetDisplayName(Outcome? outcome, string? reason) =>
+        StoredReason.IsMarkedSucceeded(outcome, reason) ? "Marked" : GetDisplayName(outcome);
 
-    public static string Name(Outcome? outcome) =>
+    public static string GetDisplayName(Outcome? outcome) =>
         outcome switch
         {
             null => "Running",

@@ -15,7 +15,7 @@ internal static class RunWords
         AttemptState.Armed,
     ];
 
-    public static string Trigger(Trigger trigger) =>
+    public static string DescribeTrigger(Trigger trigger) =>
         trigger switch
         {
             Core.Primitives.Trigger.Schedule => "schedule",
@@ -26,7 +26,7 @@ internal static class RunWords
             _ => trigger.ToString(),
         };
 
-    public static string Memory(ResourceUsage? used) =>
+    public static string FormatPeakMemory(ResourceUsage? used) =>
         used switch
         {
             null => "",
@@ -38,7 +38,7 @@ internal static class RunWords
         };
 
     /// <summary>The time from the first start to the last finish, or until now. Null if nothing has started.</summary>
-    public static TimeSpan? Duration(ExecutionView run, DateTimeOffset now)
+    public static TimeSpan? GetDuration(ExecutionView run, DateTimeOffset now)
     {
         var started = run.Attempts.Where(a => a.StartedAt is not null).ToList();
         if (started.Count == 0)
@@ -73,6 +73,6 @@ internal static class RunWords
     }
 
     /// <summary>An unfinished execution has the state of its most advanced attempt.</summary>
-    public static AttemptState State(ExecutionView run) =>
+    public static AttemptState GetMostAdvancedState(ExecutionView run) =>
         StatesByProgress.FirstOrDefault(state => run.Attempts.Any(a => a.State == state), AttemptState.Ended);
 }

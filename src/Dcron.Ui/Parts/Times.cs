@@ -9,13 +9,13 @@ internal static partial class Times
 {
     /// <summary>Date, time and zone.</summary>
     public static string Full(DateTimeOffset at, Viewer viewer) =>
-        $"{ToViewerZone(at, viewer):yyyy-MM-dd HH:mm:ss} {Zone(at, viewer)}";
+        $"{ToViewerZone(at, viewer):yyyy-MM-dd HH:mm:ss} {FormatUtcOffset(at, viewer)}";
 
     /// <summary>
     /// Replaces the UTC timestamps in a cluster message with the viewer's local time, formatted by <see cref="Full"/>.
     /// </summary>
     public static string LocalizeTimestamps(string sentence, Viewer viewer) =>
-        Instant()
+        UtcTimestampRegex()
             .Replace(sentence, found =>
                 DateTimeOffset.TryParse(
                     found.Value,
@@ -28,7 +28,7 @@ internal static partial class Times
             );
 
     /// <summary>Only the time for today, otherwise the date and time.</summary>
-    public static string Short(DateTimeOffset at, DateTimeOffset now, Viewer viewer)
+    public static string FormatShort(DateTimeOffset at, DateTimeOffset now, Viewer viewer)
     {
         var there = ToViewerZone(at, viewer);
         var here = ToViewerZone(now, viewer);
@@ -37,31 +37,33 @@ internal static partial class Times
             : there.ToString("d MMM yyyy HH:mm", CultureInfo.InvariantCulture);
     }
 
-    public static string Date(DateTimeOffset at, Viewer viewer) =>
+    public static string FormatDate(DateTimeOffset at, Viewer viewer) =>
         ToViewerZone(at, viewer).ToString("ddd d MMM yyyy", CultureInfo.InvariantCulture);
 
-    public static string Clock(DateTimeOffset at, Viewer viewer, bool seconds = false) =>
+    public static string FormatTimeOfDay(DateTimeOffset at, Viewer viewer, bool seconds = false) =>
         ToViewerZone(at, viewer).ToString(seconds ? "HH:mm:ss" : "HH:mm", CultureInfo.InvariantCulture);
 
     /// <summary><c>UTC</c>, or the zone's UTC offset at that instant.</summary>
-    public static string Zone(DateTimeOffset at, Viewer viewer) =>
-        viewer.Zone is "UTC" or "Etc/UTC"
+    public static string FormatUtcOffset(DateTimeOffset at, Viewer viewer) =>
+        viewer.TimeZoneId is "UTC" or "Etc/UTC"
             ? "UTC"
             : ToViewerZone(at, viewer).ToString("'UTC'zzz", CultureInfo.InvariantCulture);
 
     /// <summary>
     /// The time zone of a job's schedule. Null if it is the viewer's zone, or the schedule does not use one.
     /// </summary>
-    public static string? OtherZone(JobView? job, Viewer viewer) =>
-        job is not null && ScheduleWords.ZoneOf(job.Definition.Schedule) is { } zone && zone != viewer.Zone
+    public static string? GetJobZoneIfDifferent(JobView? job, Viewer viewer) =>
+        job is not null
+        && ScheduleDescriber.GetDisplayedTimeZone(job.Definition.Schedule) is { } zone
+        && zone != viewer.TimeZoneId
             ? zone
             : null;
 
-    public static DateTimeOffset FromLocal(DateTime local, TimeZoneInfo zone) =>
+    public static DateTimeOffset ConvertLocalToUtc(DateTime local, TimeZoneInfo zone) =>
         new DateTimeOffset(local, zone.GetUtcOffset(local)).ToUniversalTime();
 
     /// <summary>A relative time in one rounded unit, such as <c>in 4 min</c> or <c>2 h ago</c>.</summary>
-    public static string Relative(DateTimeOffset at, DateTimeOffset now)
+    public static string FormatRelative(DateTimeOffset at, DateTimeOffset now)
     {
         var seconds = (long)(at - now).Duration().TotalSeconds;
         if (seconds == 0)
@@ -78,7 +80,7 @@ internal static partial class Times
     }
 
     /// <summary>Uses UTC, so that a link means the same in every time zone.</summary>
-    public static string ForUrl(DateTimeOffset at) =>
+    public static string FormatForUrl(DateTimeOffset at) =>
         at.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm'Z'", CultureInfo.InvariantCulture);
 
     /// <summary>Parses an instant from a URL. Null if it is invalid.</summary>
@@ -89,7 +91,7 @@ internal static partial class Times
             : null;
 
     /// <summary>One or two units, such as <c>3.2 s</c>, <c>4 min 10 s</c>, <c>2 d 3 h</c>.</summary>
-    public static string Duration(TimeSpan length)
+    public static string FormatDuration(TimeSpan length)
     {
         var c = CultureInfo.InvariantCulture;
         return length switch
@@ -108,7 +110,7 @@ internal static partial class Times
     }
 
     [GeneratedRegex(@"\b\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z", RegexOptions.ExplicitCapture, Timeout.Infinite)]
-    private static partial Regex Instant();
+    private static partial Regex UtcTimestampRegex();
 
     private static DateTimeOffset ToViewerZone(DateTimeOffset at, Viewer viewer) =>
         TimeZoneInfo.ConvertTime(at, viewer.TimeZone);

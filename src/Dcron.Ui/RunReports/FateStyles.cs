@@ -18,14 +18,14 @@ internal static class FateStyles
         };
 
     /// <summary>The URL of the page that explains a job's due time.</summary>
-    public static string Address(JobId job, DueFate? due)
+    public static string GetDetailsUrl(JobId job, DueFate? due)
     {
         if (due?.Entry.Execution is { } id)
             return $"executions/{id}";
         return due is { Fate: Fate.NeverRan or Fate.LeftOut } ? $"executions/{due.RerunTarget}" : $"jobs/{job}?tab=why";
     }
 
-    public static string Icon(Fate? fate) =>
+    public static string GetIcon(Fate? fate) =>
         fate switch
         {
             Fate.Ran => Icons.Material.Rounded.Check,

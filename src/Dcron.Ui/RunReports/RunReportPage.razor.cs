@@ -14,7 +14,7 @@ namespace Dcron.Ui.RunReports;
 /// </summary>
 public sealed partial class RunReportPage
 {
-    private const int MaxSuggested = 200;
+    private const int MaxSuggestedOwners = 200;
 
     private static readonly string[] PresetRanges = ["Last night", "Today", "Since Friday"];
     private static readonly TimeSpan IdleRefreshInterval = TimeSpan.FromMinutes(1);
@@ -22,14 +22,14 @@ public sealed partial class RunReportPage
     // Keeps the order stable, so that a card does not move during a repair.
     private readonly Dictionary<ExecutionId, int> cardOrder = [];
 
-    private RunReportQuestion? question;
+    private RunReportQuery? reportQuery;
     private RunReport? report;
     private (string?, string?, string?)? loadedParameters;
-    private string? problem,
-        typedWhen,
-        typedOwner;
-    private List<string> owners = [];
-    private DateTimeOffset readAgainAt = DateTimeOffset.MaxValue,
+    private string? errorMessage,
+        timeRangeInput,
+        ownerInput;
+    private List<string> suggestedOwners = [];
+    private DateTimeOffset nextRefreshAt = DateTimeOffset.MaxValue,
         lastRepairAt;
     private int latestRequestId;
     private bool isCustomFormOpen;
@@ -43,19 +43,20 @@ public sealed partial class RunReportPage
     [SupplyParameterFromQuery(Name = "owner")]
     private string? AskedOwner { get; set; }
 
-    private string LabelQuery => question?.Label is { } label ? "?label=" + Uri.EscapeDataString(label.ToString()) : "";
+    private string LabelQueryString =>
+        reportQuery?.Label is { } label ? "?label=" + Uri.EscapeDataString(label.ToString()) : "";
 
     protected override IDisposable? Subscribe() =>
-        Ticker.Watch(() => Clock.GetUtcNow() >= readAgainAt ? RerenderAsync() : Task.CompletedTask);
+        Ticker.Watch(() => Clock.GetUtcNow() >= nextRefreshAt ? RerenderAsync() : Task.CompletedTask);
 
     protected override async Task OnParametersSetAsync()
     {
         if (loadedParameters == (AskedWhen, AskedLabel, AskedOwner))
             return;
-        loadedParameters = (typedWhen, _, typedOwner) = (AskedWhen, AskedLabel, AskedOwner);
-        question = null;
+        loadedParameters = (timeRangeInput, _, ownerInput) = (AskedWhen, AskedLabel, AskedOwner);
+        reportQuery = null;
         report = null;
-        problem = null;
+        errorMessage = null;
         cardOrder.Clear();
         JobLabel? label = JobLabel.TryParse(AskedLabel ?? "", out var read) ? read : null;
         if (
@@ -67,16 +68,16 @@ public sealed partial class RunReportPage
                 out var wrong
             )
         )
-            problem = wrong + ".";
+            errorMessage = wrong + ".";
         else if (label is null && AskedLabel is { Length: > 0 })
-            problem = $"'{AskedLabel}' is not a valid label. Use name=value, such as team=billing.";
+            errorMessage = $"'{AskedLabel}' is not a valid label. Use name=value, such as team=billing.";
         else
-            question = new RunReportQuestion(window)
+            reportQuery = new RunReportQuery(window)
             {
                 Label = label,
                 Owner = AskedOwner is { Length: > 0 } ? AskedOwner : null,
             };
-        if (question is null && !isCustomFormOpen)
+        if (reportQuery is null && !isCustomFormOpen)
             ToggleCustomForm();
         // Skip prerendering, which would load the report twice.
         if (RendererInfo.IsInteractive)
@@ -87,44 +88,45 @@ public sealed partial class RunReportPage
     {
         var read = ++latestRequestId;
         var began = Clock.GetUtcNow();
-        readAgainAt = DateTimeOffset.MaxValue;
-        if (question is not { } wanted)
+        nextRefreshAt = DateTimeOffset.MaxValue;
+        if (reportQuery is not { } wanted)
             return;
         try
         {
-            var jobs = await Projection.LatestAsync(CancellationToken.None);
+            var jobs = await Projection.GetSyncedWithSchedulerAsync(CancellationToken.None);
             var reader = new RunReportReader(Client, Audit.ListForJobAsync, Clock)
             {
-                IsLimited = CallerContext.Caller is { IsLimitedToLabels: true },
-                Alerts = Alerts,
+                IsLabelRestricted = CallerContext.Caller is { IsLimitedToLabels: true },
+                AlertClient = Alerts,
             };
             var found = await reader.ReadAsync(wanted, jobs, CancellationToken.None);
             if (read != latestRequestId)
                 return;
             report = found;
-            problem = null;
-            foreach (var group in found.Groups)
-                cardOrder.TryAdd(group.Root.RerunTarget, cardOrder.Count);
+            errorMessage = null;
+            foreach (var group in found.CauseGroups)
+                cardOrder.TryAdd(group.PrimaryFailure.RerunTarget, cardOrder.Count);
         }
         catch (Exception e) when (e is SchedulerUnavailableException or RefusalException)
         {
             if (read != latestRequestId)
                 return;
-            problem = e.Message;
+            errorMessage = e.Message;
         }
 
         // Reports that take longer to load are refreshed less often.
         var now = Clock.GetUtcNow();
         var loadTime = now - began;
-        if (problem is not null || now - lastRepairAt < IdleRefreshInterval)
+        if (errorMessage is not null || now - lastRepairAt < IdleRefreshInterval)
         {
-            readAgainAt = now + loadTime;
+            nextRefreshAt = now + loadTime;
             return;
         }
 
         var hasUnfinishedRuns =
-            report!.Counts[Fate.Open] > 0 || report.Groups.SelectMany(group => group.Reruns).Any(Queue.Contains);
-        readAgainAt = hasUnfinishedRuns
+            report!.Counts[Fate.Open] > 0
+            || report.CauseGroups.SelectMany(group => group.RerunTargets).Any(Queue.Contains);
+        nextRefreshAt = hasUnfinishedRuns
             ? now + (IdleRefreshInterval / 20) + (10 * loadTime)
             : now + IdleRefreshInterval + (100 * loadTime);
     }
@@ -139,15 +141,15 @@ public sealed partial class RunReportPage
     {
         isCustomFormOpen = !isCustomFormOpen;
         var jobs = Projection.Current.Jobs;
-        owners =
+        suggestedOwners =
         [
             .. jobs.Select(job => job.Definition.Owner)
                 .Select(who => who.Name == "" ? who.Email : who.Name)
                 .Except([""])
-                .Take(MaxSuggested),
+                .Take(MaxSuggestedOwners),
         ];
     }
 
     private void SubmitCustomForm() =>
-        Navigation.NavigateTo(RunReportDigest.GetPagePath(typedWhen?.Trim(), AskedLabel, typedOwner?.Trim()));
+        Navigation.NavigateTo(RunReportDigest.GetPagePath(timeRangeInput?.Trim(), AskedLabel, ownerInput?.Trim()));
 }

@@ -30,20 +30,21 @@ internal sealed class AnsiText
         "white",
     ];
 
-    private readonly List<AnsiLine> lines = [];
-    private readonly List<AnsiSpan> spans = [];
-    private readonly StringBuilder text = new();
-    private readonly StringBuilder sequence = new();
-    private AnsiStyle style;
-    private bool inSequence;
+    private readonly List<AnsiLine> completedLines = [];
+    private readonly List<AnsiSpan> currentLineSpans = [];
+    private readonly StringBuilder currentSpanText = new();
+    private readonly StringBuilder escapeSequence = new();
+    private AnsiStyle currentStyle;
+    private bool isInEscapeSequence;
     private bool hasCarriageReturn;
-    private int length;
-    private int characters;
+    private int currentLineLength;
+    private int retainedCharacterCount;
 
-    public int Dropped { get; private set; }
+    public int DroppedLineCount { get; private set; }
 
     /// <summary>The complete lines, followed by the incomplete last one.</summary>
-    public IReadOnlyList<AnsiLine> Lines => length == 0 && !hasCarriageReturn ? lines : [.. lines, BuildCurrentLine()];
+    public IReadOnlyList<AnsiLine> Lines =>
+        currentLineLength == 0 && !hasCarriageReturn ? completedLines : [.. completedLines, BuildCurrentLine()];
 
     public void Add(string part)
     {
@@ -52,12 +53,12 @@ internal sealed class AnsiText
             // Nodes replace control characters with Unicode control pictures to keep output printable. Convert them
             // back.
             var c = written is >= '\u2400' and <= '\u241f' ? (char)(written - '\u2400') : written;
-            if (inSequence)
+            if (isInEscapeSequence)
                 ContinueEscapeSequence(c);
             else if (c == '\e')
             {
-                inSequence = true;
-                sequence.Clear();
+                isInEscapeSequence = true;
+                escapeSequence.Clear();
             }
             else if (c == '\n')
                 EndLine();
@@ -72,64 +73,68 @@ internal sealed class AnsiText
     {
         if (hasCarriageReturn)
         {
-            spans.Clear();
-            text.Clear();
+            currentLineSpans.Clear();
+            currentSpanText.Clear();
             hasCarriageReturn = false;
-            length = 0;
+            currentLineLength = 0;
         }
 
-        length++;
-        if (length <= MaxLineLength)
-            text.Append(c);
-        else if (length == MaxLineLength + 1)
-            text.Append('…');
+        currentLineLength++;
+        if (currentLineLength <= MaxLineLength)
+            currentSpanText.Append(c);
+        else if (currentLineLength == MaxLineLength + 1)
+            currentSpanText.Append('…');
     }
 
     private void EndLine()
     {
-        lines.Add(BuildCurrentLine());
-        characters += lines[^1].Length;
-        if (lines.Count > MaxLines || characters > MaxCharacters)
-            DropOldestLines((lines.Count + 9) / 10);
-        spans.Clear();
-        text.Clear();
+        completedLines.Add(BuildCurrentLine());
+        retainedCharacterCount += completedLines[^1].Length;
+        if (completedLines.Count > MaxLines || retainedCharacterCount > MaxCharacters)
+            DropOldestLines((completedLines.Count + 9) / 10);
+        currentLineSpans.Clear();
+        currentSpanText.Clear();
         hasCarriageReturn = false;
-        length = 0;
+        currentLineLength = 0;
     }
 
     private void DropOldestLines(int first)
     {
         for (var i = 0; i < first; i++)
-            characters -= lines[i].Length;
-        lines.RemoveRange(0, first);
-        Dropped += first;
+            retainedCharacterCount -= completedLines[i].Length;
+        completedLines.RemoveRange(0, first);
+        DroppedLineCount += first;
     }
 
     private AnsiLine BuildCurrentLine() =>
-        new(text.Length == 0 ? [.. spans] : [.. spans, new AnsiSpan(style.Classes, text.ToString())]);
+        new(
+            currentSpanText.Length == 0
+                ? [.. currentLineSpans]
+                : [.. currentLineSpans, new AnsiSpan(currentStyle.CssClasses, currentSpanText.ToString())]
+        );
 
     // "ESC [ parameters letter" (CSI) carries colours, "ESC ] text" (OSC) sets titles and links and ends with BEL or
     // "ESC \", and "ESC (" or "ESC )" selects a character set with one more character. Any other escape has a single
     // character.
     private void ContinueEscapeSequence(char c)
     {
-        sequence.Append(c);
-        if (sequence[0] == '[' && (sequence.Length == 1 || c is < '@' or > '~'))
+        escapeSequence.Append(c);
+        if (escapeSequence[0] == '[' && (escapeSequence.Length == 1 || c is < '@' or > '~'))
             return;
-        if (sequence[0] is '(' or ')' && sequence.Length == 1)
+        if (escapeSequence[0] is '(' or ')' && escapeSequence.Length == 1)
             return;
-        var isTerminator = c == '\a' || (c == '\\' && sequence is [.., '\e', _]);
-        if (sequence[0] == ']' && !isTerminator && sequence.Length < 1000)
+        var isTerminator = c == '\a' || (c == '\\' && escapeSequence is [.., '\e', _]);
+        if (escapeSequence[0] == ']' && !isTerminator && escapeSequence.Length < 1000)
             return;
-        inSequence = false;
-        if (sequence[0] != '[' || c != 'm')
+        isInEscapeSequence = false;
+        if (escapeSequence[0] != '[' || c != 'm')
             return;
-        if (text.Length > 0)
-            spans.Add(new AnsiSpan(style.Classes, text.ToString()));
-        text.Clear();
-        style = style.With([
-            .. sequence
-                .ToString(1, sequence.Length - 2)
+        if (currentSpanText.Length > 0)
+            currentLineSpans.Add(new AnsiSpan(currentStyle.CssClasses, currentSpanText.ToString()));
+        currentSpanText.Clear();
+        currentStyle = currentStyle.ApplySgr([
+            .. escapeSequence
+                .ToString(1, escapeSequence.Length - 2)
                 .Split(';')
                 .Select(p => int.TryParse(p, NumberStyles.None, CultureInfo.InvariantCulture, out var code) ? code : 0),
         ]);
@@ -144,7 +149,7 @@ internal sealed class AnsiText
         string? Background
     )
     {
-        public string Classes
+        public string CssClasses
         {
             get
             {
@@ -161,7 +166,7 @@ internal sealed class AnsiText
             }
         }
 
-        public AnsiStyle With(int[] codes)
+        public AnsiStyle ApplySgr(int[] codes)
         {
             var next = this;
             for (var i = 0; i < codes.Length; i++)
@@ -174,13 +179,13 @@ internal sealed class AnsiText
                     continue;
                 }
 
-                next = next.With(codes[i]);
+                next = next.ApplySgr(codes[i]);
             }
 
             return next;
         }
 
-        private AnsiStyle With(int code) =>
+        private AnsiStyle ApplySgr(int code) =>
             code switch
             {
                 0 => default,
@@ -207,16 +212,16 @@ internal sealed class AnsiText
                 [5, < 8 and var plain, ..] => (ColourNames[plain], 2),
                 [5, < 16 and var bright, ..] => ("bright-" + ColourNames[bright - 8], 2),
                 [5, < 232 and var cube, ..] => (
-                    Nearest((cube - 16) / 36 * 51, (cube - 16) / 6 % 6 * 51, (cube - 16) % 6 * 51),
+                    FindNearestColourName((cube - 16) / 36 * 51, (cube - 16) / 6 % 6 * 51, (cube - 16) % 6 * 51),
                     2
                 ),
                 [5, _, ..] => ("white", 2),
-                [2, var red, var green, var blue, ..] => (Nearest(red, green, blue), 4),
+                [2, var red, var green, var blue, ..] => (FindNearestColourName(red, green, blue), 4),
                 _ => (null, codes.Length),
             };
 
         // The bits of an ANSI colour number are red (1), green (2) and blue (4).
-        private static string Nearest(int red, int green, int blue)
+        private static string FindNearestColourName(int red, int green, int blue)
         {
             return ColourNames[Bit(red, 1) | Bit(green, 2) | Bit(blue, 4)];
 
@@ -234,5 +239,5 @@ internal sealed record AnsiLine(IReadOnlyList<AnsiSpan> Spans)
         string.Concat(Spans.Select(s => s.Text)).Contains(text, StringComparison.OrdinalIgnoreCase);
 }
 
-/// <param name="Classes">CSS classes of <c>ui.css</c>, or empty for plain text.</param>
-internal readonly record struct AnsiSpan(string Classes, string Text);
+/// <param name="CssClasses">CSS classes of <c>ui.css</c>, or empty for plain text.</param>
+internal readonly record struct AnsiSpan(string CssClasses, string Text);

@@ -5,34 +5,36 @@ namespace Dcron.Ui.Runs;
 /// <summary>The retained lines of an attempt's output, and an estimate of its total line count.</summary>
 internal sealed class OutputText
 {
-    private readonly AnsiText text = new();
+    private readonly AnsiText ansiText = new();
     private bool isMidLine;
-    private int gaps;
-    private int firstGap = int.MaxValue;
-    private long keptBytes;
-    private long cutBytes;
+    private int truncationCount;
+    private int firstTruncationLineIndex = int.MaxValue;
+    private long receivedBytes;
+    private long truncatedBytes;
 
     // Excludes the truncation markers.
-    private int ReceivedLineCount => text.Dropped + text.Lines.Count - gaps;
+    private int ReceivedLineCount => ansiText.DroppedLineCount + ansiText.Lines.Count - truncationCount;
 
     public void Add(OutputPart part)
     {
         if (part.Skipped > 0)
-            AddGap(part.Skipped);
-        text.Add(part.Text);
+            AddTruncationMarker(part.Skipped);
+        ansiText.Add(part.Text);
         if (part.Text.Length > 0)
             isMidLine = part.Text[^1] != '\n';
-        keptBytes += part.Next - part.Offset;
+        receivedBytes += part.Next - part.Offset;
     }
 
     /// <summary>The lines that contain the text, or all lines if it is empty.</summary>
     public List<OutputLine> FilterLines(string? wanted)
     {
-        var lines = text.Lines.Select(
+        var lines = ansiText.Lines.Select(
             (line, index) =>
                 new OutputLine(
-                    text.Dropped + index,
-                    text.Dropped + index < firstGap ? text.Dropped + index + 1 : null,
+                    ansiText.DroppedLineCount + index,
+                    ansiText.DroppedLineCount + index < firstTruncationLineIndex
+                        ? ansiText.DroppedLineCount + index + 1
+                        : null,
                     line
                 )
         );
@@ -42,30 +44,34 @@ internal sealed class OutputText
     /// <summary>For example, "the last 20,000 of 25,000 lines".</summary>
     public string LineCountText =>
         FormattableString.Invariant(
-            (text.Dropped, cutBytes) switch
+            (ansiText.DroppedLineCount, truncatedBytes) switch
             {
                 (_, > 0) => (FormattableString)
-                    $"{ReceivedLineCount - text.Dropped:N0} of about {RoundEstimate(ReceivedLineCount + (ReceivedLineCount * (double)cutBytes / Math.Max(1, keptBytes))):N0} lines",
-                (> 0, _) => $"the last {ReceivedLineCount - text.Dropped:N0} of {ReceivedLineCount:N0} lines",
+                    $"{ReceivedLineCount - ansiText.DroppedLineCount:N0} of about {RoundEstimate(ReceivedLineCount + (ReceivedLineCount * (double)truncatedBytes / Math.Max(1, receivedBytes))):N0} lines",
+                (> 0, _) =>
+                    $"the last {ReceivedLineCount - ansiText.DroppedLineCount:N0} of {ReceivedLineCount:N0} lines",
                 _ => $"{ReceivedLineCount:N0} {(ReceivedLineCount == 1 ? "line" : "lines")}",
             }
         );
 
     /// <summary>A warning that a filter has not seen all lines, or null if none were discarded.</summary>
     public string? IncompleteSearchWarning =>
-        text.Dropped == 0 && cutBytes == 0
+        ansiText.DroppedLineCount == 0 && truncatedBytes == 0
             ? null
             : FormattableString.Invariant(
-                $"Only {ReceivedLineCount - text.Dropped:N0} lines were searched; the others were discarded. "
+                $"Only {ReceivedLineCount - ansiText.DroppedLineCount:N0} lines were searched; the others were discarded. "
             )
                 + "To keep more, raise dcron.executor.output-limit, or send a full copy elsewhere with the job's copyOutput.";
 
-    private void AddGap(long bytes)
+    private void AddTruncationMarker(long bytes)
     {
-        text.Add($"{(isMidLine ? "\n" : "")}\e[2m… {FormatSize(bytes)} truncated …\e[0m\n");
-        firstGap = Math.Min(firstGap, text.Dropped + text.Lines.Count - 1);
-        gaps++;
-        cutBytes += bytes;
+        ansiText.Add($"{(isMidLine ? "\n" : "")}\e[2m… {FormatSize(bytes)} truncated …\e[0m\n");
+        firstTruncationLineIndex = Math.Min(
+            firstTruncationLineIndex,
+            ansiText.DroppedLineCount + ansiText.Lines.Count - 1
+        );
+        truncationCount++;
+        truncatedBytes += bytes;
     }
 
     // The number of truncated lines is an estimate, so two significant digits are enough.
@@ -86,10 +92,10 @@ internal sealed class OutputText
         );
 }
 
-/// <param name="Position">The line's position among the received lines.</param>
+/// <param name="ReceivedIndex">The line's position among the received lines.</param>
 /// <param name="Number">The line number in the full output, or null after a truncated section.</param>
-internal sealed record OutputLine(int Position, int? Number, AnsiLine Text)
+internal sealed record OutputLine(int ReceivedIndex, int? Number, AnsiLine Text)
 {
     public bool IsStderr =>
-        Text.Spans is [var first, ..] && first.Text.StartsWith(ShellWork.StderrMark, StringComparison.Ordinal);
+        Text.Spans is [var first, ..] && first.Text.StartsWith(ShellWork.StderrLinePrefix, StringComparison.Ordinal);
 }

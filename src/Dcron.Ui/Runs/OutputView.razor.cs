@@ -9,18 +9,18 @@ public sealed partial class OutputView
 {
     private static readonly TimeSpan MinRenderInterval = TimeSpan.FromMilliseconds(150);
 
-    private readonly CancellationTokenSource disposal = new();
-    private readonly OutputText text = new();
-    private ElementReference screen;
-    private List<OutputLine> shown = [];
+    private readonly CancellationTokenSource disposalCancellation = new();
+    private readonly OutputText outputText = new();
+    private ElementReference outputElement;
+    private List<OutputLine> matchingLines = [];
 
     // Wrapped lines vary in height, which rules out a virtualized list. The last lines are rendered, and more on
     // request.
     private int maxVisibleLines = 500;
     private string? filterText;
-    private string? problem;
-    private bool follow = true;
-    private bool ended;
+    private string? streamError;
+    private bool isFollowing = true;
+    private bool hasStreamEnded;
     private bool hasNewOutput;
 
     [Parameter, EditorRequired]
@@ -32,8 +32,8 @@ public sealed partial class OutputView
 
     private string LineCountText =>
         string.IsNullOrEmpty(filterText)
-            ? text.LineCountText
-            : $"{shown.Count.ToString("N0", CultureInfo.InvariantCulture)} found in {text.LineCountText}";
+            ? outputText.LineCountText
+            : $"{matchingLines.Count.ToString("N0", CultureInfo.InvariantCulture)} found in {outputText.LineCountText}";
 
     protected override void OnParametersSet() => UpdateVisibleLines();
 
@@ -46,37 +46,37 @@ public sealed partial class OutputView
     protected override async Task OnAfterRenderAsync(bool firstRender)
     {
         if (firstRender)
-            _ = ReadAsync();
-        if (!hasNewOutput || !follow)
+            _ = StreamOutputAsync();
+        if (!hasNewOutput || !isFollowing)
             return;
         hasNewOutput = false;
-        await Script.InvokeVoidAsync("dcron.scrollToEnd", screen);
+        await Script.InvokeVoidAsync("dcron.scrollToEnd", outputElement);
     }
 
     private async Task ResumeFollowingAsync()
     {
-        if (follow)
-            await Script.InvokeVoidAsync("dcron.scrollToEnd", screen, true);
+        if (isFollowing)
+            await Script.InvokeVoidAsync("dcron.scrollToEnd", outputElement, true);
     }
 
     private void ShowEarlierLines()
     {
         maxVisibleLines = maxVisibleLines * 5;
-        follow = false;
+        isFollowing = false;
     }
 
     private void UpdateVisibleLines() =>
-        shown = IsExcerpt ? [.. text.FilterLines(null).TakeLast(5)] : text.FilterLines(filterText);
+        matchingLines = IsExcerpt ? [.. outputText.FilterLines(null).TakeLast(5)] : outputText.FilterLines(filterText);
 
     // Renders at most a few times per second, however fast output arrives.
-    private async Task ReadAsync()
+    private async Task StreamOutputAsync()
     {
         var drawn = Clock.GetTimestamp();
         try
         {
-            await foreach (var part in Client.FollowOutputAsync(Attempt, 0, disposal.Token))
+            await foreach (var part in Client.FollowOutputAsync(Attempt, 0, disposalCancellation.Token))
             {
-                text.Add(part);
+                outputText.Add(part);
                 hasNewOutput = true;
                 if (Clock.GetElapsedTime(drawn) < MinRenderInterval)
                     continue;
@@ -84,11 +84,11 @@ public sealed partial class OutputView
                 await InvokeAsync(StateHasChanged);
             }
 
-            ended = true;
+            hasStreamEnded = true;
         }
         catch (Exception e) when (e is SchedulerUnavailableException or RefusalException)
         {
-            problem = e.Message;
+            streamError = e.Message;
         }
         catch (OperationCanceledException)
         {
@@ -100,7 +100,7 @@ public sealed partial class OutputView
 
     public void Dispose()
     {
-        disposal.Cancel();
-        disposal.Dispose();
+        disposalCancellation.Cancel();
+        disposalCancellation.Dispose();
     }
 }

@@ -12,57 +12,58 @@ namespace Dcron.Ui.Runs;
 public sealed partial class RunDialog
 {
     // Fixed while the dialog is open, so that a retry after a timeout does not start a second run.
-    private readonly string suffix = RunSuffix.Manual();
+    private readonly string executionSuffix = RunSuffix.CreateForManualRun();
     private readonly Dictionary<string, string> inputs = [];
-    private string environment = "";
-    private string arguments = "";
-    private ImmutableArray<string> secrets = [];
-    private string? problem;
-    private bool overriding;
-    private bool force;
+    private string environmentText = "";
+    private string argumentsText = "";
+    private ImmutableArray<string> maskedVariableNames = [];
+    private string? errorMessage;
+    private bool showsOverrideFields;
+    private bool ignoresOverlapPolicy;
     private bool useOriginalDueTime;
-    private bool sending;
+    private bool isStarting;
 
     [CascadingParameter]
     private IMudDialogInstance Dialog { get; set; } = null!;
 
     [CascadingParameter]
-    private Viewer Viewer { get; set; } = Viewer.Unknown;
+    private Viewer Viewer { get; set; } = Viewer.Default;
 
     [Parameter, EditorRequired]
     public JobView Job { get; set; } = null!;
 
     [Parameter]
-    public RunOverrides Given { get; set; } = RunOverrides.None;
+    public RunOverrides InitialOverrides { get; set; } = RunOverrides.None;
 
     /// <summary>Its due time can be reused. Null for a new run.</summary>
     [Parameter]
-    public ExecutionId? Again { get; set; }
+    public ExecutionId? ExecutionToRerun { get; set; }
 
-    private bool MayOverride => Job.Definition is { Work: ShellWork, Crontab: null } && CallerContext.May(Right.Edit);
+    private bool MayOverride =>
+        Job.Definition is { Work: ShellWork, Crontab: null } && CallerContext.HasPermission(Right.Edit);
 
     protected override void OnInitialized()
     {
-        useOriginalDueTime = Again is not null && !Job.Definition.IsLocal;
+        useOriginalDueTime = ExecutionToRerun is not null && !Job.Definition.IsLocal;
         foreach (var input in Job.Definition.Inputs)
-            inputs[input.Variable] = Given.Environment.GetValueOrDefault(input.Variable, input.Default ?? "")
+            inputs[input.Variable] = InitialOverrides.Environment.GetValueOrDefault(input.Variable, input.Default ?? "")
                 is not SecretNames.Mask
                     and var kept
                 ? kept
                 : "";
         if (!MayOverride)
             return;
-        overriding = inputs.Count == 0 || Given != Given.OnlyInputs();
-        var others = Given.Environment.Where(v => !JobInput.IsVariable(v.Key)).ToList();
-        environment = string.Join(
+        showsOverrideFields = inputs.Count == 0 || InitialOverrides != InitialOverrides.WithOnlyInputVariables();
+        var others = InitialOverrides.Environment.Where(v => !JobInput.IsInputVariableName(v.Key)).ToList();
+        environmentText = string.Join(
             '\n',
             others.Where(v => v.Value != SecretNames.Mask).Select(v => $"{v.Key}={v.Value}")
         );
-        secrets = [.. others.Where(v => v.Value == SecretNames.Mask).Select(v => v.Key)];
-        arguments = string.Join('\n', Given.Arguments);
+        maskedVariableNames = [.. others.Where(v => v.Value == SecretNames.Mask).Select(v => v.Key)];
+        argumentsText = string.Join('\n', InitialOverrides.Arguments);
     }
 
-    private async Task RunAsync()
+    private async Task SubmitAsync()
     {
         var variables = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
         variables.AddRange(inputs);
@@ -71,36 +72,36 @@ public sealed partial class RunDialog
             Job.Definition.Inputs.Where(i => i.Default == SecretNames.Mask && inputs[i.Variable].Length == 0)
                 .Select(i => i.Variable)
         );
-        foreach (var line in SplitLines(environment))
+        foreach (var line in SplitLines(environmentText))
         {
             var at = line.IndexOf('=', StringComparison.Ordinal);
             if (at <= 0)
             {
-                problem = $"'{line}' is not a valid variable. Use NAME=VALUE.";
+                errorMessage = $"'{line}' is not a valid variable. Use NAME=VALUE.";
                 return;
             }
 
             variables[line[..at]] = line[(at + 1)..];
         }
 
-        await SendAsync(new RunOverrides(variables.ToImmutable(), [.. SplitLines(arguments)]));
+        await SendRunCommandAsync(new RunOverrides(variables.ToImmutable(), [.. SplitLines(argumentsText)]));
     }
 
-    private async Task SendAsync(RunOverrides overrides)
+    private async Task SendRunCommandAsync(RunOverrides overrides)
     {
-        sending = true;
-        problem = null;
+        isStarting = true;
+        errorMessage = null;
         try
         {
-            var run = new JobCommand.Run(Job.Definition.Name, suffix)
+            var run = new JobCommand.Run(Job.Definition.Name, executionSuffix)
             {
-                Force = force,
+                Force = ignoresOverlapPolicy,
                 Overrides = overrides,
-                InPlaceOf = useOriginalDueTime ? Again : null,
+                InPlaceOf = useOriginalDueTime ? ExecutionToRerun : null,
                 By = Viewer.Name,
             };
             var reply = await Client.SendAsync(run, CancellationToken.None);
-            problem = JobReplies.GetError(reply);
+            errorMessage = JobReplies.GetError(reply);
             if (reply is not JobReply.RunAccepted accepted)
                 return;
             Dialog.Close();
@@ -108,11 +109,11 @@ public sealed partial class RunDialog
         }
         catch (Exception e) when (e is SchedulerUnavailableException or RefusalException)
         {
-            problem = e.Message;
+            errorMessage = e.Message;
         }
         finally
         {
-            sending = false;
+            isStarting = false;
         }
     }
 

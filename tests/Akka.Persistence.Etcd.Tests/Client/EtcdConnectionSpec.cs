@@ -11,7 +11,7 @@ namespace Akka.Persistence.Etcd.Tests.Client;
 public sealed class EtcdConnectionSpec(SharedEtcd etcd)
 {
     [Fact]
-    public async Task Reads_from_a_server()
+    public async Task A_read_from_a_running_etcd_server_succeeds()
     {
         await using var server = await EtcdServer.StartAsync();
         using var connection = new EtcdConnection(Settings.For([server.Endpoint]), TimeProvider.System);

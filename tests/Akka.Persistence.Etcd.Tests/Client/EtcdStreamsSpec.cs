@@ -6,14 +6,14 @@ namespace Akka.Persistence.Etcd.Tests.Client;
 public sealed class EtcdStreamsSpec
 {
     [Fact]
-    public async Task A_null_reference_inside_the_HTTP_client_is_a_lost_connection() =>
+    public async Task A_NullReferenceException_from_the_HTTP_client_is_reported_as_Unavailable() =>
         Assert.Equal(
             StatusCode.Unavailable,
             (await Assert.ThrowsAsync<RpcException>(() => SendAsync("System.Net.Http"))).StatusCode
         );
 
     [Fact]
-    public Task A_null_reference_elsewhere_is_not_hidden() =>
+    public Task A_NullReferenceException_from_other_code_is_rethrown() =>
         Assert.ThrowsAsync<NullReferenceException>(() => SendAsync("Google.Protobuf"));
 
     private static async Task SendAsync(string faultyAssembly)

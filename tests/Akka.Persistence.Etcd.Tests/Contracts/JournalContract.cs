@@ -37,7 +37,7 @@ public abstract class JournalContract(Config config, ITestOutputHelper output) :
     [InlineData(3, 2, long.MaxValue, new long[] { })]
     [InlineData(6, long.MaxValue, long.MaxValue, new long[] { })]
     [InlineData(0, long.MaxValue, long.MaxValue, new long[] { 1, 2, 3, 4, 5 })]
-    public async Task Replays_within_bounds(long from, long to, long max, long[] expected)
+    public async Task Replays_only_events_within_the_requested_bounds(long from, long to, long max, long[] expected)
     {
         await AssertWriteSucceedsAsync([.. SeparateWrites(Events(1, 3)), Atomic(Events(4, 5))]);
 
@@ -57,7 +57,7 @@ public abstract class JournalContract(Config config, ITestOutputHelper output) :
     }
 
     [Fact]
-    public async Task Isolates_similar_persistence_ids()
+    public async Task Keeps_the_events_of_similar_persistence_ids_separate()
     {
         string[] ids = [Id, Id + "/", Id + "/0000000000000000001", Id + "0", Id + "%2F", Id + "-1", Id + " ü\n"];
         foreach (var id in ids)

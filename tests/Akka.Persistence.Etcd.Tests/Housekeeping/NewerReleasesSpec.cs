@@ -108,16 +108,16 @@ public sealed class NewerReleasesSpec
         using var connection = new EtcdConnection(Settings.For([member.Endpoint]), TimeProvider.System);
         var compactor = new Compactor(connection, new EtcdKeys("test/"), NoLogger.Instance);
         await compactor.CompactAsync(Cancel);
-        Assert.Null(compactor.Problem);
+        Assert.Null(compactor.FailureMessage);
 
         revision = 9;
         await compactor.CompactAsync(Cancel);
-        Assert.Contains("only root", compactor.Problem);
-        Assert.Contains("--auto-compaction-mode=periodic", compactor.Problem);
+        Assert.Contains("only root", compactor.FailureMessage);
+        Assert.Contains("--auto-compaction-mode=periodic", compactor.FailureMessage);
 
         compacted = 7;
         await compactor.CompactAsync(Cancel);
-        Assert.Null(compactor.Problem);
+        Assert.Null(compactor.FailureMessage);
     }
 
     [Fact]

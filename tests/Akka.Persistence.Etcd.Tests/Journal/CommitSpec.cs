@@ -34,7 +34,7 @@ public sealed class CommitSpec : IDisposable
     }
 
     [Fact]
-    public async Task Recognizes_its_own_events_when_it_is_sent_again()
+    public async Task Resending_a_committed_transaction_succeeds_without_a_conflict()
     {
         var transaction = CreateTransaction(NewWrite("a", 1, 3, "x"), NewWrite("b", 1, 2, "x"));
 
@@ -97,7 +97,7 @@ public sealed class CommitSpec : IDisposable
                     .Range(from, to - from + 1)
                     .Select(n => new EventRecord(
                         n,
-                        keys.Event(id, n),
+                        keys.EventKey(id, n),
                         ByteString.CopyFromUtf8(value),
                         [],
                         EndsAtomicWrite: true

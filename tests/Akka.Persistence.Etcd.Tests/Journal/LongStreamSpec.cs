@@ -82,8 +82,8 @@ public sealed class LongStreamSpec : JournalTest
             connection,
             new EtcdKeys(prefix),
             new ChunkStore(connection, 1),
-            pageEvents: 1_000,
-            pageSize: 1_000_000
+            maxPageEvents: 1_000,
+            targetPageBytes: 1_000_000
         );
 
         List<int> pages = [];

@@ -29,8 +29,11 @@ public sealed class EtcdKeysSpec
             .Sample(
                 (a, b, number) =>
                 {
-                    var key = Keys.Event(a, number);
-                    Assert.Equal(a == b, Compare(key, Keys.Event(b, 0)) >= 0 && Compare(key, Keys.EndOfEvents(b)) < 0);
+                    var key = Keys.EventKey(a, number);
+                    Assert.Equal(
+                        a == b,
+                        Compare(key, Keys.EventKey(b, 0)) >= 0 && Compare(key, Keys.EventsRangeEnd(b)) < 0
+                    );
                 }
             );
 
@@ -41,8 +44,11 @@ public sealed class EtcdKeysSpec
             .Sample(
                 (id, x, y) =>
                 {
-                    Assert.Equal(Math.Sign(x.CompareTo(y)), Math.Sign(Compare(Keys.Event(id, x), Keys.Event(id, y))));
-                    Assert.Equal(x, EtcdKeys.ParseSequenceNr(Keys.Event(id, x)));
+                    Assert.Equal(
+                        Math.Sign(x.CompareTo(y)),
+                        Math.Sign(Compare(Keys.EventKey(id, x), Keys.EventKey(id, y)))
+                    );
+                    Assert.Equal(x, EtcdKeys.ParseSequenceNr(Keys.EventKey(id, x)));
                 }
             );
 
@@ -53,9 +59,9 @@ public sealed class EtcdKeysSpec
             .Sample(
                 (id, tag) =>
                 {
-                    Assert.Equal(id, Keys.ParsePersistenceId(Keys.PersistenceId(id)));
-                    Assert.Equal(tag, EtcdKeys.ParseTag(Keys.TagMark(id, tag)));
-                    Assert.Equal(id, EtcdKeys.ParseEventPersistenceId(Keys.Tag(tag, id, 7)));
+                    Assert.Equal(id, Keys.ParsePersistenceId(Keys.PersistenceIdKey(id)));
+                    Assert.Equal(tag, EtcdKeys.ParseTag(Keys.TagMarkerKey(id, tag)));
+                    Assert.Equal(id, EtcdKeys.ParseEventPersistenceId(Keys.TagIndexKey(tag, id, 7)));
                 }
             );
 

@@ -54,7 +54,7 @@ public sealed class ClusterLeaseSpec(SharedEtcd etcd) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_singleton_runs_only_while_it_holds_the_lease()
+    public async Task The_cluster_singleton_runs_only_while_it_holds_the_lease()
     {
         var node = await JoinAsync();
         var intruder = GetLease(node, "lease-test-singleton-akka://lease-test/user/manager", "intruder");
@@ -133,7 +133,7 @@ public sealed class ClusterLeaseSpec(SharedEtcd etcd) : IAsyncLifetime
     private static Task DeleteLeaseAsync(ActorSystem node, string name)
     {
         var own = EtcdPersistence.Get(node);
-        var request = new Etcdserverpb.DeleteRangeRequest { Key = own.Keys.Lease(name) };
+        var request = new Etcdserverpb.DeleteRangeRequest { Key = own.Keys.LeaseKey(name) };
         return own.Connection.CallAsync("Delete", (e, o) => e.Kv.DeleteRangeAsync(request, o));
     }
 

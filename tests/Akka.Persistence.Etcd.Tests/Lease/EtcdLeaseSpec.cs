@@ -19,7 +19,7 @@ public sealed class EtcdLeaseSpec(SharedEtcd etcd) : LeaseContract
     {
         using var probe = new Probe(etcd.Endpoint);
         await probe.Kv.DeleteRangeAsync(
-            new DeleteRangeRequest { Key = EtcdPersistence.Get(System).Keys.Lease(leaseName) }
+            new DeleteRangeRequest { Key = EtcdPersistence.Get(System).Keys.LeaseKey(leaseName) }
         );
     }
 }

@@ -18,14 +18,14 @@ public sealed class HeldLeaseSpec
         var time = new LeaseValidity(
             TimeProvider.System,
             TimeSpan.FromSeconds(2),
-            LeaseValidity.Now(TimeProvider.System)
+            LeaseValidity.GetCurrentInstant(TimeProvider.System)
         );
         var lost = new TaskCompletionSource<Exception?>(TaskCreationOptions.RunContinuationsAsynchronously);
         using var held = new HeldLease(1, calls, time, TimeProvider.System, NoLogger.Instance, (_, cause) =>
             lost.SetResult(cause)
         );
 
-        held.Start();
+        held.StartRenewing();
 
         var cause = Assert.IsType<EtcdException>(await lost.Task.WaitAsync(Patience, TimeProvider.System));
         Assert.Contains($"Keep-alive of lease 'name' by 'owner' failed: etcd at {server.Endpoint}", cause.Message);

@@ -10,23 +10,23 @@ public sealed class HoldingTimeSpec
     [Fact]
     public void Expires_at_four_fifths_of_the_TTL_measured_from_the_request()
     {
-        var time = new LeaseValidity(clock, TimeSpan.FromSeconds(10), LeaseValidity.Now(clock));
+        var time = new LeaseValidity(clock, TimeSpan.FromSeconds(10), LeaseValidity.GetCurrentInstant(clock));
         clock.Advance(TimeSpan.FromSeconds(7));
-        Assert.Equal(TimeSpan.FromSeconds(1), time.Remaining);
+        Assert.Equal(TimeSpan.FromSeconds(1), time.RemainingTime);
         Assert.False(time.IsExpired);
         clock.Advance(TimeSpan.FromSeconds(1));
         Assert.True(time.IsExpired);
     }
 
     [Fact]
-    public void A_renewal_counts_from_the_time_of_its_request()
+    public void A_renewal_extends_the_lease_from_the_time_it_was_requested()
     {
-        var time = new LeaseValidity(clock, TimeSpan.FromSeconds(10), LeaseValidity.Now(clock));
+        var time = new LeaseValidity(clock, TimeSpan.FromSeconds(10), LeaseValidity.GetCurrentInstant(clock));
         clock.Advance(TimeSpan.FromSeconds(3));
-        var asked = LeaseValidity.Now(clock);
+        var asked = LeaseValidity.GetCurrentInstant(clock);
         clock.Advance(TimeSpan.FromSeconds(2));
-        time.Renew(asked);
-        Assert.Equal(TimeSpan.FromSeconds(6), time.Remaining);
+        time.RecordRenewal(asked);
+        Assert.Equal(TimeSpan.FromSeconds(6), time.RemainingTime);
     }
 
     [Theory]
@@ -35,7 +35,7 @@ public sealed class HoldingTimeSpec
     public void Counts_suspended_time_and_ignores_a_wall_clock_set_back(int monotonic, int wall)
     {
         var clocks = new TwoClocks();
-        var time = new LeaseValidity(clocks, TimeSpan.FromSeconds(10), LeaseValidity.Now(clocks));
+        var time = new LeaseValidity(clocks, TimeSpan.FromSeconds(10), LeaseValidity.GetCurrentInstant(clocks));
         clocks.Monotonic = monotonic;
         clocks.Wall = wall;
         Assert.True(time.IsExpired);

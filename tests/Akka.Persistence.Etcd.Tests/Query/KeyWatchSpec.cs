@@ -26,12 +26,12 @@ public sealed class KeyWatchSpec(SharedEtcd etcd)
             "A watch",
             key,
             end,
-            from: 0,
+            startRevision: 0,
             NoLogger.Instance,
             TimeProvider.System
         );
 
-        var news = await watch.NextAsync(TestContext.Current.CancellationToken);
+        var news = await watch.ReadNextNotificationAsync(TestContext.Current.CancellationToken);
 
         Assert.Equal(WatchNotification.Kind.Opened, news.Type);
         Assert.Equal(1, breaking.BrokenRequestCount);

@@ -48,7 +48,7 @@ public sealed class TokenActorSpec(ITestOutputHelper output) : TestKit(Store.Set
         var actor = Start(term: 1);
         var asked = new OnBehalf(
             (await SendAndConfirmAsync(actor, Adopt)).Caller,
-            new JobCommand.Resume(JobId.Of("backup"))
+            new JobCommand.Resume(JobId.Parse("backup"))
         );
         actor.Tell(asked, TestActor);
         Assert.Equal(asked.Caller, (await Scheduler.ExpectMsgAsync<JobCommand.Resume>()).Caller);
@@ -60,7 +60,7 @@ public sealed class TokenActorSpec(ITestOutputHelper output) : TestKit(Store.Set
     }
 
     [Fact]
-    public async Task Later_terms_recover_revocations_and_hourly_usage_and_supersede_old_updates()
+    public async Task A_new_term_recovers_revocations_and_last_use_times_and_supersedes_older_updates()
     {
         var actor = Start(term: 1);
         var first = clock.GetUtcNow();

@@ -37,7 +37,7 @@ public sealed class InternalApiSpec(ITestOutputHelper output)
         var echo = Assert.Single(tree.Children);
         Assert.Equal(
             ("user", "echo", typeof(SimpleEchoActor), 0),
-            (tree.Name, echo.Name, echo.Type, echo.PendingMessages)
+            (tree.Name, echo.Name, echo.Type, echo.MailboxLength)
         );
     }
 }

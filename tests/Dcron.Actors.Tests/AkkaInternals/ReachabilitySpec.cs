@@ -26,10 +26,10 @@ public sealed class ReachabilitySpec
 
         Assert.Equal(
             [new UnreachablePair(A, C), new UnreachablePair(B, C)],
-            Reachability.ReadFrom(CreateReachabilityEvent(some))!.OrderBy(u => u.Observer.Uid)
+            Reachability.ReadUnreachablePairs(CreateReachabilityEvent(some))!.OrderBy(u => u.Observer.Uid)
         );
-        Assert.Empty(Reachability.ReadFrom(CreateReachabilityEvent(none))!);
-        Assert.Null(Reachability.ReadFrom(new ClusterEvent.LeaderChanged(A.Address)));
+        Assert.Empty(Reachability.ReadUnreachablePairs(CreateReachabilityEvent(none))!);
+        Assert.Null(Reachability.ReadUnreachablePairs(new ClusterEvent.LeaderChanged(A.Address)));
 
         object Call(object? on, string method, UniqueAddress by, UniqueAddress of) =>
             graph.GetMethod(method, [typeof(UniqueAddress), typeof(UniqueAddress)])!.Invoke(on, [by, of])!;

@@ -41,7 +41,7 @@ public sealed class AuditLogSpec : Akka.TestKit.Xunit.TestKit
         await RecordAsync(() => Assert.Equal(AuditOutcome.Unknown, Assert.Single(store.All).Outcome));
 
         Assert.Equal(
-            PauseRequest.AsDone() with
+            PauseRequest.WithDoneOutcome() with
             {
                 Id = store.All[0].Id,
                 At = clock.GetUtcNow(),
@@ -149,14 +149,14 @@ public sealed class AuditLogSpec : Akka.TestKit.Xunit.TestKit
     }
 
     private Task<bool> RecordAsync(Action change, AuditEntry? asked = null) =>
-        audit.RecordAsync(
+        audit.RunAuditedChangeAsync(
             asked ?? PauseRequest,
             () =>
             {
                 change();
                 return Task.FromResult(true);
             },
-            (entry, _) => entry.AsDone(),
+            (entry, _) => entry.WithDoneOutcome(),
             Cancel
         );
 
@@ -190,7 +190,7 @@ public sealed class AuditLogSpec : Akka.TestKit.Xunit.TestKit
                 .. All.Where(entry => string.CompareOrdinal(entry.Id, before ?? "~") < 0).Take(limit),
             ]);
 
-        public Task TrimAsync(DateTimeOffset before, CancellationToken cancel) =>
+        public Task DeleteOlderThanAsync(DateTimeOffset before, CancellationToken cancel) =>
             Task.FromResult(TrimmedBefore = before);
 
         public ValueTask DisposeAsync() => ValueTask.CompletedTask;

@@ -43,7 +43,7 @@ public sealed class BackupFileReaderSpec
                 .Select(i => (ReadOnlyMemory<byte>)random.GetItems<byte>([0, 7, 251, 255], i * 30_001)),
         ];
         var written = BackupFile.Create(DateTimeOffset.UnixEpoch, default, pages);
-        using var stream = new MemoryStream(JsonSerializer.SerializeToUtf8Bytes(written, BackupFile.Json));
+        using var stream = new MemoryStream(JsonSerializer.SerializeToUtf8Bytes(written, BackupFile.JsonOptions));
 
         var read = await BackupFile.ReadAsync(stream, TestContext.Current.CancellationToken);
 

@@ -58,7 +58,8 @@ public sealed class BackupFileSpec
     public void Explains_why_an_empty_foreign_newer_or_damaged_file_is_rejected(string text, string cause) =>
         Assert.Contains(cause, GetReadError(Encoding.UTF8.GetBytes(text)));
 
-    private static byte[] Serialize(BackupFile file) => JsonSerializer.SerializeToUtf8Bytes(file, BackupFile.Json);
+    private static byte[] Serialize(BackupFile file) =>
+        JsonSerializer.SerializeToUtf8Bytes(file, BackupFile.JsonOptions);
 
     private static string GetReadError(byte[] bytes) =>
         Assert.Throws<InvalidDataException>(() => BackupFile.Read(bytes)).Message;

@@ -36,7 +36,11 @@ public sealed class ChangeActorSpec(ITestOutputHelper output) : TestKit(Store.Se
     [InlineData(3, 10, true)]
     [InlineData(3, 2 * 1024 * 1024, true)]
     [InlineData(1, 10, true)]
-    public async Task The_next_actor_recovers_changes_and_detects_a_recording_gap(long nextTerm, int bytes, bool hasGap)
+    public async Task A_restarted_actor_recovers_changes_and_detects_a_gap_in_the_change_log(
+        long nextTerm,
+        int bytes,
+        bool hasGap
+    )
     {
         var first = Start(term: 1);
         await RecordAsync(first, "a", bytes);
@@ -51,7 +55,10 @@ public sealed class ChangeActorSpec(ITestOutputHelper output) : TestKit(Store.Se
     [InlineData(true, "api")]
     [InlineData(false, "api", "setting:changes=on")]
     [InlineData(false, "executor")]
-    public async Task Marks_a_gap_while_an_API_node_does_not_record_changes(bool hasGap, params string[] roles)
+    public async Task Marks_the_change_log_as_incomplete_while_an_API_node_does_not_record_changes(
+        bool hasGap,
+        params string[] roles
+    )
     {
         var actor = Start(term: 1);
         var address = new UniqueAddress(new Address("akka.tcp", "dcron", "old", 4053), 1);
@@ -69,7 +76,9 @@ public sealed class ChangeActorSpec(ITestOutputHelper output) : TestKit(Store.Se
     }
 
     private static async Task<ChangeSummary> GetLatestChangeAsync(IActorRef actor) =>
-        (await actor.Ask<ChangeAnswer>(new FindChange(Caller.Anonymous, FindChange.Latest), Patience)).Changes.Single();
+        (
+            await actor.Ask<ChangeAnswer>(new FindChange(Caller.Anonymous, FindChange.LatestChangeId), Patience)
+        ).Changes.Single();
 
     private IActorRef Start(long term)
     {

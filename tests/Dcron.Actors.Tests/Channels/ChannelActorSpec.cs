@@ -19,9 +19,9 @@ public sealed class ChannelActorSpec(ITestOutputHelper output)
         IFormatMark
 {
     private static readonly ChannelKey Key = ChannelKey.Create();
-    private static readonly ManagedChannel Ops = Key.Seal(
-        new ManagedChannel("ops", ChannelField.NoValues.Add("type", "slack")),
-        ChannelField.NoValues.Add("url", "hush")
+    private static readonly ManagedChannel Ops = Key.EncryptCredentials(
+        new ManagedChannel("ops", ChannelField.EmptyValues.Add("type", "slack")),
+        ChannelField.EmptyValues.Add("url", "hush")
     );
 
     private readonly FakeTimeProvider clock = new(new DateTimeOffset(2026, 11, 24, 12, 0, 0, TimeSpan.Zero));
@@ -61,7 +61,7 @@ public sealed class ChannelActorSpec(ITestOutputHelper output)
         next.Tell(new ChannelsConfirmed(update.Recipient, update.Version, [Key]));
 
         var passed = await OwnNode.FishForMessageAsync<ChannelsUpdate>(one => one is { Term: 2, Keys.IsEmpty: false });
-        Assert.Equal("hush", ChannelKey.Open(passed.Channels[0], passed.Keys)!["url"]);
+        Assert.Equal("hush", ChannelKey.DecryptCredentials(passed.Channels[0], passed.Keys)!["url"]);
     }
 
     [Fact]
@@ -78,7 +78,7 @@ public sealed class ChannelActorSpec(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task Alerts_buffer_messages_until_the_channels_of_their_term_arrive()
+    public async Task The_channel_gate_buffers_messages_until_the_channels_of_its_term_arrive()
     {
         var copy = CreateChannelCopy();
         var seen = TestActor;
@@ -105,7 +105,7 @@ public sealed class ChannelActorSpec(ITestOutputHelper output)
 
         var (channels, keys) = CreateChannelCopy().Current.Value;
 
-        Assert.Equal("hush", ChannelKey.Open(Assert.Single(channels), keys)!["url"]);
+        Assert.Equal("hush", ChannelKey.DecryptCredentials(Assert.Single(channels), keys)!["url"]);
         if (!OperatingSystem.IsWindows())
             Assert.Equal(
                 UnixFileMode.UserRead | UnixFileMode.UserWrite,

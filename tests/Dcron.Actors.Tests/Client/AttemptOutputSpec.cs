@@ -14,7 +14,7 @@ namespace Dcron.Actors.Tests.Client;
 public sealed class AttemptOutputSpec : TestKit, IPeers
 {
     private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
-    private static readonly AttemptId Attempt = new(ExecutionId.Scheduled(JobId.Of("backup"), Noon), "n1", 1);
+    private static readonly AttemptId Attempt = new(ExecutionId.Scheduled(JobId.Parse("backup"), Noon), "n1", 1);
 
     private readonly FakeTimeProvider clock = new(Noon);
     private readonly TestProbe service;
@@ -45,7 +45,7 @@ public sealed class AttemptOutputSpec : TestKit, IPeers
     }
 
     [Fact]
-    public async Task Without_follow_stops_at_the_initial_output_length()
+    public async Task Without_the_follow_option_returns_only_the_output_written_so_far()
     {
         await using var parts = Read(follow: false);
 
@@ -68,7 +68,7 @@ public sealed class AttemptOutputSpec : TestKit, IPeers
 
         var first = parts.MoveNextAsync();
         await service.ExpectMsgAsync<AskOutput>();
-        service.Reply(OutputRead.Nothing);
+        service.Reply(OutputRead.AttemptNotOnNode);
 
         Assert.True(await first);
         Assert.Equal(new OutputPart(2, "llo", 5, 0), parts.Current);
@@ -83,7 +83,7 @@ public sealed class AttemptOutputSpec : TestKit, IPeers
 
         var first = parts.MoveNextAsync().AsTask();
         await service.ExpectMsgAsync<AskOutput>();
-        service.Reply(OutputRead.Nothing);
+        service.Reply(OutputRead.AttemptNotOnNode);
         while (!service.HasMessages)
         {
             clock.Advance(TimeSpan.FromMilliseconds(500));
@@ -103,22 +103,22 @@ public sealed class AttemptOutputSpec : TestKit, IPeers
 
         var first = parts.MoveNextAsync();
         await service.ExpectMsgAsync<AskOutput>();
-        service.Reply(OutputRead.Nothing);
+        service.Reply(OutputRead.AttemptNotOnNode);
 
         Assert.False(await first);
     }
 
-    public IReadOnlyList<ICanTell> Directories() => [];
+    public IReadOnlyList<ICanTell> GetNodeDirectories() => [];
 
-    public IReadOnlyList<ICanTell> LeaseConfirmers() => [];
+    public IReadOnlyList<ICanTell> GetLeaseConfirmers() => [];
 
-    public IReadOnlyList<ICanTell> Histories() => [];
+    public IReadOnlyList<ICanTell> GetHistoryActors() => [];
 
-    public ICanTell? Directory(string node) => null;
+    public ICanTell? FindNodeDirectory(string node) => null;
 
-    public ICanTell? Executor(string node) => null;
+    public ICanTell? FindExecutor(string node) => null;
 
-    public ICanTell? OutputReader(string node) => node == "n1" ? service.Ref : null;
+    public ICanTell? FindLiveOutputActor(string node) => node == "n1" ? service.Ref : null;
 
     private IAsyncEnumerator<OutputPart> Read(bool follow, long offset = 0) =>
         new AttemptOutput(this, FindAsync, clock)

@@ -23,7 +23,7 @@ namespace Dcron.Actors.Tests.Client;
 public sealed class DcronClientSpec : TestKit
 {
     private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
-    private static readonly JobId Name = JobId.Of("a");
+    private static readonly JobId Name = JobId.Parse("a");
     private static readonly NodesShown NoNodes = new([]);
 
     private readonly TestProbe scheduler;
@@ -43,7 +43,7 @@ public sealed class DcronClientSpec : TestKit
     }
 
     [Fact]
-    public async Task Sends_an_older_scheduler_nothing_that_needs_format_3()
+    public async Task Does_not_send_an_older_scheduler_commands_that_need_storage_format_3()
     {
         var peers = new Peers([], [])
         {
@@ -58,7 +58,7 @@ public sealed class DcronClientSpec : TestKit
         );
         var job = CreateJobView().Definition;
         var window = new CalendarWindow(ScheduleParser.Parse("H(0-7) * * * *", null, Name), TimeSpan.FromMinutes(1));
-        var calendar = new CalendarDefinition { Name = CalendarId.Of("freeze"), Windows = [window] };
+        var calendar = new CalendarDefinition { Name = CalendarId.Parse("freeze"), Windows = [window] };
         SetAutoReply(scheduler, new JobReply.Accepted(JobChange.Created, 1, []));
 
         var ofJob = await client.SendAsync(
@@ -109,7 +109,7 @@ public sealed class DcronClientSpec : TestKit
     }
 
     [Fact]
-    public async Task Falls_back_to_the_next_history_when_one_does_not_respond()
+    public async Task Falls_back_to_the_next_history_node_when_one_does_not_respond()
     {
         SetAutoReply(scheduler, new JobFound(null));
         SetAutoReply(history2, new ExecutionsListed(new Page<RecordedExecution>([SucceededExecution(Noon)], null)));
@@ -122,7 +122,7 @@ public sealed class DcronClientSpec : TestKit
     }
 
     [Fact]
-    public async Task Reports_the_cause_when_every_history_fails()
+    public async Task Reports_the_cause_when_every_history_node_fails()
     {
         SetAutoReply(remoteDirectory, NoNodes);
         var finding = CreateClient().ListDueTimeOutcomesAsync(Name, Noon, Noon.AddHours(1), CancellationToken.None);
@@ -150,7 +150,7 @@ public sealed class DcronClientSpec : TestKit
             )
         );
         await scheduler.ExpectMsgAsync<FindJob>();
-        scheduler.Reply(new JobFound(CreateJobView() with { Open = [OpenExecution(Noon.AddMinutes(1))] }));
+        scheduler.Reply(new JobFound(CreateJobView() with { OpenExecutions = [OpenExecution(Noon.AddMinutes(1))] }));
 
         Assert.Equal(
             [(Noon.AddMinutes(1), false), (Noon, true)],
@@ -161,7 +161,7 @@ public sealed class DcronClientSpec : TestKit
     [Fact]
     public async Task Reads_all_summary_pages_from_a_history_that_supports_summaries()
     {
-        var reading = CreateClient().SummarizeAsync(Noon, Noon.AddHours(1), CancellationToken.None);
+        var reading = CreateClient().SummarizeExecutionsAsync(Noon, Noon.AddHours(1), CancellationToken.None);
         var health = new HistoryHealth(null, null, 0, 0);
         await history1.ExpectMsgAsync<AskHistoryHealth>();
         history1.Reply(health);
@@ -170,7 +170,7 @@ public sealed class DcronClientSpec : TestKit
         await history2.ExpectMsgAsync(new ReadSummary(Noon, Noon.AddHours(1), null));
         history2.Reply(new SummaryRead([JobSummary.Empty(Name)], Name));
         await history2.ExpectMsgAsync(new ReadSummary(Noon, Noon.AddHours(1), Name));
-        history2.Reply(new SummaryRead([JobSummary.Empty(JobId.Of("b"))], null));
+        history2.Reply(new SummaryRead([JobSummary.Empty(JobId.Parse("b"))], null));
 
         Assert.Equal(["a", "b"], (await reading)!.Value.Select(summary => summary.Job.Value));
         Assert.False(history1.HasMessages);
@@ -189,7 +189,7 @@ public sealed class DcronClientSpec : TestKit
         );
 
         var counting = CreateClient()
-            .ChartAsync(Noon, Noon.AddHours(1), TimeSpan.FromMinutes(1), null, CancellationToken.None);
+            .GetHistoryChartAsync(Noon, Noon.AddHours(1), TimeSpan.FromMinutes(1), null, CancellationToken.None);
         await history1.ExpectMsgAsync(new ReadChart(Noon, Noon.AddHours(1), TimeSpan.FromMinutes(1), null));
         var chart = new ChartBuilder(Noon, Noon.AddHours(1), TimeSpan.FromMinutes(1)).Build();
         history1.Reply(new ChartRead(chart));
@@ -252,10 +252,10 @@ public sealed class DcronClientSpec : TestKit
             }
         );
         foreach (
-            var (job, except) in new[] { ((JobId?)null, new[] { open.Id }), (Name, [open.Id]), (JobId.Of("b"), []) }
+            var (job, except) in new[] { ((JobId?)null, new[] { open.Id }), (Name, [open.Id]), (JobId.Parse("b"), []) }
         )
         {
-            var counting = client.ChartAsync(
+            var counting = client.GetHistoryChartAsync(
                 Noon,
                 Noon.AddHours(1),
                 TimeSpan.FromMinutes(1),
@@ -331,7 +331,7 @@ public sealed class DcronClientSpec : TestKit
     }
 
     [Fact]
-    public async Task Reports_an_oversized_range_without_trying_another_history()
+    public async Task Reports_an_oversized_range_without_trying_another_history_node()
     {
         var finding = CreateClient().PlanBackfillAsync(Name, Noon, Noon.AddHours(1), CancellationToken.None);
         await scheduler.ExpectMsgAsync<FindJob>();
@@ -348,11 +348,12 @@ public sealed class DcronClientSpec : TestKit
     [Fact]
     public async Task Rejects_a_chart_with_too_many_steps_before_querying() =>
         await Assert.ThrowsAsync<ArgumentException>(() =>
-            CreateClient().ChartAsync(Noon, Noon.AddDays(1), TimeSpan.FromSeconds(1), null, CancellationToken.None)
+            CreateClient()
+                .GetHistoryChartAsync(Noon, Noon.AddDays(1), TimeSpan.FromSeconds(1), null, CancellationToken.None)
         );
 
     [Fact]
-    public async Task Returns_no_due_time_account_for_an_unknown_job()
+    public async Task Returns_no_due_time_accounting_for_an_unknown_job()
     {
         var finding = CreateClient().ListDueTimeOutcomesAsync(Name, Noon, Noon.AddHours(1), CancellationToken.None);
         await scheduler.ExpectMsgAsync<FindJob>();
@@ -362,7 +363,7 @@ public sealed class DcronClientSpec : TestKit
     }
 
     [Fact]
-    public async Task Why_combines_the_job_roster_nodes_history_and_queue()
+    public async Task The_why_query_combines_data_from_the_job_roster_nodes_history_and_queue()
     {
         var open = OpenExecution(Noon);
         SetAutoReply(
@@ -386,7 +387,7 @@ public sealed class DcronClientSpec : TestKit
         Assert.True((await scheduler.ExpectMsgAsync<FindJob>()).WithRoster);
         const string reason = "waiting for a slot under the concurrency limit pool=db";
         var waits = open with { Attempts = [open.Attempts[0] with { State = AttemptState.Unplaced, Reason = reason }] };
-        var found = new JobFound(CreateJobView() with { Open = [waits] });
+        var found = new JobFound(CreateJobView() with { OpenExecutions = [waits] });
         scheduler.Reply(
             found with
             {
@@ -409,7 +410,10 @@ public sealed class DcronClientSpec : TestKit
 
         var answer = (await asking)!;
 
-        Assert.Contains("position 4 in the queue", Assert.Single(answer.Now, s => s.Contains("has not started")));
+        Assert.Contains(
+            "position 4 in the queue",
+            Assert.Single(answer.CurrentBlockers, s => s.Contains("has not started"))
+        );
         var entry = Assert.Single(answer.Entries, e => e.Due == Noon);
         Assert.Equal("unplaced: waiting for a slot under the concurrency limit pool=db", entry.Reason);
         Assert.Equal(["n1"], entry.Candidates!.Names);
@@ -524,18 +528,18 @@ public sealed class DcronClientSpec : TestKit
     {
         public IReadOnlyList<IReadOnlySet<string>> Roles { get; init; } = [];
 
-        public IEnumerable<IReadOnlySet<string>> MemberRoles() => Roles;
+        public IEnumerable<IReadOnlySet<string>> GetMemberRoles() => Roles;
 
-        public IReadOnlyList<ICanTell> Directories() => DirectoryList;
+        public IReadOnlyList<ICanTell> GetNodeDirectories() => DirectoryList;
 
-        public IReadOnlyList<ICanTell> LeaseConfirmers() => DirectoryList;
+        public IReadOnlyList<ICanTell> GetLeaseConfirmers() => DirectoryList;
 
-        public IReadOnlyList<ICanTell> Histories() => HistoryList;
+        public IReadOnlyList<ICanTell> GetHistoryActors() => HistoryList;
 
-        public ICanTell? Directory(string node) => null;
+        public ICanTell? FindNodeDirectory(string node) => null;
 
-        public ICanTell? Executor(string node) => null;
+        public ICanTell? FindExecutor(string node) => null;
 
-        public ICanTell? OutputReader(string node) => null;
+        public ICanTell? FindLiveOutputActor(string node) => null;
     }
 }

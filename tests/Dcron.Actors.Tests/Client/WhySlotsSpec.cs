@@ -23,7 +23,7 @@ public sealed class WhySlotsSpec(ITestOutputHelper output)
     private const string NoFreeSlotReason = "waiting for a free slot on n1, 200 of 200 in use";
 
     private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
-    private static readonly JobId Name = JobId.Of("a");
+    private static readonly JobId Name = JobId.Parse("a");
 
     [Theory]
     [InlineData(NoFreeSlotReason, NoFreeSlotReason)]
@@ -72,7 +72,7 @@ public sealed class WhySlotsSpec(ITestOutputHelper output)
 
         var answer = (await client.ExplainRunsAsync(Name, new WhyQuestion(null, null, null), CancellationToken.None))!;
 
-        Assert.Equal($"a.20261124T120100Z and 2 more have not started: {expected}.", answer.Now[0]);
+        Assert.Equal($"a.20261124T120100Z and 2 more have not started: {expected}.", answer.CurrentBlockers[0]);
         Assert.Equal(3, answer.Entries.Count(entry => entry.Reason == $"queued: {expected}"));
     }
 
@@ -102,16 +102,16 @@ public sealed class WhySlotsSpec(ITestOutputHelper output)
 
     private sealed record Peers(IActorRef Cluster) : IPeers
     {
-        public IReadOnlyList<ICanTell> Directories() => [Cluster];
+        public IReadOnlyList<ICanTell> GetNodeDirectories() => [Cluster];
 
-        public IReadOnlyList<ICanTell> LeaseConfirmers() => [Cluster];
+        public IReadOnlyList<ICanTell> GetLeaseConfirmers() => [Cluster];
 
-        public IReadOnlyList<ICanTell> Histories() => [Cluster];
+        public IReadOnlyList<ICanTell> GetHistoryActors() => [Cluster];
 
-        public ICanTell? Directory(string node) => null;
+        public ICanTell? FindNodeDirectory(string node) => null;
 
-        public ICanTell? Executor(string node) => Cluster;
+        public ICanTell? FindExecutor(string node) => Cluster;
 
-        public ICanTell? OutputReader(string node) => null;
+        public ICanTell? FindLiveOutputActor(string node) => null;
     }
 }

@@ -17,7 +17,7 @@ public sealed class CrontabScanSpec
         using var watcher = new GatedWatcher();
         using var system = ActorSystem.Create("scan", "akka.loglevel = off");
         var scanning = Task.Run(
-            () => CrontabHosting.ScanAsync(() => watcher, crontabs, system, clock),
+            () => CrontabHosting.RunScanLoopAsync(() => watcher, crontabs, system, clock),
             TestContext.Current.CancellationToken
         );
         await watcher.ScanStarted.Task;

@@ -25,11 +25,11 @@ public sealed class LocalDowntimeSpec : IDisposable
     public void Dispose() => world.Dispose();
 
     [Fact]
-    public void An_outdated_state_does_not_repeat_due_times()
+    public void A_restart_from_an_outdated_saved_state_does_not_rerun_due_times()
     {
         var a = world.AddMachine("a", Tick);
         world.Run(10.25);
-        var outdated = a.SavedState! with { Boot = LocalState.Outdated };
+        var outdated = a.SavedState! with { Boot = LocalState.OutdatedBootId };
         Assert.Single(Assert.Single(outdated.Jobs).Open);
         world.Run(15);
         a.Crash();
@@ -43,12 +43,12 @@ public sealed class LocalDowntimeSpec : IDisposable
     }
 
     [Fact]
-    public void An_outdated_state_keeps_a_command_that_is_still_running()
+    public void A_restart_from_an_outdated_saved_state_keeps_tracking_a_running_command()
     {
         var a = world.AddMachine("a", Tick with { Command = "hang", Overlap = OverlapPolicy.Skip });
         world.Run(15);
         a.Crash();
-        a.SavedState = a.SavedState! with { Boot = LocalState.Outdated };
+        a.SavedState = a.SavedState! with { Boot = LocalState.OutdatedBootId };
         a.Start();
         world.Run(20);
 
@@ -60,11 +60,11 @@ public sealed class LocalDowntimeSpec : IDisposable
     {
         var vpn = new Line("vpn", "@reboot").ToWatchedLine("a");
         var planner = new LocalPlanner(SimulatedScheduler.Settings, saved: null, "boot", world.Now, NoLogger.Instance);
-        planner.RunRound([new WatchedCrontabs([vpn], []) { RebootLines = [vpn.Job.Name] }], world.Now);
+        planner.RunRound([new WatchedCrontabs([vpn], []) { RebootJobsToStart = [vpn.Job.Name] }], world.Now);
 
         planner.RunRound([], world.Now.AddYears(1));
 
-        Assert.Equal(vpn.Job.Name, Assert.Single(planner.Unfinished).Job);
+        Assert.Equal(vpn.Job.Name, Assert.Single(planner.UnfinishedRuns).Job);
     }
 
     [Fact]

@@ -26,18 +26,18 @@ public sealed class LocalStoreSpec : IDisposable
     {
         using (var store = Open())
         {
-            var head = store.Commit(State, [Result(1)], 0, readsHead: true).Head!;
-            store.Commit(null, [Result(2), Result(3)], head.Through, readsHead: false);
+            var head = store.Commit(State, [Result(1)], 0, readsHead: true).OutboxHead!;
+            store.Commit(null, [Result(2), Result(3)], head.LastEntryNumber, readsHead: false);
             Assert.Throws<IOException>(Open);
         }
 
         using var next = Open();
         Assert.Equal(Noon, next.State!.Cursor);
-        Assert.Equal([2, 3, 4], AttemptNumbers(next.Commit(null, [Result(4)], 0, readsHead: true).Head!));
+        Assert.Equal([2, 3, 4], AttemptNumbers(next.Commit(null, [Result(4)], 0, readsHead: true).OutboxHead!));
     }
 
     [Fact]
-    public void State_and_results_survive_a_failing_disk_in_the_memory_directory()
+    public void State_and_results_are_saved_to_the_memory_directory_when_the_disk_fails()
     {
         SaveOnFailingDisk();
 
@@ -46,8 +46,8 @@ public sealed class LocalStoreSpec : IDisposable
         Assert.Equal((Noon.AddHours(1), "boot"), (next.State!.Cursor, next.State.Boot));
         Directory.Delete(next.StateFile + ".new");
         var repaired = next.Commit(next.State, [], 0, readsHead: true);
-        Assert.Equal([1], AttemptNumbers(repaired.Head!));
-        Assert.Null(repaired.Problem);
+        Assert.Equal([1], AttemptNumbers(repaired.OutboxHead!));
+        Assert.Null(repaired.SaveError);
         Assert.Empty(Directory.GetFiles(MemoryDirectory, "*", SearchOption.AllDirectories));
         Assert.Equal([next.StateFile], Directory.GetFiles(directory, "state*"));
     }
@@ -57,7 +57,7 @@ public sealed class LocalStoreSpec : IDisposable
     [InlineData("unusable")]
     [InlineData("open to others")]
     [UnsupportedOSPlatform("windows")]
-    public void The_state_on_disk_is_outdated_without_the_memory_copy(string memory)
+    public void After_a_disk_failure_the_state_is_marked_outdated_if_its_memory_copy_is_unusable(string memory)
     {
         if (memory == "unusable")
             File.WriteAllText(MemoryDirectory, "");
@@ -69,7 +69,7 @@ public sealed class LocalStoreSpec : IDisposable
 
         using var next = Open();
 
-        Assert.Equal((Noon, LocalState.Outdated), (next.State!.Cursor, next.State.Boot));
+        Assert.Equal((Noon, LocalState.OutdatedBootId), (next.State!.Cursor, next.State.Boot));
     }
 
     [Fact]
@@ -83,7 +83,7 @@ public sealed class LocalStoreSpec : IDisposable
         using var next = Open();
 
         Assert.Null(next.State);
-        Assert.Equal([2], AttemptNumbers(next.Commit(null, [Result(2)], 0, readsHead: true).Head!));
+        Assert.Equal([2], AttemptNumbers(next.Commit(null, [Result(2)], 0, readsHead: true).OutboxHead!));
         Assert.Equal(
             2,
             warnings.Count(warning => warning.StartsWith($"Cannot read {directory}", StringComparison.Ordinal))
@@ -96,13 +96,16 @@ public sealed class LocalStoreSpec : IDisposable
         var outbox = new LocalOutbox(directory, warnings.Add, bound: 20_000);
         for (var i = 1; i <= 3; i++)
             outbox.Add(Result(i, outputBytes: 10_000));
-        Assert.Equal([10_000, 10_000, 0], outbox.ReadHead().Results.Records.Select(record => record.OutputCut));
+        Assert.Equal(
+            [10_000, 10_000, 0],
+            outbox.ReadOldestBatch().Results.Records.Select(record => record.TruncatedOutputBytes)
+        );
         Assert.Empty(warnings);
 
         for (var i = 4; i <= 6; i++)
             outbox.Add(Result(i));
 
-        Assert.Equal([3, 4, 5, 6], AttemptNumbers(outbox.ReadHead()));
+        Assert.Equal([3, 4, 5, 6], AttemptNumbers(outbox.ReadOldestBatch()));
         Assert.Equal(4, Directory.GetFiles(directory).Length);
         Assert.Single(warnings);
     }
@@ -114,11 +117,11 @@ public sealed class LocalStoreSpec : IDisposable
         for (var i = 1; i <= 3; i++)
             outbox.Add(Result(i, outputBytes: 250_000));
 
-        var first = outbox.ReadHead();
-        outbox.RemoveThrough(first.Through);
+        var first = outbox.ReadOldestBatch();
+        outbox.RemoveThrough(first.LastEntryNumber);
 
         Assert.Equal([1, 2], AttemptNumbers(first));
-        Assert.Equal((false, true), (first.IsAll, outbox.ReadHead().IsAll));
+        Assert.Equal((false, true), (first.IncludesAllEntries, outbox.ReadOldestBatch().IncludesAllEntries));
     }
 
     private void SaveOnFailingDisk()
@@ -131,8 +134,8 @@ public sealed class LocalStoreSpec : IDisposable
 
         var failed = store.Commit(State with { Cursor = Noon.AddHours(1) }, [Result(1)], 0, readsHead: true);
 
-        Assert.StartsWith($"Cannot write {store.StateFile}. Lines still run", failed.Problem);
-        Assert.Equal([1], AttemptNumbers(failed.Head!));
+        Assert.StartsWith($"Cannot write {store.StateFile}. Lines still run", failed.SaveError);
+        Assert.Equal([1], AttemptNumbers(failed.OutboxHead!));
         // Release 0.3.0 would treat the stale file as current.
         Assert.False(File.Exists(store.StateFile));
     }
@@ -142,7 +145,7 @@ public sealed class LocalStoreSpec : IDisposable
 
     private static LocalResults Result(int number, int outputBytes = 1)
     {
-        var id = new AttemptId(ExecutionId.Scheduled(JobId.Of("a"), Noon), "n", number);
+        var id = new AttemptId(ExecutionId.Scheduled(JobId.Parse("a"), Noon), "n", number);
         var result = new AttemptResult(Outcome.Succeeded, 0, "", Noon, Noon);
         return new(
             [],

@@ -105,12 +105,12 @@ public sealed class RenamedLinesSpec : IDisposable
     )
     {
         var old = new Line("old").ToWatchedLine("a");
-        var renamed = old with { Job = old.Job with { Name = JobId.Of("new") } };
+        var renamed = old with { Job = old.Job with { Name = JobId.Parse("new") } };
         using var crontabs = new NodeCrontabs();
-        crontabs.Publish(new WatchedCrontabs(oldLineRemains ? [old, renamed] : [renamed], []));
+        crontabs.PublishScan(new WatchedCrontabs(oldLineRemains ? [old, renamed] : [renamed], []));
         var running = IdOf(old);
         var digest = old.Job.Crontab!.Digest;
-        crontabs.Running[running] = digest;
+        crontabs.RunningLineDigests[running] = digest;
         var attempt = new ArmedAttempt(
             IdOf(renamed),
             CrontabWorld.Origin,
@@ -122,7 +122,7 @@ public sealed class RenamedLinesSpec : IDisposable
             HistoryPolicy.Default
         );
 
-        crontabs.Resolve(attempt with { LineDigest = digest, Overlap = overlap }, out var why);
+        crontabs.ResolveLine(attempt with { LineDigest = digest, Overlap = overlap }, out var why);
 
         Assert.Equal(isSkipped ? $"overlap: {running.Execution} was still open" : "", why);
 

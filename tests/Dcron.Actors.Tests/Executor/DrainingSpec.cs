@@ -17,7 +17,7 @@ namespace Dcron.Actors.Tests.Executor;
 /// <summary>The shutdown phase that waits for the executor, with a probe for the executor.</summary>
 public sealed class DrainingSpec : TestKit
 {
-    private static readonly DcronSettings Settings = DcronSettings.From(DcronSettings.Reference) with
+    private static readonly DcronSettings Settings = DcronSettings.FromConfig(DcronSettings.ReferenceConfig) with
     {
         NodeName = "n1",
     };
@@ -32,7 +32,7 @@ public sealed class DrainingSpec : TestKit
     public DrainingSpec(ITestOutputHelper output)
         : base(
             Draining
-                .Config(Settings)
+                .CreateShutdownConfig(Settings)
                 .WithFallback(ConfigurationFactory.ParseString(LongTimeouts.Settings + ExtraConfig)),
             "draining",
             output
@@ -40,7 +40,7 @@ public sealed class DrainingSpec : TestKit
     {
         executor = CreateTestProbe();
         Sys.ActorOf(ForwardActor.Props(executor.Ref), "executor");
-        Draining.Register(Sys, executor.Ref, Settings, clock);
+        Draining.RegisterShutdownTask(Sys, executor.Ref, Settings, clock);
     }
 
     [Fact]
@@ -133,11 +133,11 @@ public sealed class DrainingSpec : TestKit
     [InlineData(AttemptState.Running, false)]
     public async Task Does_not_wait_for_a_failing_store_unless_an_attempt_is_running(AttemptState state, bool skips)
     {
-        var skipping = ExecutorShutdown.SkipIdleDrainAsync(Sys, null, isRestart: true, clock);
+        var skipping = ExecutorShutdown.SkipDrainIfIdleAsync(Sys, null, isRestart: true, clock);
         Assert.Same(StopWork.ForRestart, await executor.ExpectMsgAsync<StopWork>());
         await AdvanceUntilAsync(() => executor.HasMessages);
         await executor.ExpectMsgAsync<AskAttempts>();
-        var id = new AttemptId(new ExecutionId(JobId.Of("job"), clock.GetUtcNow(), ""), "n1", 1);
+        var id = new AttemptId(new ExecutionId(JobId.Parse("job"), clock.GetUtcNow(), ""), "n1", 1);
 
         executor.Reply(NodeAttempts.FromAttempts([new AttemptView(id, state, null, null, null)], 1));
         await skipping;
@@ -148,9 +148,9 @@ public sealed class DrainingSpec : TestKit
     }
 
     [Fact]
-    public async Task Terminates_running_attempts_after_the_remainder_of_a_shared_timeout()
+    public async Task Terminates_running_attempts_when_the_remaining_shutdown_time_runs_out()
     {
-        var ending = ExecutorShutdown.RunAsync(Sys, isRestart: false, TimeSpan.FromSeconds(5), clock);
+        var ending = ExecutorShutdown.ShutDownWithTimeoutAsync(Sys, isRestart: false, TimeSpan.FromSeconds(5), clock);
         await executor.ExpectMsgAsync<StopWork>();
         var asker = executor.LastSender;
 

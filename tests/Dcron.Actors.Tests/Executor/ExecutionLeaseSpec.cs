@@ -44,25 +44,25 @@ public sealed class ExecutionLeaseSpec
     {
         var stamp = lease.BeginRequest(ToAddresses(schedulers));
         foreach (var by in ToAddresses(confirming))
-            lease.Confirm(by, stamp);
+            lease.RecordConfirmation(by, stamp);
         Assert.Equal(valid, lease.IsValid);
     }
 
     [Fact]
-    public void Lasts_from_the_request_time_of_the_oldest_required_confirmation()
+    public void The_lease_period_starts_when_the_oldest_required_confirmation_was_requested()
     {
         var first = lease.BeginRequest([A, B, C]);
-        lease.Confirm(A, first);
+        lease.RecordConfirmation(A, first);
         clock.Milliseconds += 1000;
         var second = lease.BeginRequest([A, B, C]);
-        lease.Confirm(B, second);
+        lease.RecordConfirmation(B, second);
 
         clock.Milliseconds = first + 2999;
         Assert.True(lease.IsValid);
         clock.Milliseconds++;
         Assert.False(lease.IsValid);
 
-        lease.Confirm(C, second);
+        lease.RecordConfirmation(C, second);
         Assert.True(lease.IsValid);
         clock.Milliseconds = second + 3000;
         Assert.False(lease.IsValid);
@@ -74,17 +74,17 @@ public sealed class ExecutionLeaseSpec
     public void Is_not_granted_by_the_local_scheduler_alone()
     {
         foreach (var by in (Address[])[A, B, C])
-            lease.Confirm(by, lease.BeginRequest([A, B, C]));
+            lease.RecordConfirmation(by, lease.BeginRequest([A, B, C]));
         clock.Milliseconds += 25_000;
 
-        lease.Confirm(A, lease.BeginRequest([A, B, C]));
+        lease.RecordConfirmation(A, lease.BeginRequest([A, B, C]));
         Assert.False(lease.IsValid);
     }
 
     [Fact]
     public void Needs_no_confirmation_from_schedulers_that_have_left()
     {
-        lease.Confirm(C, lease.BeginRequest([A, B, C]));
+        lease.RecordConfirmation(C, lease.BeginRequest([A, B, C]));
         Assert.False(lease.IsValid);
 
         lease.BeginRequest([C]);
@@ -97,26 +97,26 @@ public sealed class ExecutionLeaseSpec
     public void Ignores_future_and_out_of_order_confirmations()
     {
         var stamp = lease.BeginRequest([A]);
-        lease.Confirm(A, stamp + 1);
+        lease.RecordConfirmation(A, stamp + 1);
         Assert.False(lease.IsValid);
-        lease.Confirm(A, stamp);
+        lease.RecordConfirmation(A, stamp);
         clock.Milliseconds += 10;
-        lease.Confirm(A, stamp - 500);
+        lease.RecordConfirmation(A, stamp - 500);
         clock.Milliseconds = stamp + 2999;
         Assert.True(lease.IsValid);
     }
 
     [Fact]
-    public void Is_missing_after_one_lease_period_without_confirmation()
+    public void Reports_the_lease_as_missing_after_one_lease_period_without_confirmation()
     {
-        Assert.False(lease.IsMissing);
+        Assert.False(lease.IsRenewalOverdue);
         lease.BeginRequest([A]);
         clock.Milliseconds += 2999;
-        Assert.False(lease.IsMissing);
+        Assert.False(lease.IsRenewalOverdue);
         clock.Milliseconds++;
-        Assert.True(lease.IsMissing);
-        lease.Confirm(A, lease.BeginRequest([A]));
-        Assert.False(lease.IsMissing);
+        Assert.True(lease.IsRenewalOverdue);
+        lease.RecordConfirmation(A, lease.BeginRequest([A]));
+        Assert.False(lease.IsRenewalOverdue);
     }
 
     // One character per scheduler: no reply (-), has not downed the node (s), has downed it (o), or a digit for a
@@ -140,12 +140,12 @@ public sealed class ExecutionLeaseSpec
         {
             if (word == '-')
                 continue;
-            lease.Confirm(
+            lease.RecordConfirmation(
                 by,
                 stamp,
                 new MembershipVerdict(
-                    HasList: true,
-                    KeepsExecutor: word != 'o',
+                    HasMembershipTable: true,
+                    IsExecutorMember: word != 'o',
                     char.IsDigit(word) ? TimeSpan.FromMilliseconds(100 * (word - '0')) : null
                 )
             );
@@ -155,19 +155,19 @@ public sealed class ExecutionLeaseSpec
     }
 
     [Fact]
-    public void Counts_from_the_table_read_and_otherwise_needs_joining_schedulers_too()
+    public void The_lease_starts_at_the_membership_table_read_or_else_needs_joining_schedulers_to_confirm()
     {
         var stamp = lease.BeginRequest([A], [B]);
-        lease.Confirm(A, stamp, new MembershipVerdict(true, true, TimeSpan.FromSeconds(1)));
+        lease.RecordConfirmation(A, stamp, new MembershipVerdict(true, true, TimeSpan.FromSeconds(1)));
         clock.Milliseconds = stamp + 1999;
         Assert.True(lease.IsValid);
         clock.Milliseconds++;
         Assert.False(lease.IsValid);
 
         stamp = lease.BeginRequest([A], [B]);
-        lease.Confirm(A, stamp, new MembershipVerdict(true, true, null));
+        lease.RecordConfirmation(A, stamp, new MembershipVerdict(true, true, null));
         Assert.False(lease.IsValid);
-        lease.Confirm(B, stamp, new MembershipVerdict(true, true, null));
+        lease.RecordConfirmation(B, stamp, new MembershipVerdict(true, true, null));
         Assert.True(lease.IsValid);
     }
 

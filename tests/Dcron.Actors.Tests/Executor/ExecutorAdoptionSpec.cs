@@ -25,7 +25,7 @@ public sealed class ExecutorAdoptionSpec(ITestOutputHelper output) : ExecutorTes
     private readonly string directory = System.IO.Directory.CreateTempSubdirectory("dcron-held").FullName;
 
     [Fact]
-    public async Task Reports_an_adopted_commands_owner_that_a_crash_loop_evicted_from_the_ledger()
+    public async Task Reports_the_process_that_started_an_adopted_command_even_after_a_crash_loop()
     {
         var shim = CreateShimWithCommands(NonExclusive);
         for (var i = 1; i <= 60; i++)
@@ -70,7 +70,7 @@ public sealed class ExecutorAdoptionSpec(ITestOutputHelper output) : ExecutorTes
     }
 
     [Fact]
-    public async Task With_an_older_scheduler_a_restart_drains()
+    public async Task A_restart_drains_running_attempts_if_the_scheduler_runs_an_older_release()
     {
         var shim = CreateShimWithCommands(NonExclusive);
         var executor = await StartAdoptingExecutorAsync();
@@ -100,9 +100,9 @@ public sealed class ExecutorAdoptionSpec(ITestOutputHelper output) : ExecutorTes
         // These specs start no command, so the executor's own shim need not work.
         Settings = Settings with
         {
-            StartsFile = Path.Combine(directory, "n1.starts"),
-            Orphans = OrphanPolicy.Adopt,
-            ShimProgram = ["/usr/bin/false"],
+            StartLedgerPath = Path.Combine(directory, "n1.starts"),
+            OrphanedCommandPolicy = OrphanPolicy.Adopt,
+            ShimCommandLine = ["/usr/bin/false"],
         };
         using var ledger = OpenLedger(Owner);
         ledger.TryRecordStarts([.. commands.Select(command => new DueStart(command, Noon))]);
@@ -110,12 +110,12 @@ public sealed class ExecutorAdoptionSpec(ITestOutputHelper output) : ExecutorTes
     }
 
     private StartLedger OpenLedger(Incarnation process) =>
-        StartLedger.Open(Settings.StartsFile, process, BootId.Current(Clock, BootClock), NoLogger.Instance);
+        StartLedger.Open(Settings.StartLedgerPath, process, BootId.GetCurrent(Clock, BootClock), NoLogger.Instance);
 
     private async Task<IActorRef> StartAdoptingExecutorAsync()
     {
         Shims = new Shims(
-            new ShimOptions(Settings.ShimProgram, "n1", Self, Settings.ShimFolder, Adopts: false),
+            new ShimOptions(Settings.ShimCommandLine, "n1", Self, Settings.ShimFolder, IsAdoptionEnabled: false),
             Clock,
             BootClock,
             _ => { }

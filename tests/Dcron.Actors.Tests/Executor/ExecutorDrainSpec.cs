@@ -38,7 +38,9 @@ public sealed class ExecutorDrainSpec(ITestOutputHelper output) : ExecutorTest(o
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Per_node_lines_start_until_the_awaited_run_ends_or_the_timeout_nears(bool ends)
+    public async Task A_draining_node_starts_per_node_lines_until_its_running_attempt_ends_or_the_timeout_nears(
+        bool ends
+    )
     {
         IsLocal = true;
         Settings = Settings with { DrainTimeout = TimeSpan.FromSeconds(35) };
@@ -112,7 +114,7 @@ public sealed class ExecutorDrainSpec(ITestOutputHelper output) : ExecutorTest(o
         await SendOrdersAsync(executor, new Order.Acknowledge(attempt.Id));
         await WaitUntilIdleAsync(executor);
         await AssertNoMessageAsync();
-        executor.Tell(new AttemptsRecorded(Self, (await History.ExpectMsgAsync<RecordAttempts>()).Number));
+        executor.Tell(new AttemptsRecorded(Self, (await History.ExpectMsgAsync<RecordAttempts>()).BatchNumber));
 
         await ExpectMsgAsync<WorkStopped>();
     }

@@ -10,7 +10,7 @@ namespace Dcron.Actors.Tests.Executor;
 public sealed class ExecutorOrdersSpec(ITestOutputHelper output) : ExecutorTest(output)
 {
     [Fact]
-    public async Task Refuses_orders_and_hellos_of_a_lower_term()
+    public async Task Rejects_orders_and_handshakes_from_an_earlier_term()
     {
         var executor = Start();
         await SendHelloAsync(executor, 2);
@@ -85,7 +85,7 @@ public sealed class ExecutorOrdersSpec(ITestOutputHelper output) : ExecutorTest(
     }
 
     [Fact]
-    public async Task Restarts_batch_numbering_after_a_hello()
+    public async Task Restarts_batch_numbering_after_a_new_handshake()
     {
         var executor = await StartConnectedAsync();
         await SendOrdersAsync(executor, new Order.Arm(Attempt("a", Due)));

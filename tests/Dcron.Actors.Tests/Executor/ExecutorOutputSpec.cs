@@ -65,10 +65,10 @@ public sealed class ExecutorOutputSpec(ITestOutputHelper output) : ExecutorTest(
             await ReadOutputAsync(service, 1, wait: true)
         );
         // A new reader gets the history's copy, which may have been deleted.
-        Assert.Equal(OutputRead.Nothing, await ReadOutputAsync(service, 0, wait: true));
+        Assert.Equal(OutputRead.AttemptNotOnNode, await ReadOutputAsync(service, 0, wait: true));
         Clock.Advance(TimeSpan.FromSeconds(30));
         await WaitUntilIdleAsync(service);
-        Assert.Equal(OutputRead.Nothing, await ReadOutputAsync(service, 1, wait: true));
+        Assert.Equal(OutputRead.AttemptNotOnNode, await ReadOutputAsync(service, 1, wait: true));
     }
 
     [Fact]
@@ -76,7 +76,10 @@ public sealed class ExecutorOutputSpec(ITestOutputHelper output) : ExecutorTest(
     {
         var executor = await StartConnectedAsync();
 
-        Assert.Equal(OutputRead.Nothing, await ReadOutputAsync(await ResolveOutputActorAsync(executor), 0, wait: true));
+        Assert.Equal(
+            OutputRead.AttemptNotOnNode,
+            await ReadOutputAsync(await ResolveOutputActorAsync(executor), 0, wait: true)
+        );
     }
 
     private async Task<(IActorRef Executor, IActorRef Service, ScriptedRun Run)> StartWorkAsync()

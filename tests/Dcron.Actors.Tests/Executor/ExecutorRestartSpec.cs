@@ -16,7 +16,7 @@ public sealed class ExecutorRestartSpec : ExecutorTest
     private readonly string directory = System.IO.Directory.CreateTempSubdirectory("dcron-restart").FullName;
 
     public ExecutorRestartSpec(ITestOutputHelper output)
-        : base(output) => Settings = Settings with { StartsFile = Path.Combine(directory, "n1.starts") };
+        : base(output) => Settings = Settings with { StartLedgerPath = Path.Combine(directory, "n1.starts") };
 
     [Fact]
     public async Task The_next_process_reports_only_the_attempts_that_had_started()
@@ -37,7 +37,7 @@ public sealed class ExecutorRestartSpec : ExecutorTest
         var record = Assert.Single((await History.ExpectMsgAsync<RecordAttempts>()).Records);
         Assert.Equal(
             (running.Id, Outcome.Lost, running.Revision, running.History),
-            (record.Id, record.Result.Outcome, record.Revision, record.Keep)
+            (record.Id, record.Result.Outcome, record.Revision, record.RetentionPolicy)
         );
     }
 
@@ -63,7 +63,7 @@ public sealed class ExecutorRestartSpec : ExecutorTest
         await GrantLeaseAsync(executor);
         await SendOrdersAsync(executor, new Order.Arm(attempt));
         await ExpectResultAsync();
-        executor.Tell(new AttemptsRecorded(Self, (await History.ExpectMsgAsync<RecordAttempts>()).Number));
+        executor.Tell(new AttemptsRecorded(Self, (await History.ExpectMsgAsync<RecordAttempts>()).BatchNumber));
         await SendOrdersAsync(executor, new Order.Acknowledge(attempt.Id));
 
         var next = await RestartAsync(executor);

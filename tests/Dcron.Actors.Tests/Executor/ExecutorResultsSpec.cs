@@ -26,7 +26,7 @@ public sealed class ExecutorResultsSpec(ITestOutputHelper output) : ExecutorTest
         Assert.Equal(
             new AttemptRecord(attempt.Id, attempt.Trigger, attempt.Revision, result, "hello", 0, attempt.History)
             {
-                ToStartAt = Noon,
+                ExpectedStartAt = Noon,
             },
             record
         );
@@ -103,7 +103,7 @@ public sealed class ExecutorResultsSpec(ITestOutputHelper output) : ExecutorTest
     }
 
     [Fact]
-    public async Task Repeats_a_result_until_the_scheduler_acknowledges_it()
+    public async Task Resends_a_result_until_the_scheduler_acknowledges_it()
     {
         var executor = await StartConnectedAsync();
         var attempt = Attempt("a", Noon);
@@ -132,7 +132,7 @@ public sealed class ExecutorResultsSpec(ITestOutputHelper output) : ExecutorTest
     }
 
     [Fact]
-    public async Task Repeats_a_record_until_the_history_acknowledges_it()
+    public async Task Resends_a_record_until_the_history_acknowledges_it()
     {
         var executor = await StartConnectedAsync();
         var attempt = Attempt("a", Noon);
@@ -140,8 +140,8 @@ public sealed class ExecutorResultsSpec(ITestOutputHelper output) : ExecutorTest
         var told = await History.ExpectMsgAsync<RecordAttempts>();
 
         await AdvanceAsync(executor, TimeSpan.FromSeconds(5));
-        Assert.Equal(told.Number, (await History.ExpectMsgAsync<RecordAttempts>()).Number);
-        executor.Tell(new AttemptsRecorded(Self, told.Number));
+        Assert.Equal(told.BatchNumber, (await History.ExpectMsgAsync<RecordAttempts>()).BatchNumber);
+        executor.Tell(new AttemptsRecorded(Self, told.BatchNumber));
         await WaitUntilIdleAsync(executor);
         await AdvanceAsync(executor, TimeSpan.FromSeconds(30));
 
@@ -167,7 +167,7 @@ public sealed class ExecutorResultsSpec(ITestOutputHelper output) : ExecutorTest
         if (scheduler)
             await SendOrdersAsync(executor, new Order.Acknowledge(attempt.Id));
         if (history)
-            executor.Tell(new AttemptsRecorded(Self, told.Number));
+            executor.Tell(new AttemptsRecorded(Self, told.BatchNumber));
 
         Assert.Equal(held, (await SendHelloAsync(executor, 1)).Entries.Length);
     }

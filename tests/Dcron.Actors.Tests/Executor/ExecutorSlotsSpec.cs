@@ -20,8 +20,8 @@ public sealed class ExecutorSlotsSpec(ITestOutputHelper output) : ExecutorTest(o
     [InlineData("dcron.executor { max-running = 200, reserved-slots = 10 }", 190)]
     public async Task Limits_one_job_to_its_share_of_the_slots(string hocon, int share)
     {
-        Settings = DcronSettings.From(
-            ConfigurationFactory.ParseString(hocon).WithFallback(DcronSettings.Reference)
+        Settings = DcronSettings.FromConfig(
+            ConfigurationFactory.ParseString(hocon).WithFallback(DcronSettings.ReferenceConfig)
         ) with
         {
             NodeName = "n1",
@@ -49,11 +49,11 @@ public sealed class ExecutorSlotsSpec(ITestOutputHelper output) : ExecutorTest(o
     [InlineData(true)]
     public async Task Batches_results_during_a_backlog_but_answers_orders_immediately(bool disarms)
     {
-        Settings = Settings with { MaxRunning = 1 };
+        Settings = Settings with { MaxRunningAttempts = 1 };
         var executor = await StartConnectedAsync();
         var first = await StartAttemptAsync(executor, Attempt("first", Noon));
         var waiting = Enumerable
-            .Range(0, ExecutorActor.BatchingThreshold + 2)
+            .Range(0, ExecutorActor.ResultBatchingThreshold + 2)
             .Select(i => Attempt($"job-{i}", Noon))
             .ToList();
         await SendOrdersAsync(executor, [.. waiting.Select(attempt => new Order.Arm(attempt))]);
@@ -85,7 +85,7 @@ public sealed class ExecutorSlotsSpec(ITestOutputHelper output) : ExecutorTest(o
     [Fact]
     public async Task Reports_the_misfires_of_a_backlog_as_skipped_and_starts_the_latest()
     {
-        Settings = Settings with { MaxRunning = 1 };
+        Settings = Settings with { MaxRunningAttempts = 1 };
         var executor = await StartConnectedAsync();
         var hung = await StartAttemptAsync(executor, Attempt("a", Noon));
         var times = Enumerable.Range(1, 3).Select(i => Noon.AddSeconds(i)).ToList();
@@ -109,7 +109,7 @@ public sealed class ExecutorSlotsSpec(ITestOutputHelper output) : ExecutorTest(o
     public async Task Limits_slots_to_the_current_open_file_limit_and_reports_it()
     {
         long limit = 1024;
-        Settings = Settings with { MaxRunning = 1500, MaxRunningIsConfigured = true };
+        Settings = Settings with { MaxRunningAttempts = 1500, MaxRunningIsConfigured = true };
         MeasureOpenFiles = _ => new OpenFiles(Volatile.Read(ref limit), 866);
         var executor = await StartConnectedAsync();
         await GrantLeaseAsync(executor);
@@ -134,9 +134,12 @@ public sealed class ExecutorSlotsSpec(ITestOutputHelper output) : ExecutorTest(o
     public void Reads_the_soft_open_file_limit(string line, long? expected) =>
         Assert.Equal(
             expected,
-            FileDescriptors.SoftLimit(["Max processes             63                63                processes", line])
+            FileDescriptors.ParseSoftLimit([
+                "Max processes             63                63                processes",
+                line,
+            ])
         );
 
     private static Task<NodeAttempts> GetAttemptsAsync(IActorRef executor, string job) =>
-        executor.Ask<NodeAttempts>(new AskAttempts(0) { Job = JobId.Of(job) }, Patience);
+        executor.Ask<NodeAttempts>(new AskAttempts(0) { Job = JobId.Parse(job) }, Patience);
 }

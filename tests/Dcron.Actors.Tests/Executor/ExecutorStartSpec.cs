@@ -85,7 +85,7 @@ public sealed class ExecutorStartSpec(ITestOutputHelper output) : ExecutorTest(o
         var executor = await StartConnectedAsync();
         await SendOrdersAsync(executor, new Order.Arm(Attempt("a", Noon)));
         var asked = await Directory.ExpectMsgAsync<PulseRequest>();
-        await AdvanceAsync(executor, Settings.Lease);
+        await AdvanceAsync(executor, Settings.LeaseDuration);
 
         executor.Tell(new Pulse(1, Self, asked.Stamp));
         await WaitUntilIdleAsync(executor);
@@ -112,7 +112,7 @@ public sealed class ExecutorStartSpec(ITestOutputHelper output) : ExecutorTest(o
         var executor = await StartConnectedAsync();
         await GrantLeaseAsync(executor);
         await SendOrdersAsync(executor, new Order.Arm(Attempt("a", Noon.AddSeconds(1))));
-        BootClock.Suspend(Settings.Lease);
+        BootClock.Suspend(Settings.LeaseDuration);
 
         await AdvanceAsync(executor, TimeSpan.FromSeconds(1));
         Assert.Equal(0, Runner.StartedCount);
@@ -144,7 +144,7 @@ public sealed class ExecutorStartSpec(ITestOutputHelper output) : ExecutorTest(o
         Assert.Equal(
             expected with
             {
-                Capacity = Settings.MaxRunning,
+                Capacity = Settings.MaxRunningAttempts,
                 MaxRequests = 2000,
                 InheritsAllVariables = true,
             },
@@ -169,7 +169,7 @@ public sealed class ExecutorStartSpec(ITestOutputHelper output) : ExecutorTest(o
     [Fact]
     public async Task Respects_max_running_and_starts_queued_attempts_in_due_order()
     {
-        Settings = Settings with { MaxRunning = 1 };
+        Settings = Settings with { MaxRunningAttempts = 1 };
         var executor = await StartConnectedAsync();
         await GrantLeaseAsync(executor);
         await SendOrdersAsync(
@@ -193,7 +193,7 @@ public sealed class ExecutorStartSpec(ITestOutputHelper output) : ExecutorTest(o
     [Fact]
     public async Task Starts_the_next_attempt_as_soon_as_a_slot_is_free()
     {
-        Settings = Settings with { MaxRunning = 1 };
+        Settings = Settings with { MaxRunningAttempts = 1 };
         var executor = await StartConnectedAsync();
         await GrantLeaseAsync(executor);
         await SendOrdersAsync(executor, new Order.Arm(Attempt("a", Noon)), new Order.Arm(Attempt("b", Noon)));
@@ -244,7 +244,7 @@ public sealed class ExecutorStartSpec(ITestOutputHelper output) : ExecutorTest(o
     [Fact]
     public async Task Work_that_finishes_synchronously_is_not_limited_by_max_running()
     {
-        Settings = Settings with { MaxRunning = 1 };
+        Settings = Settings with { MaxRunningAttempts = 1 };
         var executor = await StartConnectedAsync();
         await GrantLeaseAsync(executor);
 

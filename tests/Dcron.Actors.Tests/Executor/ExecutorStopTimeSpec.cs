@@ -12,7 +12,7 @@ public sealed class ExecutorStopTimeSpec(ITestOutputHelper output) : ExecutorTes
     [Theory]
     [InlineData(60)]
     [InlineData(-60)]
-    public async Task The_stop_time_is_the_last_start_despite_clock_jumps(int seconds)
+    public async Task The_reported_stop_time_equals_the_last_attempt_start_despite_clock_jumps(int seconds)
     {
         var executor = await StartConnectedAsync();
         await AdvanceAsync(executor, TimeSpan.FromSeconds(1));
@@ -42,7 +42,7 @@ public sealed class ExecutorStopTimeSpec(ITestOutputHelper output) : ExecutorTes
         var row = WireTable.ByType[typeof(DrainNotice)];
         var notice = new DrainNotice(0, Self) { StoppedBy = Noon };
 
-        Assert.Equal(notice, row.Read(row.Write(notice)));
+        Assert.Equal(notice, row.Deserialize(row.Serialize(notice)));
     }
 
     private static Task<DateTimeOffset> GetStopTimeAsync(IActorRef executor) =>

@@ -13,7 +13,7 @@ public sealed class ExecutorTagsSpec(ITestOutputHelper output) : ExecutorTest(ou
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
     [Fact]
-    public async Task Warns_once_about_an_older_scheduler_and_sends_its_successor_the_tags()
+    public async Task Warns_once_that_an_older_scheduler_ignores_reloaded_tags_and_sends_them_to_the_next_one()
     {
         var log = CreateTestProbe();
         Sys.EventStream.Subscribe(log, typeof(Warning));
@@ -37,7 +37,7 @@ public sealed class ExecutorTagsSpec(ITestOutputHelper output) : ExecutorTest(ou
     }
 
     [Fact]
-    public async Task Asks_a_current_scheduler_for_a_new_session()
+    public async Task Requests_a_new_handshake_after_a_tag_reload_if_the_scheduler_supports_it()
     {
         var executor = Start();
         await SendHelloAsync(executor, 1, awaitsReturn: true);

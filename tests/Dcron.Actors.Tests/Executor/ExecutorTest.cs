@@ -43,12 +43,12 @@ public abstract class ExecutorTest(ITestOutputHelper output)
     private protected TestProbe Directory => field ??= CreateTestProbe("directory");
     private protected TestProbe History => field ??= CreateTestProbe("history");
     private protected DcronSettings Settings { get; set; } =
-        DcronSettings.From(DcronSettings.Reference) with
+        DcronSettings.FromConfig(DcronSettings.ReferenceConfig) with
         {
             NodeName = "n1",
         };
 
-    private protected Func<long, OpenFiles?> MeasureOpenFiles { get; set; } = FileDescriptors.Measure;
+    private protected Func<long, OpenFiles?> MeasureOpenFiles { get; set; } = FileDescriptors.MeasureIfNearLimit;
 
     /// <summary>True for the local executor, which runs per-node crontab lines.</summary>
     private protected bool IsLocal { get; set; }
@@ -66,7 +66,7 @@ public abstract class ExecutorTest(ITestOutputHelper output)
         var boot = BootClock;
         var runners = Shims is null
             ? new RunnerSet(Runner, Noop) { MeasureOpenFiles = MeasureOpenFiles }
-            : RunnerSet.All(NodeRules.Default, [], Shims);
+            : RunnerSet.CreateWithAllRunners(NodeRules.Default, [], Shims);
         return Sys.ActorOf(Props.Create(() => new ExecutorActor(settings, self, peers, runners, clock, boot)));
     }
 
@@ -151,7 +151,7 @@ public abstract class ExecutorTest(ITestOutputHelper output)
         TimeSpan? timeout = null
     ) =>
         new(
-            new AttemptId(ExecutionId.Scheduled(JobId.Of(job), at), "n1", 1),
+            new AttemptId(ExecutionId.Scheduled(JobId.Parse(job), at), "n1", 1),
             at,
             Trigger.Schedule,
             1,
@@ -164,20 +164,20 @@ public abstract class ExecutorTest(ITestOutputHelper output)
     private sealed record Peers(
         IReadOnlyList<ICanTell> DirectoryList,
         IReadOnlyList<ICanTell> HistoryList,
-        bool AreLocal
+        bool IsLocalPlannerOnly
     ) : IPeers
     {
-        public IReadOnlyList<ICanTell> Directories() => DirectoryList;
+        public IReadOnlyList<ICanTell> GetNodeDirectories() => DirectoryList;
 
-        public IReadOnlyList<ICanTell> LeaseConfirmers() => DirectoryList;
+        public IReadOnlyList<ICanTell> GetLeaseConfirmers() => DirectoryList;
 
-        public IReadOnlyList<ICanTell> Histories() => HistoryList;
+        public IReadOnlyList<ICanTell> GetHistoryActors() => HistoryList;
 
-        public ICanTell? Directory(string node) => null;
+        public ICanTell? FindNodeDirectory(string node) => null;
 
-        public ICanTell? Executor(string node) => null;
+        public ICanTell? FindExecutor(string node) => null;
 
-        public ICanTell? OutputReader(string node) => null;
+        public ICanTell? FindLiveOutputActor(string node) => null;
     }
 }
 

@@ -27,18 +27,20 @@ public sealed class ForeignOrdersSpec(ITestOutputHelper output)
     private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
     private static readonly Incarnation Old = new(0xa1);
     private static readonly Incarnation Self = new(0xb2);
-    private static readonly AttemptId Attempt = new(ExecutionId.Scheduled(JobId.Of("payroll"), Noon), "n1", 1);
+    private static readonly AttemptId Attempt = new(ExecutionId.Scheduled(JobId.Parse("payroll"), Noon), "n1", 1);
 
     private readonly FakeTimeProvider clock = new(Noon);
 
     [Fact]
     public async Task An_executor_ignores_the_orders_for_an_earlier_process_of_its_node()
     {
-        var settings = DcronSettings.From(DcronSettings.Reference) with { NodeName = "n1" };
+        var settings = DcronSettings.FromConfig(DcronSettings.ReferenceConfig) with { NodeName = "n1" };
         var time = clock;
         var boot = new SteppedBootClock(clock);
         var executor = Sys.ActorOf(
-            Props.Create(() => new ExecutorActor(settings, Self, new NoPeers(), RunnerSet.All(), time, boot))
+            Props.Create(() =>
+                new ExecutorActor(settings, Self, new NoPeers(), RunnerSet.CreateWithAllRunners(), time, boot)
+            )
         );
         var armed = new ArmedAttempt(
             Attempt,
@@ -125,16 +127,16 @@ public sealed class ForeignOrdersSpec(ITestOutputHelper output)
 
     private sealed class NoPeers : IPeers
     {
-        public IReadOnlyList<ICanTell> Directories() => [];
+        public IReadOnlyList<ICanTell> GetNodeDirectories() => [];
 
-        public IReadOnlyList<ICanTell> LeaseConfirmers() => [];
+        public IReadOnlyList<ICanTell> GetLeaseConfirmers() => [];
 
-        public IReadOnlyList<ICanTell> Histories() => [];
+        public IReadOnlyList<ICanTell> GetHistoryActors() => [];
 
-        public ICanTell? Directory(string node) => null;
+        public ICanTell? FindNodeDirectory(string node) => null;
 
-        public ICanTell? Executor(string node) => null;
+        public ICanTell? FindExecutor(string node) => null;
 
-        public ICanTell? OutputReader(string node) => null;
+        public ICanTell? FindLiveOutputActor(string node) => null;
     }
 }

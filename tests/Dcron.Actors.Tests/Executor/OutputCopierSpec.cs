@@ -135,7 +135,7 @@ public sealed class OutputCopierSpec() : TestKit(LongTimeouts.Settings)
         CancellationToken shutdown = default
     ) =>
         new OutputCopier(log ?? Sys.Log, TimeProvider.System, new SystemLog(Path.Combine(directory, "log")))
-            .CopyAsync(ended, NodeRules.Default.Allow, shutdown)
+            .CopyAsync(ended, NodeRules.Default.Policy, shutdown)
             .AsTask()
             .WaitAsync(Patience, TimeProvider.System);
 

@@ -11,7 +11,7 @@ public sealed class ReportRetrySpec
     [Fact]
     public void Resends_only_old_results_and_only_after_the_first_delay()
     {
-        retry.Restart(Start);
+        retry.ResetBackoff(Start);
 
         Assert.Null(retry.GetResendCutoff(Start.AddSeconds(1)));
         Assert.Equal(Start, retry.GetResendCutoff(Start + ReportRetry.InitialBackoff));
@@ -20,7 +20,7 @@ public sealed class ReportRetrySpec
     [Fact]
     public void Doubles_the_delay_after_each_resend_up_to_the_maximum()
     {
-        retry.Restart(Start);
+        retry.ResetBackoff(Start);
         var now = Start + ReportRetry.InitialBackoff;
         var wait = ReportRetry.InitialBackoff;
         for (var i = 0; i < 10; i++)
@@ -38,7 +38,7 @@ public sealed class ReportRetrySpec
     [Fact]
     public void Resets_the_delay_when_nothing_is_left_to_resend()
     {
-        retry.Restart(Start);
+        retry.ResetBackoff(Start);
         retry.ScheduleNext(any: true, Start);
         retry.ScheduleNext(any: true, Start);
         retry.ScheduleNext(any: false, Start);

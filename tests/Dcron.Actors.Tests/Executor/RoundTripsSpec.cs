@@ -18,7 +18,7 @@ public sealed class RoundTripsSpec
     public void Has_no_round_trip_time_for_a_node_that_never_replied()
     {
         trips.Record(Other, 9_990);
-        Assert.Null(trips.ShortestTo(One));
+        Assert.Null(trips.GetShortestRoundTrip(One));
     }
 
     [Fact]
@@ -27,7 +27,7 @@ public sealed class RoundTripsSpec
         trips.Record(One, 9_700);
         trips.Record(One, 9_998);
         trips.Record(One, 9_900);
-        Assert.Equal(TimeSpan.FromMilliseconds(3), trips.ShortestTo(One));
+        Assert.Equal(TimeSpan.FromMilliseconds(3), trips.GetShortestRoundTrip(One));
     }
 
     [Fact]
@@ -37,11 +37,11 @@ public sealed class RoundTripsSpec
         clock.Milliseconds = 12_000;
         trips.Record(One, 11_980);
         clock.Milliseconds = 9_998 + 4_499;
-        Assert.Equal(TimeSpan.FromMilliseconds(3), trips.ShortestTo(One));
+        Assert.Equal(TimeSpan.FromMilliseconds(3), trips.GetShortestRoundTrip(One));
         clock.Milliseconds++;
-        Assert.Equal(TimeSpan.FromMilliseconds(21), trips.ShortestTo(One));
+        Assert.Equal(TimeSpan.FromMilliseconds(21), trips.GetShortestRoundTrip(One));
         clock.Milliseconds = 16_480;
-        Assert.Null(trips.ShortestTo(One));
+        Assert.Null(trips.GetShortestRoundTrip(One));
     }
 
     [Theory]
@@ -50,7 +50,7 @@ public sealed class RoundTripsSpec
     public void Ignores_replies_that_are_too_old_or_from_the_future(long asked)
     {
         trips.Record(One, asked);
-        Assert.Null(trips.ShortestTo(One));
+        Assert.Null(trips.GetShortestRoundTrip(One));
     }
 
     private sealed class ManualClock : IBootClock

@@ -78,7 +78,7 @@ internal sealed class FakeStore : IExecutionStore
             )
         );
 
-    public Task<HistoryChart> ChartAsync(ReadChart request, CancellationToken cancel)
+    public Task<HistoryChart> ReadChartAsync(ReadChart request, CancellationToken cancel)
     {
         var chart = new ChartBuilder(request.From, request.To, request.Step);
         if (ReadResult() is { } found)

@@ -91,7 +91,7 @@ public sealed class HistoryActorSpec : TestKit
     }
 
     [Fact]
-    public async Task Writes_once_an_unavailable_store_can_be_opened()
+    public async Task Writes_pending_records_as_soon_as_an_unavailable_store_can_be_opened()
     {
         var unavailable = new FakeStore();
         for (var i = 0; i < 2; i++)
@@ -179,7 +179,7 @@ public sealed class HistoryActorSpec : TestKit
         await ExpectAsync<AttemptsRecorded>();
         Assert.Equal(
             [("done", 0), ("", 9), ("done", 0)],
-            written.OrderBy(a => a.Id.Execution.Due).Select(a => (a.Output, (int)a.OutputCut))
+            written.OrderBy(a => a.Id.Execution.Due).Select(a => (a.Output, (int)a.TruncatedOutputBytes))
         );
         var health = await GetHealthAsync();
         Assert.Equal((null, 1L), (health.Failing, health.Refused));
@@ -269,17 +269,17 @@ public sealed class HistoryActorSpec : TestKit
             StringComparison.Ordinal
         );
 
-        store.LastEviction = store.LastEviction with { At = clock.GetUtcNow().AddHours(-25) };
+        store.LastEviction = store.LastEviction with { EvictedAt = clock.GetUtcNow().AddHours(-25) };
         Assert.Equal("", (await GetHealthAsync()).Eviction);
     }
 
     [Fact]
-    public async Task Detects_whether_all_history_nodes_can_read_packs()
+    public async Task Detects_whether_all_history_nodes_can_read_compressed_history()
     {
-        Assert.True(await PackingRule.AllReadPacksAsync([history]));
-        Assert.False(await PackingRule.AllReadPacksAsync([]));
+        Assert.True(await PackingRule.CanAllNodesReadPacksAsync([history]));
+        Assert.False(await PackingRule.CanAllNodesReadPacksAsync([]));
 
-        var asking = PackingRule.AllReadPacksAsync([history, sender.Ref]);
+        var asking = PackingRule.CanAllNodesReadPacksAsync([history, sender.Ref]);
         await ExpectAsync<AskHistoryHealth>();
         sender.Reply(new HistoryHealth(null, null, 0, 0));
         Assert.False(await asking);

@@ -50,7 +50,7 @@ public sealed class HistoryCleanupSpec() : TestKit(LongTimeouts.Settings + "akka
     }
 
     [Fact]
-    public async Task A_failure_to_trim_by_age_is_reported_until_that_succeeds()
+    public async Task A_failure_to_trim_by_age_is_reported_until_trimming_by_age_succeeds()
     {
         var history = await StartAsync();
         store.OlderTrimFault = "Timed out.";
@@ -68,8 +68,8 @@ public sealed class HistoryCleanupSpec() : TestKit(LongTimeouts.Settings + "akka
         var failures = new CleanupFailures();
         failures.RecordFailure(CleanupTask.TrimJobs, "Denied.", Noon, [Backup]);
 
-        failures.RecordSuccess(CleanupTask.Tidy, []);
-        failures.RecordSuccess(CleanupTask.TrimJobs, [JobId.Of("other")]);
+        failures.RecordSuccess(CleanupTask.StoreMaintenance, []);
+        failures.RecordSuccess(CleanupTask.TrimJobs, [JobId.Parse("other")]);
         Assert.Equal(ExpectedWarning(Noon, "Denied."), failures.Warning);
 
         failures.RecordSuccess(CleanupTask.TrimJobs, [Backup]);

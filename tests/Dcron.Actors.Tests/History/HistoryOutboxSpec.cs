@@ -16,33 +16,33 @@ public sealed class HistoryOutboxSpec
         outbox.Add(Skip(1));
         outbox.Add(Attempt(2));
 
-        var send = Assert.Single(outbox.TakeDue(Noon));
+        var send = Assert.Single(outbox.TakeBatchesToSend(Noon));
 
-        Assert.Equal((0, 1L), (send.Target, send.Batch.Number));
+        Assert.Equal((0, 1L), (send.TargetNodeIndex, send.Batch.Number));
         Assert.Equal([Attempt(0), Attempt(2)], send.Batch.Attempts);
         Assert.Equal([Skip(1)], send.Batch.Skips);
-        Assert.Empty(outbox.TakeDue(Noon.AddSeconds(4)));
+        Assert.Empty(outbox.TakeBatchesToSend(Noon.AddSeconds(4)));
     }
 
     [Fact]
-    public void Returns_a_batch_only_for_its_first_acknowledgement()
+    public void Ignores_a_repeated_acknowledgement_of_a_batch()
     {
         outbox.Add(Attempt(0));
-        outbox.TakeDue(Noon);
+        outbox.TakeBatchesToSend(Noon);
         Assert.Equal([Attempt(0).Id], outbox.Acknowledge(1)!.Attempts.Select(a => a.Id));
         Assert.Null(outbox.Acknowledge(1));
         Assert.Null(outbox.Acknowledge(2));
-        Assert.Equal((0, 0L), (outbox.Count, outbox.Bytes));
-        Assert.Empty(outbox.TakeDue(Noon.AddHours(1)));
+        Assert.Equal((0, 0L), (outbox.Count, outbox.TotalBytes));
+        Assert.Empty(outbox.TakeBatchesToSend(Noon.AddHours(1)));
     }
 
     [Fact]
     public void Resends_to_the_next_history_node_after_a_timeout()
     {
         outbox.Add(Attempt(0));
-        outbox.TakeDue(Noon);
+        outbox.TakeBatchesToSend(Noon);
         Assert.Equal((1, 1L), SingleSendAt(Noon.AddSeconds(5)));
-        Assert.Empty(outbox.TakeDue(Noon.AddSeconds(9)));
+        Assert.Empty(outbox.TakeBatchesToSend(Noon.AddSeconds(9)));
         Assert.Equal((2, 1L), SingleSendAt(Noon.AddSeconds(10)));
         outbox.Acknowledge(1);
         outbox.Add(Attempt(1));
@@ -53,9 +53,9 @@ public sealed class HistoryOutboxSpec
     public void Resends_after_the_clock_is_set_back()
     {
         outbox.Add(Attempt(0));
-        outbox.TakeDue(Noon);
+        outbox.TakeBatchesToSend(Noon);
         Assert.Equal((1, 1L), SingleSendAt(Noon.AddHours(-1)));
-        Assert.Empty(outbox.TakeDue(Noon.AddHours(-1)));
+        Assert.Empty(outbox.TakeBatchesToSend(Noon.AddHours(-1)));
     }
 
     [Fact]
@@ -63,12 +63,12 @@ public sealed class HistoryOutboxSpec
     {
         for (var i = 0; i < 6_000; i++)
             outbox.Add(Attempt(i, output: new string('x', 500)));
-        var sends = outbox.TakeDue(Noon);
-        Assert.Equal(HistoryOutbox.MaxInFlight, sends.Count);
+        var sends = outbox.TakeBatchesToSend(Noon);
+        Assert.Equal(HistoryOutbox.MaxInFlightBatches, sends.Count);
         Assert.All(sends, s => Assert.Equal(HistoryOutbox.MaxBatchRecords, s.Batch.Attempts.Length));
 
         outbox.Acknowledge(2);
-        Assert.Equal(5, Assert.Single(outbox.TakeDue(Noon)).Batch.Number);
+        Assert.Equal(5, Assert.Single(outbox.TakeBatchesToSend(Noon)).Batch.Number);
     }
 
     [Fact]
@@ -76,7 +76,7 @@ public sealed class HistoryOutboxSpec
     {
         for (var i = 0; i < 8_000; i++)
             outbox.Add(Attempt(i, output: ""));
-        Assert.Equal(2, outbox.TakeDue(Noon).Count);
+        Assert.Equal(2, outbox.TakeBatchesToSend(Noon).Count);
     }
 
     [Fact]
@@ -84,7 +84,7 @@ public sealed class HistoryOutboxSpec
     {
         for (var i = 0; i < 10; i++)
             outbox.Add(Attempt(i, output: new string('x', 400_000)));
-        Assert.All(outbox.TakeDue(Noon), s => Assert.Equal(2, s.Batch.Attempts.Length));
+        Assert.All(outbox.TakeBatchesToSend(Noon), s => Assert.Equal(2, s.Batch.Attempts.Length));
     }
 
     [Fact]
@@ -96,14 +96,14 @@ public sealed class HistoryOutboxSpec
                 Attempt(i, output: new string('é', 1_000), outcome: Outcome.Failed, reason: i == 0 ? "" : "exit code 1")
             );
 
-        var records = small.TakeDue(Noon).SelectMany(s => s.Batch.Attempts).ToList();
+        var records = small.TakeBatchesToSend(Noon).SelectMany(s => s.Batch.Attempts).ToList();
 
         Assert.Equal([0, 0, 1_000, 1_000], records.Select(r => r.Output.Length));
-        Assert.Equal([2_000, 2_000, 0, 0], records.Select(r => r.OutputCut));
+        Assert.Equal([2_000, 2_000, 0, 0], records.Select(r => r.TruncatedOutputBytes));
         Assert.Equal("output dropped: the history was away", records[0].Result.Reason);
         Assert.Equal("exit code 1; output dropped: the history was away", records[1].Result.Reason);
         Assert.Equal("exit code 1", records[2].Result.Reason);
-        Assert.Equal(2, small.OutputsDropped);
+        Assert.Equal(2, small.DroppedOutputCount);
     }
 
     [Fact]
@@ -111,7 +111,7 @@ public sealed class HistoryOutboxSpec
     {
         var small = new HistoryOutbox(outputBound: 500, recordBound: 1_000);
         var givenUp = Enumerable.Range(0, 20).SelectMany(i => small.Add(Attempt(i))).ToList();
-        var kept = small.TakeDue(Noon).SelectMany(s => s.Batch.Attempts).Select(a => a.Id).ToList();
+        var kept = small.TakeBatchesToSend(Noon).SelectMany(s => s.Batch.Attempts).Select(a => a.Id).ToList();
         Assert.NotEmpty(kept);
         Assert.Equal(Enumerable.Range(0, 20).Select(i => Attempt(i).Id), givenUp.Concat(kept));
     }
@@ -120,10 +120,10 @@ public sealed class HistoryOutboxSpec
     public void Drops_output_that_exceeds_the_message_size_limit()
     {
         outbox.Add(Attempt(0, output: new string('x', 4_000_000)));
-        var record = Assert.Single(Assert.Single(outbox.TakeDue(Noon)).Batch.Attempts);
+        var record = Assert.Single(Assert.Single(outbox.TakeBatchesToSend(Noon)).Batch.Attempts);
         Assert.Equal(
             ("", 4_000_000L, "output dropped: it was too large to send"),
-            (record.Output, record.OutputCut, record.Result.Reason)
+            (record.Output, record.TruncatedOutputBytes, record.Result.Reason)
         );
     }
 
@@ -151,7 +151,7 @@ public sealed class HistoryOutboxSpec
                             inFlight.Clear();
                         else
                             Deliver(amount);
-                        foreach (var send in tried.TakeDue(now))
+                        foreach (var send in tried.TakeBatchesToSend(now))
                             inFlight.Enqueue(send.Batch.Number);
                     }
 
@@ -159,7 +159,7 @@ public sealed class HistoryOutboxSpec
                     {
                         Deliver(int.MaxValue);
                         now = now.AddSeconds(5);
-                        foreach (var send in tried.TakeDue(now))
+                        foreach (var send in tried.TakeBatchesToSend(now))
                             inFlight.Enqueue(send.Batch.Number);
                     }
 
@@ -167,7 +167,7 @@ public sealed class HistoryOutboxSpec
                         Enumerable.Range(0, added).Select(i => Attempt(i).Id),
                         delivered.OrderBy(id => id.Execution.Due)
                     );
-                    Assert.Equal(0, tried.Bytes);
+                    Assert.Equal(0, tried.TotalBytes);
 
                     void Deliver(int most)
                     {
@@ -181,7 +181,7 @@ public sealed class HistoryOutboxSpec
 
     private (int, long) SingleSendAt(DateTimeOffset now)
     {
-        var send = Assert.Single(outbox.TakeDue(now));
-        return (send.Target, send.Batch.Number);
+        var send = Assert.Single(outbox.TakeBatchesToSend(now));
+        return (send.TargetNodeIndex, send.Batch.Number);
     }
 }

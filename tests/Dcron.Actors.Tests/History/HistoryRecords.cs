@@ -7,7 +7,7 @@ namespace Dcron.Actors.Tests.History;
 internal static class HistoryRecords
 {
     public static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
-    public static readonly JobId Backup = JobId.Of("backup");
+    public static readonly JobId Backup = JobId.Parse("backup");
 
     public static AttemptRecord Attempt(
         int second,

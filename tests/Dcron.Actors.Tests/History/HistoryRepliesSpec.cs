@@ -35,18 +35,18 @@ public sealed class HistoryRepliesSpec
         var asked = new ReadSummary(Noon, Noon.AddHours(1), null);
 
         var first = HistoryReplies.ForSummaries(asked, all, isRemote: true);
-        var second = HistoryReplies.ForSummaries(asked with { Behind = first.Next }, all, isRemote: true);
+        var second = HistoryReplies.ForSummaries(asked with { Behind = first.NextCursor }, all, isRemote: true);
 
         Assert.Equal([all[1], all[3]], first.Jobs);
-        Assert.Equal([all[0], JobSummary.Omitted(JobId.Of("d"))], second.Jobs);
-        Assert.Null(second.Next);
+        Assert.Equal([all[0], JobSummary.Omitted(JobId.Parse("d"))], second.Jobs);
+        Assert.Null(second.NextCursor);
         Assert.Equal(new SummaryRead(all, null), HistoryReplies.ForSummaries(asked, all, isRemote: false));
 
         static JobSummary Failed(string job, int megabytes)
         {
             var attempt = Attempt(1, outcome: Outcome.Failed, reason: new string('x', megabytes * 1_000_000));
             return new JobSummary(
-                JobId.Of(job),
+                JobId.Parse(job),
                 [],
                 new RecordedRange([new RecordedExecution(attempt.Id.Execution, [attempt])], [])
             );
@@ -62,7 +62,7 @@ public sealed class HistoryRepliesSpec
             .ToImmutableArray();
         var found = HistoryReplies.ForExecution(new RecordedExecution(attempts[0].Id.Execution, attempts)).Execution!;
         Assert.Equal([0, 0, 1_000_000, 1_000_000, 1_000_000], found.Attempts.Select(a => a.Output.Length));
-        Assert.Equal([1_000_000, 1_000_000, 0, 0, 0], found.Attempts.Select(a => a.OutputCut));
+        Assert.Equal([1_000_000, 1_000_000, 0, 0, 0], found.Attempts.Select(a => a.TruncatedOutputBytes));
     }
 
     [Theory]

@@ -32,7 +32,7 @@ public sealed class PackFormatSpec
     private static readonly DateTimeOffset Due = DateTimeOffset.FromUnixTimeSeconds(1_800_000_005);
 
     private static readonly AttemptRecord Record = new(
-        new AttemptId(ExecutionId.Scheduled(JobId.Of("backup"), Due), "n1", 1),
+        new AttemptId(ExecutionId.Scheduled(JobId.Parse("backup"), Due), "n1", 1),
         Trigger.Schedule,
         3,
         new AttemptResult(Outcome.Succeeded, 0, "", Due.AddMilliseconds(12), Due.AddMilliseconds(20))
@@ -45,7 +45,7 @@ public sealed class PackFormatSpec
     )
     {
         PlannedAt = Due.AddSeconds(-15),
-        ToStartAt = Due.AddMilliseconds(10),
+        ExpectedStartAt = Due.AddMilliseconds(10),
     };
 
     [Fact]
@@ -69,7 +69,7 @@ public sealed class PackFormatSpec
         var names = new PackedNames(null);
         var records = new List<AttemptRecord>();
         foreach (
-            var entry in PackData.EntriesOf(
+            var entry in PackData.EnumerateEntries(
                 new Pack(1, Due.ToUnixTimeSeconds(), Due.ToUnixTimeSeconds(), 77, Convert.FromHexString(data))
             )
         )

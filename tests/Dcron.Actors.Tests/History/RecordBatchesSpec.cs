@@ -12,7 +12,7 @@ namespace Dcron.Actors.Tests.History;
 
 public sealed class RecordBatchesSpec
 {
-    private static readonly WireType Row = RecordBatches.Row("ra");
+    private static readonly WireType Row = RecordBatches.CreateWireType("ra");
 
     [Fact]
     public void Matches_Protobufs_encoding_and_leaks_no_fields_between_records()
@@ -32,7 +32,7 @@ public sealed class RecordBatchesSpec
         )
         {
             PlannedAt = Noon,
-            ToStartAt = Noon.AddSeconds(1),
+            ExpectedStartAt = Noon.AddSeconds(1),
             Request = new RunRequest(true, RunOverrides.None),
         };
         var zero = DateTimeOffset.UnixEpoch;
@@ -47,17 +47,17 @@ public sealed class RecordBatchesSpec
         );
         var batch = new RecordAttempts(new(-7), 8, [full, bare, full]);
 
-        var bytes = Row.Write(batch);
+        var bytes = Row.Serialize(batch);
 
         Assert.Equal(AsProtobuf(batch), bytes);
-        Assert.Equal(bytes, AsProtobuf((RecordAttempts)Row.Read([.. bytes, 0x78, 1]))); // with an unknown field from a later release
+        Assert.Equal(bytes, AsProtobuf((RecordAttempts)Row.Deserialize([.. bytes, 0x78, 1]))); // with an unknown field from a later release
     }
 
     [Fact]
     public void Allocates_far_less_than_Protobuf_would()
     {
         var batch = new RecordAttempts(new(7), 8, [.. Enumerable.Range(0, 2_000).Select(i => Attempt(i, output: ""))]);
-        var ours = MeasureBytesPerRecord(() => Row.Read(Row.Write(batch)));
+        var ours = MeasureBytesPerRecord(() => Row.Deserialize(Row.Serialize(batch)));
         var plain = MeasureBytesPerRecord(() =>
             Proto.RecordAttempts.Parser.ParseFrom(AsProtobuf(batch)).Records.Select(r => r.ToCore()).ToList()
         );
@@ -76,8 +76,8 @@ public sealed class RecordBatchesSpec
     private static byte[] AsProtobuf(RecordAttempts batch) =>
         new Proto.RecordAttempts
         {
-            From = batch.From.Value,
-            Number = batch.Number,
+            From = batch.Sender.Value,
+            Number = batch.BatchNumber,
             Records = { batch.Records.Select(r => r.ToProto()) },
         }.ToByteArray();
 }

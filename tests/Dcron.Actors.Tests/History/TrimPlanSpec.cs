@@ -35,7 +35,7 @@ public sealed class TrimPlanSpec
     [InlineData(20, 2)]
     [InlineData(7_200, 720)]
     [InlineData(86_400, 3_600)]
-    public void A_job_waits_at_most_a_tenth_of_its_maximum_age(int maxAge, int wait)
+    public void A_job_is_trimmed_within_a_tenth_of_its_maximum_retention_age(int maxAge, int wait)
     {
         plan.RecordAttempt(Attempt(0, keep: new HistoryPolicy(1_000, TimeSpan.FromSeconds(maxAge))), Noon);
         Assert.False(PlansTrimAt(Noon.AddSeconds(wait - 1)));
@@ -43,7 +43,7 @@ public sealed class TrimPlanSpec
     }
 
     [Fact]
-    public void A_reviewed_job_is_trimmed_once_with_its_new_limits()
+    public void A_trim_request_trims_the_job_once_with_its_new_retention_limits()
     {
         plan.RequestTrim(new Dictionary<JobId, HistoryPolicy> { [Backup] = new(5, null) });
 
@@ -76,11 +76,11 @@ public sealed class TrimPlanSpec
     {
         for (var i = 0; i < 5; i++)
             plan.RecordAttempt(CreateRecord("job-" + i), Noon);
-        plan.Plan(Noon);
+        plan.QueueJobsDueForTrim(Noon);
         Assert.Equal(2, plan.Dequeue(2).Count);
         Assert.Equal(3, plan.Dequeue(9).Count);
-        plan.Requeue([JobId.Of("job-1"), JobId.Of("gone")]);
-        Assert.Equal([JobId.Of("job-1")], plan.Dequeue(9).Keys);
+        plan.Requeue([JobId.Parse("job-1"), JobId.Parse("gone")]);
+        Assert.Equal([JobId.Parse("job-1")], plan.Dequeue(9).Keys);
         Assert.False(plan.HasQueuedJobs);
     }
 
@@ -89,10 +89,10 @@ public sealed class TrimPlanSpec
     {
         for (var i = 0; i < 5; i++)
             plan.RecordAttempt(CreateRecord("job-" + i), Noon);
-        plan.Plan(Noon);
+        plan.QueueJobsDueForTrim(Noon);
         plan.Postpone(plan.Dequeue(2).Keys);
         Assert.False(plan.HasQueuedJobs);
-        plan.Plan(Noon.AddMinutes(1));
+        plan.QueueJobsDueForTrim(Noon.AddMinutes(1));
         Assert.Equal(5, plan.Dequeue(9).Count);
     }
 
@@ -102,8 +102,8 @@ public sealed class TrimPlanSpec
         plan.RecordAttempt(CreateRecord("quiet"), Noon);
         Assert.True(PlansTrimAt(Noon));
         plan.Dequeue(1);
-        plan.Plan(Noon.AddDays(2));
-        plan.Requeue([JobId.Of("quiet")]);
+        plan.QueueJobsDueForTrim(Noon.AddDays(2));
+        plan.Requeue([JobId.Parse("quiet")]);
         Assert.False(plan.HasQueuedJobs);
     }
 
@@ -112,37 +112,37 @@ public sealed class TrimPlanSpec
     {
         for (var i = 0; i < 2_000; i++)
             plan.RecordAttempt(CreateRecord("job-" + i), Noon);
-        plan.Plan(Noon, shouldPostpone: job => job.Value == "job-7", hasPacks: true);
+        plan.QueueJobsDueForTrim(Noon, shouldPostpone: job => job.Value == "job-7", hasPacks: true);
         var steps = new List<Dictionary<JobId, HistoryPolicy>>();
         while (plan.HasQueuedJobs)
-            steps.Add(plan.TakeStep(20));
+            steps.Add(plan.DequeueNextStep(20));
 
         Assert.Equal(1_999, steps.Sum(step => step.Count));
         Assert.Distinct(steps.SelectMany(step => step.Keys.Select(Shelves.BucketOf).Distinct()));
-        plan.Plan(Noon.AddMinutes(1));
-        Assert.Equal([JobId.Of("job-7")], plan.TakeStep(20).Keys);
+        plan.QueueJobsDueForTrim(Noon.AddMinutes(1));
+        Assert.Equal([JobId.Parse("job-7")], plan.DequeueNextStep(20).Keys);
     }
 
     [Fact]
-    public void Without_packs_groups_jobs_by_due_time_and_then_by_name()
+    public void Without_compressed_history_groups_jobs_by_due_time_and_then_by_name()
     {
         foreach (var i in new[] { 5, 2, 4, 1, 0, 3 })
             plan.RecordAttempt(CreateRecord("job-" + i, second: i % 2), Noon);
-        plan.Plan(Noon);
+        plan.QueueJobsDueForTrim(Noon);
 
-        Assert.Equal(["job-0", "job-2", "job-4"], plan.TakeStep(3).Keys.Select(job => job.Value));
-        Assert.Equal(["job-1", "job-3", "job-5"], plan.TakeStep(3).Keys.Select(job => job.Value));
+        Assert.Equal(["job-0", "job-2", "job-4"], plan.DequeueNextStep(3).Keys.Select(job => job.Value));
+        Assert.Equal(["job-1", "job-3", "job-5"], plan.DequeueNextStep(3).Keys.Select(job => job.Value));
     }
 
     private bool PlansTrimAt(DateTimeOffset now)
     {
-        plan.Plan(now);
+        plan.QueueJobsDueForTrim(now);
         return plan.HasQueuedJobs;
     }
 
     private static AttemptRecord CreateRecord(string job, int second = 0) =>
         Attempt(0, keep: new HistoryPolicy(5, null)) with
         {
-            Id = new AttemptId(ExecutionId.Scheduled(JobId.Of(job), Noon.AddSeconds(second)), "n1", 1),
+            Id = new AttemptId(ExecutionId.Scheduled(JobId.Parse(job), Noon.AddSeconds(second)), "n1", 1),
         };
 }

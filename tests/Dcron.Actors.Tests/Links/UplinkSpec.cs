@@ -38,7 +38,7 @@ public sealed class UplinkSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Accepts_orders_only_from_the_latest_session_and_stops_on_readmission()
+    public async Task Accepts_orders_only_from_the_latest_session_and_shuts_down_if_admitted_as_a_new_node()
     {
         var self = Start();
         var old = await AcceptConnectionAsync(0, LinkOffer.Open);
@@ -73,12 +73,15 @@ public sealed class UplinkSpec : IAsyncDisposable
     [InlineData("api setting:links=on", true)]
     [InlineData("api", false)]
     [InlineData("scheduler", false)]
-    public async Task Links_only_if_all_scheduler_and_API_nodes_support_links(string other, bool links)
+    public async Task Connects_as_a_linked_executor_only_if_all_scheduler_and_API_nodes_support_it(
+        string other,
+        bool links
+    )
     {
-        var asking = LinkHosting.WhyNoLinkAsync(contact, _ => { }, new FakeTimeProvider(), timeout.Token);
+        var asking = LinkHosting.FindLinkRefusalReasonAsync(contact, _ => { }, new FakeTimeProvider(), timeout.Token);
         await AcceptConnectionAsync(
             0,
-            GatewayViewBuilder.GetOffer([
+            GatewayViewBuilder.DetermineLinkOffer([
                 ["scheduler", "setting:links=on"],
                 other.Split(' '),
             ])
@@ -87,14 +90,14 @@ public sealed class UplinkSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Falls_back_to_membership_if_the_seeds_have_the_older_transport()
+    public async Task Does_not_connect_as_a_linked_executor_if_the_seed_nodes_use_the_older_transport()
     {
         system = ActorSystem.Create(
             "dcron",
             "akka { loglevel = OFF, actor.provider = remote, remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 } }"
         );
         var seed = $"127.0.0.1:{((ExtendedActorSystem)system).Provider.DefaultAddress.Port}";
-        var why = await LinkHosting.WhyNoLinkAsync(
+        var why = await LinkHosting.FindLinkRefusalReasonAsync(
             contact with
             {
                 Seeds = [seed],
@@ -110,9 +113,14 @@ public sealed class UplinkSpec : IAsyncDisposable
     public async Task Rejects_orders_sent_by_an_executor_or_wrapped_in_a_query()
     {
         var order = new OrderBatch(1, default, 1, []);
-        var dialling = Dial.ConnectAsync(contact.Seeds[0], trust: null, new FakeTimeProvider(), timeout.Token);
+        var dialling = GatewayConnectResult.ConnectAsync(
+            contact.Seeds[0],
+            trust: null,
+            new FakeTimeProvider(),
+            timeout.Token
+        );
         var hub = await AcceptConnectionAsync(0, LinkOffer.Open);
-        using var executor = Assert.IsType<Dial.Answered>(await dialling).Connection;
+        using var executor = Assert.IsType<GatewayConnectResult.Answered>(await dialling).Connection;
         executor.Send(order);
         await Assert.ThrowsAsync<InvalidDataException>(async () =>
             await hub.ReadAsync(NodeRoles.Executor, timeout.Token)
@@ -120,20 +128,20 @@ public sealed class UplinkSpec : IAsyncDisposable
 
         var row = WireTable.ByType[typeof(AskLinked)];
         Assert.Throws<System.Runtime.Serialization.SerializationException>(() =>
-            row.Read(row.Write(new AskLinked("web", order)))
+            row.Deserialize(row.Serialize(new AskLinked("web", order)))
         );
     }
 
     [Theory]
     [InlineData(1, 7)]
     [InlineData(5, 3)]
-    public async Task The_pulse_interval_does_not_count_as_silence(int pace, int quiet)
+    public async Task The_silence_timeout_excludes_the_normal_interval_between_heartbeats(int pace, int quiet)
     {
         Start();
         var line = await AcceptConnectionAsync(0, LinkOffer.Open);
         line.PulseIntervalSeconds = pace;
         for (var second = 0; second < 7; second++)
-            line.Tick(brokenAfter: 9);
+            line.CheckLivenessAndSendHeartbeat(brokenAfter: 9);
         Assert.Equal(quiet, line.SilentSeconds);
     }
 
@@ -175,8 +183,8 @@ public sealed class UplinkSpec : IAsyncDisposable
             akka.cluster { failure-detector.acceptable-heartbeat-pause = 3s, split-brain-resolver.stable-after = 5s }
             """
         );
-        var self = LinkHosting.NewProcess(
-            DcronSettings.From(DcronSettings.Reference) with
+        var self = LinkHosting.CreateLinkedNodeIdentity(
+            DcronSettings.FromConfig(DcronSettings.ReferenceConfig) with
             {
                 NodeName = "web",
             },

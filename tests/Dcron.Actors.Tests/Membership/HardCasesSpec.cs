@@ -78,7 +78,7 @@ public abstract class HardCasesSpec : IDisposable
     }
 
     [Fact]
-    public void A_change_with_a_lost_response_holds_after_the_partition_heals()
+    public void A_node_stays_downed_after_the_partition_heals_even_if_the_store_response_was_lost()
     {
         world.LosesWriteResponses = true;
         Partition(withStore: false, c);
@@ -121,7 +121,7 @@ public abstract class HardCasesSpec : IDisposable
     }
 
     [Fact]
-    public void A_founder_frozen_after_its_write_joins_the_next_founders_cluster()
+    public void A_node_frozen_while_founding_a_cluster_joins_the_cluster_that_another_node_founds()
     {
         foreach (var node in new[] { a, b, c })
             world.Kill(node.Host, isMachine: false, SimulatedWorld.Second);
@@ -139,7 +139,7 @@ public abstract class HardCasesSpec : IDisposable
     public void Connection_refusals_do_not_down_nodes_with_a_live_heartbeat()
     {
         foreach (var other in new[] { a, b })
-            c.Coordinator!.RecordRefusal(other.Self.Process, isCertain: false, world.Now);
+            c.Coordinator!.RecordConnectionRefusal(other.Self.Process, isCertain: false, world.Now);
         c.PollStoreNow();
 
         Advance(10);
@@ -160,7 +160,7 @@ public abstract class HardCasesSpec : IDisposable
     }
 
     [Fact]
-    public void Another_node_applies_a_change_after_its_writer_and_the_store_fail()
+    public void Another_node_applies_a_membership_change_after_its_writer_and_the_store_fail()
     {
         Partition(withStore: true, c);
         AdvanceUntilDowned(c);
@@ -208,7 +208,7 @@ public abstract class HardCasesSpec : IDisposable
         world.Partition([.. part.Select(n => n.Host)], isOneWay: false, withStore, LongFault);
 
     private void AdvanceUntilDowned(SimulatedNode node) =>
-        world.AdvanceUntil(() => world.Store.List!.FindDowning(node.Self.Process) is not null);
+        world.AdvanceUntil(() => world.Store.List!.FindDowningChange(node.Self.Process) is not null);
 
     private List<ListChange> GetChanges(ListChangeKind kind) =>
         [.. world.Store.Written.Select(w => w.List.Changes[^1]).Where(change => change.Kind == kind)];

@@ -38,7 +38,7 @@ internal sealed class InMemoryMemberStore : IMemberStore
         {
             if (own is not null)
                 heartbeats[own.Node.Name] = own;
-            return Task.FromResult(new StoredMembers(list, [.. heartbeats.Values], IsNew: list is null));
+            return Task.FromResult(new StoredMembers(list, [.. heartbeats.Values], IsNewStore: list is null));
         }
     }
 

@@ -13,7 +13,7 @@ public sealed class JournalWarmUpSpec(ITestOutputHelper output)
     )
 {
     [Fact]
-    public async Task Opens_the_journal_after_the_founding_delay_despite_clock_skew()
+    public async Task Opens_the_journal_a_fixed_delay_after_cluster_creation_despite_clock_skew()
     {
         var clock = new FakeTimeProvider();
         var warmUp = await WatchAsync(Sys.ActorOf(Props.Create(() => new JournalWarmUp(clock))));

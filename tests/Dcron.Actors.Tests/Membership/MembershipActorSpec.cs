@@ -33,7 +33,7 @@ public sealed class MembershipActorSpec(ITestOutputHelper output) : TestKit(Sett
 
         membership.Tell(new VerifyMembership(), TestActor);
         var belongs = await ExpectMsgAsync<MembershipVerified>(Patience);
-        Assert.True(belongs.List!.Contains(new Incarnation(Cluster.Get(Sys).SelfUniqueAddress.Uid)));
+        Assert.True(belongs.MembershipTable!.Contains(new Incarnation(Cluster.Get(Sys).SelfUniqueAddress.Uid)));
         await AwaitAssertAsync(() => Assert.Equal(["a", "b"], Names(store.List!.Members)), Patience);
 
         membership.Tell(new Deregister(), TestActor);
@@ -53,8 +53,8 @@ public sealed class MembershipActorSpec(ITestOutputHelper output) : TestKit(Sett
         Sys.EventStream.Publish(
             new SchedulerPortClosed(
                 new Incarnation(Cluster.Get(other).SelfUniqueAddress.Uid),
-                IsCertain: true,
-                StoppedBy: null
+                IsConfirmedByMajority: true,
+                StoppedNoLaterThan: null
             )
         );
         membership.Tell(new VerifyMembership(), TestActor);
@@ -96,7 +96,7 @@ public sealed class MembershipActorSpec(ITestOutputHelper output) : TestKit(Sett
             ClusterPeers.DirectoryName
         );
         await AwaitBothNodesListedAsync(directory);
-        Sys.EventStream.Publish(new MembershipMode(TableDecides: true));
+        Sys.EventStream.Publish(new MembershipMode(IsTableAuthoritative: true));
         var asked = other.ActorOf(
             Props.Create(() => new NodeDirectoryActor(TimeProvider.System, null)),
             ClusterPeers.DirectoryName

@@ -50,7 +50,7 @@ public sealed class MembershipSpec
 
     /// <summary>Generates new scenarios on every run, for the number of seconds in CsCheck_Time.</summary>
     [Fact(Explicit = true)]
-    public void Keeps_its_promises_whatever_happens() =>
+    public void Keeps_the_guarantees_with_new_seeds() =>
         Scenarios.Seeded().Sample(scenario => Run(scenario, faultsResetGap: true), iter: 300, print: Describe);
 
     private static string Describe(Fault[] scenario) => string.Join(' ', scenario.Select(f => f.ToString()));

@@ -83,7 +83,7 @@ internal sealed class SimulatedGossip(SimulatedWorld world)
                     node.SetStatus(dead.Self.Process.Value, SimulatedStatus.Down);
                 if (dead.HasSchedulerRole)
                 {
-                    node.Coordinator!.RecordRefusal(dead.Self.Process, isCertain, world.Now);
+                    node.Coordinator!.RecordConnectionRefusal(dead.Self.Process, isCertain, world.Now);
                     node.PollStoreNow();
                 }
             }

@@ -103,7 +103,7 @@ internal sealed class SimulatedNode(SimulatedWorld world, string name, int host,
             Coordinator!.RecordGossip(BuildGossipView(), world.Now);
             if (world.Now >= nextStorePoll && !isPolling)
                 PollStore();
-            world.ExecuteSteps(this, Coordinator.Decide(world.Now, world.UtcNow));
+            world.ExecuteSteps(this, Coordinator.DecideNextSteps(world.Now, world.UtcNow));
         }
         else if (!IsMember)
         {
@@ -121,7 +121,7 @@ internal sealed class SimulatedNode(SimulatedWorld world, string name, int host,
         nextStorePoll =
             world.Now
             + (
-                Coordinator!.IsBusy || !reachability.AllReachable
+                Coordinator!.IsMembershipChanging || !reachability.AreAllReachable
                     ? MembershipActor.BusyPollInterval
                     : MembershipActor.PollInterval
             );
@@ -165,7 +165,7 @@ internal sealed class SimulatedNode(SimulatedWorld world, string name, int host,
                     var verdict = other.Coordinator!.GetLeaseVerdict(process, world.Now);
                     return () =>
                     {
-                        lease.Confirm(GetAddress(scheduler), stamp, verdict);
+                        lease.RecordConfirmation(GetAddress(scheduler), stamp, verdict);
                         HadLease |= lease.IsValid;
                     };
                 }
@@ -210,7 +210,7 @@ internal sealed class SimulatedNode(SimulatedWorld world, string name, int host,
         var voters = view.Where(m => m.Value != SimulatedStatus.Down)
             .Select(m => new Voter(GetUniqueAddress(m.Key), world.IsSchedulerNode(m.Key), m.Value == SimulatedStatus.Up)
             {
-                IsWarmedUp = CanDetectFailures(m.Key),
+                CanDetectUnreachable = CanDetectFailures(m.Key),
             })
             .OrderBy(v => v.Id.Address.Host, StringComparer.Ordinal)
             .ToList();
@@ -221,11 +221,11 @@ internal sealed class SimulatedNode(SimulatedWorld world, string name, int host,
             GetUniqueAddress(process),
             reachability,
             SimulatedWorld.StableAfter,
-            watchers: 9
+            monitorsPerMember: 9
         );
         return new GossipView(nodes, unreachableTracker.FindLostMembers(voters, oldest.FirstOrDefault(), world.Now))
         {
-            Unreachable = unreachableTracker.Unreachable,
+            Unreachable = unreachableTracker.UnreachableMembers,
         };
     }
 

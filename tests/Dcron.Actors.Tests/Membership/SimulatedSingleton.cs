@@ -138,7 +138,7 @@ internal sealed class SimulatedSingleton(SimulatedWorld world)
         {
             if (
                 nodeTerm.ReassignAt.ContainsKey(member)
-                || node.Coordinator!.List?.FindDowning(member) is not { Free: true }
+                || node.Coordinator!.Table?.FindDowningChange(member) is not { Free: true }
             )
                 continue;
             nodeTerm.ReassignAt[member] = world.Now + SimulatedWorld.Lease;

@@ -258,11 +258,11 @@ internal sealed class SimulatedWorld : IBootClock
                 case MembershipStep.Write x:
                     Require(
                         !Revocations.WasRevokedBeforeStart(node),
-                        $"{node.Self.Name} writes list {x.Next.Number} though it is revoked"
+                        $"{node.Self.Name} writes list {x.NextTable.Number} though it is revoked"
                     );
                     AskStore(
                         node,
-                        store => store.TryReplace(x.Next, node.Self.Process, Now),
+                        store => store.TryReplace(x.NextTable, node.Self.Process, Now),
                         (isStored, _) => OnTableWritten(node, isStored),
                         () => OnTableWritten(node, null),
                         mayApplyUnanswered: true
@@ -293,12 +293,12 @@ internal sealed class SimulatedWorld : IBootClock
                     break;
                 case MembershipStep.StopProcess x:
                     Require(
-                        node.Coordinator!.List is null
-                            || !x.Why.Contains("removed it from the cluster", StringComparison.Ordinal)
+                        node.Coordinator!.Table is null
+                            || !x.Reason.Contains("removed it from the cluster", StringComparison.Ordinal)
                             || !Store.List!.Contains(node.Self.Process),
                         $"{node.Self.Name} ends though it is on the list"
                     );
-                    Terminate(node, x.Why);
+                    Terminate(node, x.Reason);
                     break;
                 default:
                     throw new InvalidOperationException(step.ToString());

@@ -25,7 +25,7 @@ public sealed class StrandedMemberSpec : IAsyncDisposable
     private readonly InMemoryMemberStore store = new();
 
     [Fact]
-    public async Task A_stranded_executor_terminates_so_that_the_new_scheduler_can_come_up()
+    public async Task An_executor_that_knows_only_a_dead_scheduler_terminates_so_that_the_new_one_can_come_up()
     {
         var first = Cluster.Get(s1);
         var second = Cluster.Get(s2);

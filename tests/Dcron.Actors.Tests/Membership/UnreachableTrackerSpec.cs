@@ -20,11 +20,15 @@ public sealed class UnreachableTrackerSpec
     [InlineData("ba ca xa", "cy", "a")] // even then, one report is not enough
     [InlineData("cx", "", "c")] // only c cannot reach x, so c is at fault
     [InlineData("cx", "xc", "x")] // x's report confirms the broken link
-    public void Counts_persistent_reports_and_recent_ones_that_confirm_them(string lasting, string young, string silent)
+    public void Finds_lost_members_from_lasting_unreachability_reports_and_recent_ones_that_confirm_them(
+        string lasting,
+        string young,
+        string silent
+    )
     {
         var reachability = new ReachabilityTracker();
         var stableAfter = TimeSpan.FromSeconds(5);
-        var tracker = new UnreachableTracker(Id('b'), reachability, stableAfter, watchers: 9);
+        var tracker = new UnreachableTracker(Id('b'), reachability, stableAfter, monitorsPerMember: 9);
         var voters = "abcxy".Select(name => new Voter(Id(name), IsScheduler: name < 'x', IsUp: true)).ToList();
         reachability.Update(ParseReports(lasting), TimeSpan.Zero);
         Assert.Empty(tracker.FindLostMembers(voters, Id('a'), TimeSpan.Zero)!);

@@ -16,7 +16,9 @@ public sealed class ClockOffsetsSpec
 
         Assert.Equal(
             warnings,
-            milliseconds.Count(offset => clocks.ShouldWarn(node, clocks.Add(node, TimeSpan.FromMilliseconds(offset))))
+            milliseconds.Count(offset =>
+                clocks.ShouldWarn(node, clocks.AddSampleAndEstimate(node, TimeSpan.FromMilliseconds(offset)))
+            )
         );
     }
 }

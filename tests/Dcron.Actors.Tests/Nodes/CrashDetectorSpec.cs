@@ -25,7 +25,7 @@ public sealed class CrashDetectorSpec(ITestOutputHelper output)
     private Incarnation OtherIncarnation => new(Cluster.Get(other).SelfUniqueAddress.Uid);
 
     [Fact]
-    public async Task Removes_a_node_with_a_closed_port_and_publishes_and_remembers_its_death()
+    public async Task Removes_a_node_with_a_closed_port_and_publishes_and_records_the_crash()
     {
         var watch = await StartAsync(new FakePortProbe(refused: true));
         Sys.EventStream.Subscribe(TestActor, typeof(NodeDied));
@@ -45,7 +45,7 @@ public sealed class CrashDetectorSpec(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task Delayed_pulses_do_not_backdate_the_time_of_death()
+    public async Task Delayed_heartbeats_do_not_make_the_reported_crash_time_earlier()
     {
         await StartAsync(new FakePortProbe(refused: true));
         Sys.EventStream.Subscribe(TestActor, typeof(NodeDied));
@@ -106,7 +106,7 @@ public sealed class CrashDetectorSpec(ITestOutputHelper output)
 
         public Task Probed => asked.Task;
 
-        public Task<DateTimeOffset?> RefusedSinceAsync(string host, int port)
+        public Task<DateTimeOffset?> ProbeForRefusalTimeAsync(string host, int port)
         {
             asked.TrySetResult();
             return Task.FromResult<DateTimeOffset?>(refused ? Noon : null);

@@ -33,7 +33,7 @@ public sealed class CrashVotesSpec
         var certain = by.Select(voter => Add(votes, Vote(of, voter), members, AllMembers, Noon) is not null).ToList();
 
         Assert.Equal(certainWith, certain.IndexOf(true) + 1);
-        Assert.Equal(certainWith > 0, votes.Dead.Any(d => d.Node == new Incarnation(of)));
+        Assert.Equal(certainWith > 0, votes.ConfirmedDeaths.Any(d => d.Node == new Incarnation(of)));
     }
 
     [Fact]
@@ -102,8 +102,8 @@ public sealed class CrashVotesSpec
         for (var i = 100; i < 150; i++)
             Add(votes, Vote(i, 1), [new Incarnation(1)], AllMembers, Noon);
 
-        Assert.Equal(20, votes.Dead.Count);
-        Assert.Contains(votes.Dead, d => d.Node == new Incarnation(149));
+        Assert.Equal(20, votes.ConfirmedDeaths.Count);
+        Assert.Contains(votes.ConfirmedDeaths, d => d.Node == new Incarnation(149));
     }
 
     // Adds a vote. A confirmed crash is reported at once, as when no further approval is needed.
@@ -115,7 +115,7 @@ public sealed class CrashVotesSpec
         DateTimeOffset now
     )
     {
-        var died = votes.Add(vote, schedulers, members, now);
+        var died = votes.CountVote(vote, schedulers, members, now);
         if (died is not null)
             votes.RecordDeath(died);
         return died;

@@ -36,7 +36,7 @@ public sealed class NodeDirectorySpec(ITestOutputHelper output)
     private Member Self => Cluster.Get(Sys).State.Members.Single();
 
     [Fact]
-    public async Task Confirms_a_member_with_its_stamp_and_the_highest_known_term()
+    public async Task Answers_a_members_lease_request_with_its_timestamp_and_the_highest_known_term()
     {
         var directory = await StartAsync();
         directory.Tell(new TermKnown(4));
@@ -48,7 +48,7 @@ public sealed class NodeDirectorySpec(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task Does_not_confirm_a_non_member()
+    public async Task Does_not_confirm_the_lease_of_a_non_member()
     {
         var directory = await StartAsync();
 
@@ -61,7 +61,7 @@ public sealed class NodeDirectorySpec(ITestOutputHelper output)
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Does_not_confirm_a_member_that_was_downed_or_removed(bool downed)
+    public async Task Does_not_confirm_the_lease_of_a_member_that_was_downed_or_removed(bool downed)
     {
         var directory = await StartAsync();
         ClusterEvent.IMemberEvent gone = downed
@@ -127,7 +127,7 @@ public sealed class NodeDirectorySpec(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task Estimates_clock_offset_from_the_fastest_pulse_and_warns_above_500_ms()
+    public async Task Estimates_clock_offset_from_the_fastest_heartbeat_and_warns_above_500_ms()
     {
         var directory = await StartAsync();
         foreach (var late in (int[])[0, 300, 900, 2000, 100, 700])
@@ -192,20 +192,20 @@ public sealed class NodeDirectorySpec(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task A_reloaded_members_latest_profile_overrides_its_roles()
+    public async Task Lists_a_member_with_its_latest_reloaded_tags_and_settings_instead_of_its_initial_ones()
     {
         var directory = await StartAsync();
         var reloaded = new NodeProfile(
             2,
-            NodeRoles.TagsOf(["tag:dc=us"]),
-            NodeRoles.SettingsOf(["setting:dcron.limits.cluster=20"])
+            NodeRoles.DecodeTags(["tag:dc=us"]),
+            NodeRoles.DecodeSettings(["setting:dcron.limits.cluster=20"])
         );
 
         directory.Tell(new MemberReloaded(OwnIncarnation, reloaded));
         directory.Tell(
             new MemberReloaded(
                 OwnIncarnation,
-                new NodeProfile(1, NodeRoles.TagsOf(Self.Roles), NodeRoles.SettingsOf(Self.Roles))
+                new NodeProfile(1, NodeRoles.DecodeTags(Self.Roles), NodeRoles.DecodeSettings(Self.Roles))
             )
         );
         directory.Tell(

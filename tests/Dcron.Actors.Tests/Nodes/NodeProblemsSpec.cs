@@ -13,7 +13,11 @@ public sealed class NodeProblemsSpec
             new string('x', NodeProblems.MaxLength),
         ]);
 
-        var listed = NodeProblems.ByProblem([("n1", many), ("n2", NodeProblems.Join(["a:2: bad hour"])), ("n3", null)]);
+        var listed = NodeProblems.GroupNodesByProblem([
+            ("n1", many),
+            ("n2", NodeProblems.Join(["a:2: bad hour"])),
+            ("n3", null),
+        ]);
 
         Assert.Equal(
             ["n1 a:1: bad minute; fix it", "n1,n2 a:2: bad hour", "n1 1 more in the node's log"],
@@ -33,13 +37,13 @@ public sealed class NodeProblemsSpec
     }
 
     [Fact]
-    public void A_large_list_keeps_all_problems_but_only_the_first_causes()
+    public void A_long_node_list_keeps_all_problems_but_limits_how_many_include_their_cause()
     {
         var healthy = new NodeView(
             "n",
             "127.0.0.1:4053",
             [],
-            NodeRoles.TagsOf([]),
+            NodeRoles.DecodeTags([]),
             NodeStatus.Up,
             null,
             null,
@@ -48,13 +52,13 @@ public sealed class NodeProblemsSpec
         );
         var affected = healthy with { Problems = NodeProblems.Create(shim: "bad", profile: null) };
 
-        var listed = NodeProblems.LimitCauses([
+        var listed = NodeProblems.LimitProblemDetails([
             .. Enumerable.Repeat(healthy, 100),
             .. Enumerable.Repeat(affected, 100),
         ]);
 
         Assert.Equal(
-            [(null, 100), ("bad", NodeProblems.MaxCauses), ("", 100 - NodeProblems.MaxCauses)],
+            [(null, 100), ("bad", NodeProblems.MaxNodesWithDetails), ("", 100 - NodeProblems.MaxNodesWithDetails)],
             listed.GroupBy(node => node.Problems.GetValueOrDefault("shim")).Select(group => (group.Key, group.Count()))
         );
     }

@@ -62,11 +62,14 @@ public sealed class SurvivorsSpec
     ) => Assert.Equal(survivors, GetSurvivors(EightNodes, complaints));
 
     [Fact]
-    public void Trusts_any_report_when_members_monitor_only_some_others()
+    public void Trusts_any_unreachability_report_when_members_monitor_only_some_others()
     {
         var members = ParseMembers(EightNodes);
-        Assert.DoesNotContain(Id("s3"), Survivors.Find(members, ParseReports("e1,e2 > s3"), watchers: 2));
-        Assert.Contains(Id("s3"), Survivors.Find(members, ParseReports("e1,e2 > s3"), watchers: 7));
+        Assert.DoesNotContain(
+            Id("s3"),
+            Survivors.FindSurvivingMembers(members, ParseReports("e1,e2 > s3"), watchers: 2)
+        );
+        Assert.Contains(Id("s3"), Survivors.FindSurvivingMembers(members, ParseReports("e1,e2 > s3"), watchers: 7));
     }
 
     [Theory]
@@ -85,7 +88,7 @@ public sealed class SurvivorsSpec
     [InlineData("s1 s2? s3 s4?", "", "s1,s2 > s3,s4")]
     [InlineData("s1? s2 s3?", "", "s1,s3 > s2")]
     [InlineData("s1 s2 s3?", "s1 s2", "s1,s2 > s3")]
-    public void Counts_a_joining_or_leaving_scheduler_node_against_a_side(
+    public void A_joining_or_leaving_scheduler_node_counts_only_for_the_other_side_of_a_partition(
         string members,
         string survivors,
         string complaint
@@ -111,14 +114,14 @@ public sealed class SurvivorsSpec
                     var split = members.Where((_, i) => (sides[0] >> i & 1) == 1).ToList();
                     var others = members.Except(split).ToList();
 
-                    var one = Survivors.Find(
+                    var one = Survivors.FindSurvivingMembers(
                         members,
                         from a in split
                         from b in others
                         select new UnreachablePair(a.Id, b.Id),
                         watchers: 9
                     );
-                    var two = Survivors.Find(
+                    var two = Survivors.FindSurvivingMembers(
                         members,
                         from a in others
                         from b in split
@@ -142,7 +145,7 @@ public sealed class SurvivorsSpec
                         )
                         .Where(u => u.Observer != u.Subject)
                         .ToList();
-                    var survivors = Survivors.Find(members, any, watchers: 9);
+                    var survivors = Survivors.FindSurvivingMembers(members, any, watchers: 9);
                     Assert.DoesNotContain(any, u => survivors.Contains(u.Observer) && survivors.Contains(u.Subject));
                     Assert.True(
                         survivors.IsEmpty
@@ -156,7 +159,7 @@ public sealed class SurvivorsSpec
     private static string GetSurvivors(string names, params string[] complaints)
     {
         var members = ParseMembers(names);
-        var survivors = Survivors.Find(members, complaints.SelectMany(ParseReports), watchers: 9);
+        var survivors = Survivors.FindSurvivingMembers(members, complaints.SelectMany(ParseReports), watchers: 9);
         return string.Join(' ', members.Where(m => survivors.Contains(m.Id)).Select(m => m.Id.Address.Host));
     }
 

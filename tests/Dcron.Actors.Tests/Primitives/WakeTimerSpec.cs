@@ -21,9 +21,9 @@ public sealed class WakeTimerSpec : TestKit
     }
 
     [Fact]
-    public async Task A_punctual_timer_can_be_reset_repeatedly_and_never_fires_early()
+    public async Task A_precise_timer_can_be_reset_repeatedly_and_never_fires_early()
     {
-        using var punctual = WakeTimer.Punctual(TimeProvider.System, actor.Ref);
+        using var punctual = WakeTimer.CreateHighPrecision(TimeProvider.System, actor.Ref);
         for (var i = 0; i < 3; i++)
         {
             punctual.WakeAt(null);
@@ -63,7 +63,7 @@ public sealed class WakeTimerSpec : TestKit
     {
         timer.WakeAt(Noon.AddDays(1));
 
-        clock.Advance(WakeTimer.LongestWait);
+        clock.Advance(WakeTimer.MaxWait);
 
         await actor.ExpectMsgAsync<Wake>();
     }

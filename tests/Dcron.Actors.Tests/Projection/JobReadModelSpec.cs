@@ -32,7 +32,7 @@ public sealed class JobReadModelSpec
     [InlineData("  ", "alpha bravo charlie delta echo")]
     [InlineData("nothing has this", "")]
     public void Text_search_matches_jobs_that_contain_all_words(string text, string expected) =>
-        Assert.Equal(expected, SelectNames(JobQuery.All with { Text = text }));
+        Assert.Equal(expected, SelectNames(JobQuery.All with { SearchText = text }));
 
     [Fact]
     public void Filters_by_label_state_outcome_and_node()
@@ -40,11 +40,11 @@ public sealed class JobReadModelSpec
         Assert.Equal("alpha", SelectNames(JobQuery.All with { Label = new JobLabel("team", "pay") }));
         Assert.Equal("charlie", SelectNames(JobQuery.All with { State = "paused" }));
         Assert.Equal("bravo", SelectNames(JobQuery.All with { State = "running" }));
-        Assert.Equal("bravo delta", SelectNames(JobQuery.All with { Outcome = "succeeded" }));
+        Assert.Equal("bravo delta", SelectNames(JobQuery.All with { LastOutcome = "succeeded" }));
         Assert.Equal("charlie echo", SelectNames(JobQuery.All with { Node = "n2" }));
         Assert.Equal("", SelectNames(JobQuery.All with { Node = "n2", State = "running" }));
         Assert.Equal("", SelectNames(JobQuery.All with { State = "asleep" }));
-        Assert.Equal("", SelectNames(JobQuery.All with { Outcome = "splendid" }));
+        Assert.Equal("", SelectNames(JobQuery.All with { LastOutcome = "splendid" }));
     }
 
     [Theory]
@@ -60,7 +60,7 @@ public sealed class JobReadModelSpec
 
     [Fact]
     public void Running_jobs_include_paused_jobs_with_a_running_attempt() =>
-        Assert.Equal("bravo charlie", Names(SampleModel.Running));
+        Assert.Equal("bravo charlie", Names(SampleModel.RunningJobs));
 
     [Fact]
     public void Finds_a_job_only_by_its_exact_name()
@@ -68,7 +68,7 @@ public sealed class JobReadModelSpec
         foreach (var job in SampleModel.Jobs)
             Assert.Same(job, SampleModel.Find(job.Definition.Name));
         foreach (var name in (string[])["a", "bravo-2", "zulu"])
-            Assert.Null(SampleModel.Find(JobId.Of(name)));
+            Assert.Null(SampleModel.Find(JobId.Parse(name)));
     }
 
     [Fact]
@@ -90,18 +90,18 @@ public sealed class JobReadModelSpec
                             ),
                     ]);
                     var query = JobQuery.All with { Sort = (JobSort)sort, Descending = descending };
-                    var whole = Names(readModel.Select(query, 0, 100).Items);
+                    var whole = Names(readModel.SelectPage(query, 0, 100).Items);
 
                     var byOffset = new List<JobView>();
                     var byPlace = new List<JobView>();
                     for (var offset = 0; offset < count; offset += limit)
-                        byOffset.AddRange(readModel.Select(query, offset, limit).Items);
-                    for (JobPlace? place = null; place is not null || byPlace.Count == 0; )
+                        byOffset.AddRange(readModel.SelectPage(query, offset, limit).Items);
+                    for (JobListCursor? place = null; place is not null || byPlace.Count == 0; )
                     {
-                        var part = readModel.Select(query, place, limit);
+                        var part = readModel.SelectPage(query, place, limit);
                         Assert.Equal(count, part.Total);
                         byPlace.AddRange(part.Items);
-                        if ((place = part.Next) is null)
+                        if ((place = part.NextCursor) is null)
                             break;
                     }
 
@@ -115,9 +115,9 @@ public sealed class JobReadModelSpec
     [InlineData(true, "alpha")]
     public void Paging_continues_after_the_cursors_job_is_deleted(bool descending, string expected)
     {
-        var place = new JobPlace(0, JobId.Of("bravo"));
+        var place = new JobListCursor(0, JobId.Parse("bravo"));
         var left = CreateReadModel(Job("alpha"), Job("charlie"), Job("delta"));
-        Assert.Equal(expected, Names(left.Select(JobQuery.All with { Descending = descending }, place, 10).Items));
+        Assert.Equal(expected, Names(left.SelectPage(JobQuery.All with { Descending = descending }, place, 10).Items));
     }
 
     private static JobReadModel CreateReadModel(params JobView[] jobs) =>
@@ -125,7 +125,7 @@ public sealed class JobReadModelSpec
 
     private static string SelectNames(JobQuery query)
     {
-        var selection = SampleModel.Select(query, 0, 100);
+        var selection = SampleModel.SelectPage(query, 0, 100);
         Assert.Equal(selection.Total, selection.Items.Count);
         return Names(selection.Items);
     }

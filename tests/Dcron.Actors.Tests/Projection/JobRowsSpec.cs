@@ -31,7 +31,7 @@ public sealed class JobRowsSpec
                             changes[job.Definition.Name] = kind == 0 ? null : job;
                         }
 
-                        rows = rows.With(changes);
+                        rows = rows.WithChanges(changes);
                         foreach (var (name, job) in changes)
                         {
                             if (job is null)
@@ -50,12 +50,12 @@ public sealed class JobRowsSpec
     [Fact]
     public void Copies_only_the_block_that_changes()
     {
-        var many = JobRows.Empty.With(
+        var many = JobRows.Empty.WithChanges(
             Enumerable
                 .Range(0, 5000)
-                .Select(i => KeyValuePair.Create<JobId, JobView?>(JobId.Of($"j{i:0000}"), Job($"j{i:0000}")))
+                .Select(i => KeyValuePair.Create<JobId, JobView?>(JobId.Parse($"j{i:0000}"), Job($"j{i:0000}")))
         );
-        var changed = many.With([KeyValuePair.Create<JobId, JobView?>(JobId.Of("j2500"), null)]);
+        var changed = many.WithChanges([KeyValuePair.Create<JobId, JobView?>(JobId.Parse("j2500"), null)]);
 
         var before = many.Blocks.ToArray();
         var after = changed.Blocks.ToArray();
@@ -76,9 +76,9 @@ public sealed class JobRowsSpec
         {
             Assert.Equal(index, rows.IndexOf(name));
             Assert.Same(job, rows[index++].Job);
-            Assert.Equal(~index, rows.IndexOf(JobId.Of(name.Value + "-")));
+            Assert.Equal(~index, rows.IndexOf(JobId.Parse(name.Value + "-")));
         }
 
-        Assert.Equal(~0, rows.IndexOf(JobId.Of("a")));
+        Assert.Equal(~0, rows.IndexOf(JobId.Parse("a")));
     }
 }

@@ -41,14 +41,14 @@ public sealed class ProjectionActorSpec : TestKit
         var first = JobsInPartition(0);
         var second = JobsInPartition(1);
         SendUpdate(1, second, partition: 1, partitions: 2);
-        await AwaitReadModelAsync(p => p.Count == second.Length && !p.Complete);
+        await AwaitReadModelAsync(p => p.Count == second.Length && !p.IsComplete);
         SendUpdate(1, first[..1], partition: 0, partitions: 2, whole: false);
         SendUpdate(2, first[1..], partition: 0, partitions: 2);
 
-        Assert.Equal("a b c d e f", Names((await AwaitReadModelAsync(p => p.Complete)).Jobs));
+        Assert.Equal("a b c d e f", Names((await AwaitReadModelAsync(p => p.IsComplete)).Jobs));
 
         static JobView[] JobsInPartition(int partition) =>
-            [.. "abcdef".Select(c => Job($"{c}")).Where(j => j.Definition.Name.PartitionOf(2) == partition)];
+            [.. "abcdef".Select(c => Job($"{c}")).Where(j => j.Definition.Name.GetPartition(2) == partition)];
     }
 
     [Fact]
@@ -58,40 +58,40 @@ public sealed class ProjectionActorSpec : TestKit
 
         SendUpdate(++updateNumber, [Job("b").Paused(), Job("d")], gone: ["a"]);
 
-        var readModel = await AwaitReadModelAsync(p => p.Find(JobId.Of("d")) is not null);
+        var readModel = await AwaitReadModelAsync(p => p.Find(JobId.Parse("d")) is not null);
         Assert.Equal("b c d", Names(readModel.Jobs));
-        Assert.Equal("paused", readModel.Find(JobId.Of("b"))!.State);
+        Assert.Equal("paused", readModel.Find(JobId.Parse("b"))!.State);
     }
 
     [Fact]
     public async Task Keeps_a_deleted_jobs_open_executions_until_an_update_clears_them()
     {
         await LoadJobsAsync(Job("a").WithAttemptOn("n1", AttemptState.Running), Job("b"));
-        var open = projection.Current.Find(JobId.Of("a"))!.Open;
+        var open = projection.Current.Find(JobId.Parse("a"))!.OpenExecutions;
 
         SendUpdate(++updateNumber, [], gone: ["a"], left: open);
-        Assert.Equal(open, (await AwaitReadModelAsync(p => p.Count == 1)).Open);
-        Assert.True(projection.Current.IsOpen(open[0].Id));
+        Assert.Equal(open, (await AwaitReadModelAsync(p => p.Count == 1)).OpenExecutions);
+        Assert.True(projection.Current.IsExecutionOpen(open[0].Id));
         SendUpdate(1, [Job("b")]);
 
-        Assert.Empty((await AwaitReadModelAsync(p => !p.IsOpen(open[0].Id))).Open);
+        Assert.Empty((await AwaitReadModelAsync(p => !p.IsExecutionOpen(open[0].Id))).OpenExecutions);
     }
 
     [Fact]
     public async Task Tracks_finished_executions_that_may_not_be_fully_recorded()
     {
         await LoadJobsAsync(Job("a"));
-        var a = ExecutionId.Scheduled(JobId.Of("a"), Noon);
-        var gone = ExecutionId.Scheduled(JobId.Of("gone"), Noon);
+        var a = ExecutionId.Scheduled(JobId.Parse("a"), Noon);
+        var gone = ExecutionId.Scheduled(JobId.Parse("gone"), Noon);
 
         actor.Tell(
             new JobsUpdate(3, 0, 1, ++updateNumber, [Job("a")], [gone.Job]) { Whole = true, Unrecorded = [a, gone] },
             TestActor
         );
-        Assert.True((await AwaitReadModelAsync(p => p.IsUnsettled(a))).IsUnsettled(gone));
+        Assert.True((await AwaitReadModelAsync(p => p.IsOpenOrUnrecorded(a))).IsOpenOrUnrecorded(gone));
         SendUpdate(++updateNumber, [Job("a")], gone: ["gone"]);
 
-        Assert.False((await AwaitReadModelAsync(p => !p.IsUnsettled(a))).IsUnsettled(gone));
+        Assert.False((await AwaitReadModelAsync(p => !p.IsOpenOrUnrecorded(a))).IsOpenOrUnrecorded(gone));
     }
 
     [Fact]
@@ -102,17 +102,17 @@ public sealed class ProjectionActorSpec : TestKit
         Assert.NotEqual(PartitionOf(mine), PartitionOf(others));
         SendUpdate(1, [mine], partition: PartitionOf(mine), partitions: 2);
         SendUpdate(1, [others], partition: PartitionOf(others), partitions: 2);
-        await AwaitReadModelAsync(p => p is { Complete: true, Count: 2 });
+        await AwaitReadModelAsync(p => p is { IsComplete: true, Count: 2 });
 
         SendUpdate(2, [], gone: ["a", "b"], partition: PartitionOf(mine), partitions: 2);
 
         Assert.Equal("b", Names((await AwaitReadModelAsync(p => p.Count < 2)).Jobs));
 
-        static int PartitionOf(JobView job) => job.Definition.Name.PartitionOf(2);
+        static int PartitionOf(JobView job) => job.Definition.Name.GetPartition(2);
     }
 
     [Fact]
-    public async Task Reloads_after_a_gap_and_drops_jobs_that_are_not_resent()
+    public async Task Reloads_after_a_missed_update_and_drops_jobs_that_are_not_resent()
     {
         await LoadJobsAsync(Job("a"), Job("b"));
         await scheduler.FishForMessageAsync(m => m is FollowJobs { Anew.IsEmpty: true });
@@ -125,7 +125,7 @@ public sealed class ProjectionActorSpec : TestKit
 
         Assert.Equal(
             "b c",
-            Names((await AwaitReadModelAsync(p => p.Find(JobId.Of("c")) is not null && p.Count == 2)).Jobs)
+            Names((await AwaitReadModelAsync(p => p.Find(JobId.Parse("c")) is not null && p.Count == 2)).Jobs)
         );
     }
 
@@ -137,17 +137,17 @@ public sealed class ProjectionActorSpec : TestKit
         SendUpdate(2, [Job("old")]);
         SendUpdate(2, [Job("c")], term: 4);
 
-        Assert.Equal("b c", Names((await AwaitReadModelAsync(p => p.Find(JobId.Of("c")) is not null)).Jobs));
+        Assert.Equal("b c", Names((await AwaitReadModelAsync(p => p.Find(JobId.Parse("c")) is not null)).Jobs));
     }
 
     [Fact]
-    public async Task Reports_since_when_it_is_stale()
+    public async Task Reports_the_time_at_which_the_read_model_became_stale()
     {
         await LoadJobsAsync(Job("a"));
 
         var stale = await AwaitReadModelAsync(p => p.StaleSince is not null);
         Assert.Equal((Noon, "a"), (stale.StaleSince, Names(stale.Jobs)));
-        Assert.Same(projection.Current, await projection.FreshAsync(Cancel));
+        Assert.Same(projection.Current, await projection.GetWithLocalChangesAsync(Cancel));
 
         SendUpdate(++updateNumber, []);
         await AwaitReadModelAsync(p => p.StaleSince is null);
@@ -156,49 +156,49 @@ public sealed class ProjectionActorSpec : TestKit
     [Fact]
     public async Task Drops_next_due_times_that_have_passed()
     {
-        await LoadJobsAsync(Job("a") with { Next = [Noon.AddSeconds(2), Noon.AddSeconds(4)] });
+        await LoadJobsAsync(Job("a") with { NextDueTimes = [Noon.AddSeconds(2), Noon.AddSeconds(4)] });
 
-        await AwaitReadModelAsync(p => p.Jobs[0].Next[0] == Noon.AddSeconds(4));
-        Assert.Single(projection.Current.Jobs[0].Next);
+        await AwaitReadModelAsync(p => p.Jobs[0].NextDueTimes[0] == Noon.AddSeconds(4));
+        Assert.Single(projection.Current.Jobs[0].NextDueTimes);
     }
 
     [Fact]
     public async Task A_read_waits_for_changes_made_through_this_node()
     {
         await LoadJobsAsync(Job("a"));
-        projection.RecordChange();
+        projection.RecordLocalChange();
 
-        var reading = projection.FreshAsync(Cancel);
+        var reading = projection.GetWithLocalChangesAsync(Cancel);
         await scheduler.FishForMessageAsync(m => m is FollowJobs { Mark: 1 });
         Assert.False(reading.IsCompleted);
         SendUpdate(++updateNumber, [Job("b")], mark: 1);
 
         Assert.Equal("a b", Names((await reading).Jobs));
-        Assert.True(projection.FreshAsync(Cancel).IsCompleted);
+        Assert.True(projection.GetWithLocalChangesAsync(Cancel).IsCompleted);
     }
 
     [Fact]
     public async Task A_read_times_out_with_an_error_or_the_previous_data()
     {
-        var first = projection.FreshAsync(Cancel);
+        var first = projection.GetWithLocalChangesAsync(Cancel);
         clock.Advance(TimeSpan.FromSeconds(11));
         await Assert.ThrowsAsync<SchedulerUnavailableException>(() => first);
 
         await LoadJobsAsync(Job("a"));
-        projection.RecordChange();
-        var reading = projection.FreshAsync(Cancel);
+        projection.RecordLocalChange();
+        var reading = projection.GetWithLocalChangesAsync(Cancel);
         clock.Advance(TimeSpan.FromSeconds(3));
         Assert.Equal("a", Names((await reading).Jobs));
     }
 
     [Fact]
-    public async Task Requests_withheld_updates_on_a_read_but_not_on_every_read()
+    public async Task A_read_fetches_deferred_updates_but_an_immediate_second_read_does_not()
     {
         await LoadJobsAsync(Job("a"));
         actor.Tell(new JobsUpdate(3, 0, 1, ++updateNumber, [], []) { Whole = true, Withheld = 100 }, TestActor);
         await actor.Ask<ActorIdentity>(new Identify(null), TimeSpan.FromSeconds(60));
 
-        var reading = projection.FreshAsync(Cancel);
+        var reading = projection.GetWithLocalChangesAsync(Cancel);
         await scheduler.FishForMessageAsync(m => m is FollowJobs { Mark: 1 });
         actor.Tell(
             new JobsUpdate(3, 0, 1, ++updateNumber, [Job("b")], [])
@@ -211,16 +211,16 @@ public sealed class ProjectionActorSpec : TestKit
         );
 
         Assert.Equal("a b", Names((await reading).Jobs));
-        Assert.True(projection.FreshAsync(Cancel).IsCompleted);
+        Assert.True(projection.GetWithLocalChangesAsync(Cancel).IsCompleted);
     }
 
     [Fact]
-    public async Task Serves_a_reader_that_waited_before_the_actor_started()
+    public async Task Completes_a_read_that_began_before_the_actor_started()
     {
         var early = new JobProjection(TimeSpan.FromSeconds(10), clock);
         var partition = CreateTestProbe();
         var time = clock;
-        var reading = early.LatestAsync(Cancel);
+        var reading = early.GetSyncedWithSchedulerAsync(Cancel);
 
         var late = Sys.ActorOf(Props.Create(() => new ProjectionActor(early, partition.Ref, time)));
 
@@ -241,14 +241,21 @@ public sealed class ProjectionActorSpec : TestKit
         ImmutableArray<ExecutionView>? left = null
     )
     {
-        var update = new JobsUpdate(term, partition, partitions, count, [.. jobs], [.. (gone ?? []).Select(JobId.Of)]);
+        var update = new JobsUpdate(
+            term,
+            partition,
+            partitions,
+            count,
+            [.. jobs],
+            [.. (gone ?? []).Select(JobId.Parse)]
+        );
         actor.Tell(update with { Whole = whole, Mark = mark, Left = left ?? [] }, TestActor);
     }
 
     private async Task LoadJobsAsync(params JobView[] jobs)
     {
         SendUpdate(updateNumber = 1, jobs);
-        await AwaitReadModelAsync(p => p.Complete && p.Count == jobs.Length);
+        await AwaitReadModelAsync(p => p.IsComplete && p.Count == jobs.Length);
     }
 
     /// <summary>Advances the clock until the read model satisfies the condition.</summary>

@@ -40,16 +40,16 @@ public sealed class ProjectionSpec(ITestOutputHelper output) : SingleNodeTest(ou
         for (var i = 0; i < 10; i++)
         {
             Assert.IsType<JobReply.Accepted>(await client.SendAsync(new JobCommand.Put(Definition($"j{i}")), Cancel));
-            Assert.Equal(i + 1, (await projection.FreshAsync(Cancel)).Count);
+            Assert.Equal(i + 1, (await projection.GetWithLocalChangesAsync(Cancel)).Count);
         }
 
         await StopAsync(scheduler);
         scheduler = StartScheduler();
         proxy.Tell(scheduler);
-        Assert.IsType<JobReply.Accepted>(await client.SendAsync(new JobCommand.Delete(JobId.Of("j3")), Cancel));
+        Assert.IsType<JobReply.Accepted>(await client.SendAsync(new JobCommand.Delete(JobId.Parse("j3")), Cancel));
         await AdvanceUntilAsync(
             scheduler,
-            () => Task.FromResult(projection.Current is { Complete: true, StaleSince: null, Count: 9 }),
+            () => Task.FromResult(projection.Current is { IsComplete: true, StaleSince: null, Count: 9 }),
             "the picture is that of the new term"
         );
         Assert.Equal("j0 j1 j2 j4 j5 j6 j7 j8 j9", Names(projection.Current.Jobs));
@@ -58,8 +58,8 @@ public sealed class ProjectionSpec(ITestOutputHelper output) : SingleNodeTest(ou
     private static JobDefinition Definition(string name) =>
         new()
         {
-            Name = JobId.Of(name),
-            Schedule = ScheduleParser.Parse("@manually", null, JobId.Of(name)),
+            Name = JobId.Parse(name),
+            Schedule = ScheduleParser.Parse("@manually", null, JobId.Parse(name)),
             Work = new NoopWork(),
         };
 

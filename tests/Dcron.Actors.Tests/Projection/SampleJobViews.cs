@@ -21,10 +21,10 @@ internal static class SampleJobViews
         new(
             new JobDefinition
             {
-                Name = JobId.Of(name),
+                Name = JobId.Parse(name),
                 Description = description,
                 Labels = labels.ToImmutableSortedDictionary(l => l.Item1, l => l.Item2),
-                Schedule = ScheduleParser.Parse("@manually", null, JobId.Of(name)),
+                Schedule = ScheduleParser.Parse("@manually", null, JobId.Parse(name)),
                 Work = command is null ? new NoopWork() : new ShellWork { Command = command },
             },
             1,
@@ -40,13 +40,13 @@ internal static class SampleJobViews
     public static JobView WithNextDueIn(this JobView job, int minutes) =>
         job with
         {
-            Next = [Noon.AddMinutes(minutes)],
+            NextDueTimes = [Noon.AddMinutes(minutes)],
         };
 
     public static JobView WithLastOutcome(this JobView job, Outcome outcome, int minutesAgo) =>
         job with
         {
-            Last =
+            LastOutcomes =
             [
                 new LastOutcome(
                     ExecutionId.Scheduled(job.Definition.Name, Noon),
@@ -64,7 +64,7 @@ internal static class SampleJobViews
         var id = ExecutionId.Scheduled(job.Definition.Name, Noon);
         return job with
         {
-            Open =
+            OpenExecutions =
             [
                 new ExecutionView(
                     id,

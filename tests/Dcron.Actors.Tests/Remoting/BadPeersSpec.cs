@@ -72,7 +72,7 @@ public sealed class BadPeersSpec : TlsTest
     public async Task Does_not_log_port_probes_aborted_handshakes_or_idle_connections()
     {
         var first = Start("first", "scheduler", "akka.remote.dot-netty.tcp.connection-timeout = 10m");
-        Assert.Null(await new PortProbe(TimeProvider.System).RefusedSinceAsync("127.0.0.1", first.Port));
+        Assert.Null(await new PortProbe(TimeProvider.System).ProbeForRefusalTimeAsync("127.0.0.1", first.Port));
         using (var dying = await ConnectAsync(first))
             await AbortHandshakeAsync(dying);
         List<Socket> silent = [];
@@ -87,7 +87,7 @@ public sealed class BadPeersSpec : TlsTest
     }
 
     [Fact]
-    public async Task Survives_other_listeners_on_a_dead_members_port()
+    public async Task Keeps_working_when_another_program_listens_on_a_dead_members_port()
     {
         var first = await BootstrapClusterAsync();
         var dead = Start("second", "scheduler");

@@ -54,7 +54,7 @@ public sealed class ForgeriesSpec : TlsTest
     }
 
     [Fact]
-    public async Task Accepts_only_an_executors_own_reports_regardless_of_wrapping()
+    public async Task Accepts_from_an_executor_only_its_own_reports_even_inside_wrapper_messages()
     {
         var first = await BootstrapClusterAsync();
         var web = Start("web", "executor");
@@ -87,7 +87,7 @@ public sealed class ForgeriesSpec : TlsTest
         object[] forged =
         [
             order,
-            new JobCommand.Delete(JobId.Of("payroll")),
+            new JobCommand.Delete(JobId.Parse("payroll")),
             new LeaveCluster(Rejoin: false, "forged"),
             report with
             {

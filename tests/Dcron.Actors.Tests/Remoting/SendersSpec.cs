@@ -27,7 +27,10 @@ public sealed class SendersSpec
     [Fact]
     public void Every_wire_type_has_allowed_sender_roles()
     {
-        var unsorted = WireSenders.Roles.Where(row => row.Value is []).Select(row => row.Key.Name).ToList();
+        var unsorted = WireSenders
+            .AllowedRolesByType.Where(row => row.Value is [])
+            .Select(row => row.Key.Name)
+            .ToList();
         Assert.True(
             unsorted.Count == 0,
             $"Put into one of the lists of {nameof(WireSenders)}: {string.Join(", ", unsorted)}."
@@ -37,7 +40,7 @@ public sealed class SendersSpec
     [Fact]
     public void Every_sample_message_is_rejected_from_unlisted_roles() => Assert.All(Samples.All, sample =>
         {
-            var listed = WireSenders.Roles[sample.Value.GetType()];
+            var listed = WireSenders.AllowedRolesByType[sample.Value.GetType()];
             Assert.Null(GetMessageRefusal(NodeRoles.Scheduler, sample.Value));
             foreach (var role in new[] { NodeRoles.Executor, NodeRoles.Api })
                 Assert.Equal(
@@ -55,7 +58,7 @@ public sealed class SendersSpec
                 i => new RecordAttempts(i, 1, []),
                 i => new LedgerReport(1, i, 0, []),
                 i => new OrdersTaken(1, i, 1),
-                i => new MemberReloaded(i, new NodeProfile(1, NodeRoles.TagsOf([]), NodeRoles.SettingsOf([]))),
+                i => new MemberReloaded(i, new NodeProfile(1, NodeRoles.DecodeTags([]), NodeRoles.DecodeSettings([]))),
                 i => new DrainNotice(1, i),
                 i => new AskMembership(i),
                 i => new PortRefused(new Incarnation(3), i, null),
@@ -116,7 +119,7 @@ public sealed class SendersSpec
         );
 
     [Fact]
-    public void Rejects_two_names_or_another_members_address_or_incarnation()
+    public void Rejects_a_node_that_claims_two_names_or_another_members_address_or_incarnation()
     {
         Assert.NotNull(GetContentRefusal("api", new Content.Join(Web, ["name:web", "name:payroll"])));
         Assert.Null(CreateAuthorization("executor", Web).CheckMembers(Members));
@@ -144,7 +147,7 @@ public sealed class SendersSpec
     private static T Sample<T>() => Samples.All.Select(sample => sample.Value).OfType<T>().First();
 
     private static AttemptId AttemptOn(string node) =>
-        new(ExecutionId.Scheduled(JobId.Of("wages"), DateTimeOffset.UnixEpoch), node, 1);
+        new(ExecutionId.Scheduled(JobId.Parse("wages"), DateTimeOffset.UnixEpoch), node, 1);
 
     private static PeerAuthorization CreateAuthorization(string role, NodeProcessId process) =>
         new(new NodeIdentity("c1", "web", [role]), process);
@@ -155,6 +158,6 @@ public sealed class SendersSpec
     private static string? GetMessageRefusal(string role, object message)
     {
         var row = WireTable.ByType[message.GetType()];
-        return GetContentRefusal(role, new Content.Message(row, row.Write(message)));
+        return GetContentRefusal(role, new Content.Message(row, row.Serialize(message)));
     }
 }

@@ -74,12 +74,12 @@ public sealed class TlsClusterSpec : TlsTest
         var late = Start(IssueCredentials("late", "executor", daysAgo: 100));
         await first.UntilRefusedAsync("expired", () => late.SelectActor(first).Tell(new Departing()));
 
-        late.Trust.Replace(IssueCredentials("late", "executor"));
+        late.Trust.ReplaceCredentials(IssueCredentials("late", "executor"));
         await late.PingAsync(first);
         await Start("third", "scheduler").PingAsync(late);
 
         first.System.EventStream.Subscribe(first.Inbox, typeof(DisassociatedEvent));
-        first.Trust.Replace(IssueCredentials("first", "scheduler"));
+        first.Trust.ReplaceCredentials(IssueCredentials("first", "scheduler"));
         await late.PingAsync(first);
         Assert.Empty(first.Received);
     }
@@ -101,7 +101,7 @@ public sealed class TlsClusterSpec : TlsTest
             RevokedAt: Now
         );
 
-        first.Trust.Replace(before with { Cluster = before.Cluster with { Nodes = [entry] } });
+        first.Trust.ReplaceCredentials(before with { Cluster = before.Cluster with { Nodes = [entry] } });
 
         await first.UntilRefusedAsync("from 127.0.0.1: the certificate of door was revoked", () =>
             revoked.SelectActor(first).Tell(new AskNodes())

@@ -31,7 +31,7 @@ public abstract class TlsTest : IAsyncDisposable
                     new NodeIdentity("c1", name, [role]),
                     [],
                     Now.AddDays(-daysAgo),
-                    CertificateAuthority.Lifetime
+                    CertificateAuthority.DefaultNodeCertificateLifetime
                 )
             ),
             new ClusterTrust("c1", 1, Pem.Export([authority.Certificate]), [])

@@ -17,14 +17,14 @@ public sealed class AfterSpec(ITestOutputHelper output) : SingleNodeTest(output)
     [
         .. Enumerable
             .Range(0, 3)
-            .Select(p => Enumerable.Range(0, 100).Select(i => $"j{i}").First(n => JobId.Of(n).PartitionOf(3) == p)),
+            .Select(p => Enumerable.Range(0, 100).Select(i => $"j{i}").First(n => JobId.Parse(n).GetPartition(3) == p)),
     ];
 
     [Fact]
     public async Task Runs_a_chain_and_a_join_with_the_due_time_of_the_root_job()
     {
         var scheduler = await StartAllAsync();
-        await PutAsync(scheduler, Job(Names[0], ScheduleParser.Parse("@every 10s", null, JobId.Of(Names[0]))));
+        await PutAsync(scheduler, Job(Names[0], ScheduleParser.Parse("@every 10s", null, JobId.Parse(Names[0]))));
         await PutAsync(scheduler, Job(Names[1], RunAfter(Names[0])));
         await PutAsync(scheduler, Job(Names[2], RunAfter(Names[0], Names[1])));
 
@@ -40,7 +40,7 @@ public sealed class AfterSpec(ITestOutputHelper output) : SingleNodeTest(output)
         );
         Assert.Equal(EndedExecutions(Names[1]).Count, EndedExecutions(Names[1]).Distinct().Count());
         Assert.Equal(
-            [JobId.Of(Names[1]), JobId.Of(Names[2])],
+            [JobId.Parse(Names[1]), JobId.Parse(Names[2])],
             (await FindAsync(scheduler, Names[0]))!.Dependents.Order()
         );
     }
@@ -49,7 +49,7 @@ public sealed class AfterSpec(ITestOutputHelper output) : SingleNodeTest(output)
     public async Task A_dependent_job_inherits_the_suffix_of_a_manual_run()
     {
         var scheduler = await StartAllAsync();
-        await PutAsync(scheduler, Job(Names[0], ScheduleParser.Parse("@manually", null, JobId.Of(Names[0]))));
+        await PutAsync(scheduler, Job(Names[0], ScheduleParser.Parse("@manually", null, JobId.Parse(Names[0]))));
         await PutAsync(scheduler, Job(Names[1], RunAfter(Names[0])));
 
         await RunAsync(scheduler, Names[0]);
@@ -72,7 +72,7 @@ public sealed class AfterSpec(ITestOutputHelper output) : SingleNodeTest(output)
         var scheduler = await StartAllAsync();
         await PutAsync(
             scheduler,
-            Job(Names[0], ScheduleParser.Parse("@manually", null, JobId.Of(Names[0]))) with
+            Job(Names[0], ScheduleParser.Parse("@manually", null, JobId.Parse(Names[0]))) with
             {
                 Work = new ShellWork { Command = "true" },
             }
@@ -131,7 +131,7 @@ public sealed class AfterSpec(ITestOutputHelper output) : SingleNodeTest(output)
 
         Assert.IsType<JobReply.Refused>(await PutAsync(scheduler, Job(Names[0], RunAfter(Names[1]))));
 
-        await PutAsync(scheduler, Job(Names[1], ScheduleParser.Parse("@manually", null, JobId.Of(Names[1]))));
+        await PutAsync(scheduler, Job(Names[1], ScheduleParser.Parse("@manually", null, JobId.Parse(Names[1]))));
         Assert.IsType<JobReply.Accepted>(await PutAsync(scheduler, Job(Names[0], RunAfter(Names[1]))));
     }
 
@@ -148,8 +148,8 @@ public sealed class AfterSpec(ITestOutputHelper output) : SingleNodeTest(output)
 
         var waits = PutAsync(scheduler, Job(Names[1], RunAfter(Names[0])));
         var later = deletes
-            ? scheduler.Ask<JobReply>(new JobCommand.Delete(JobId.Of(Names[1])))
-            : PutAsync(scheduler, Job(Names[1], ScheduleParser.Parse("@manually", null, JobId.Of(Names[1]))));
+            ? scheduler.Ask<JobReply>(new JobCommand.Delete(JobId.Parse(Names[1])))
+            : PutAsync(scheduler, Job(Names[1], ScheduleParser.Parse("@manually", null, JobId.Parse(Names[1]))));
         Assert.Contains("changed by a later request", Assert.IsType<JobReply.Refused>(await waits).Reason);
         Journal.ReleaseWrites();
         await later;
@@ -182,7 +182,7 @@ public sealed class AfterSpec(ITestOutputHelper output) : SingleNodeTest(output)
     public async Task Dependencies_run_while_a_partition_is_down_and_it_catches_up_later()
     {
         var scheduler = await StartAllAsync();
-        await PutAsync(scheduler, Job(Names[0], ScheduleParser.Parse("@every 10s", null, JobId.Of(Names[0]))));
+        await PutAsync(scheduler, Job(Names[0], ScheduleParser.Parse("@every 10s", null, JobId.Parse(Names[0]))));
         await PutAsync(scheduler, Job(Names[1], RunAfter(Names[0])));
         await PutAsync(scheduler, Job(Names[2], RunAfter(Names[0])));
         await AdvanceUntilAsync(
@@ -217,7 +217,7 @@ public sealed class AfterSpec(ITestOutputHelper output) : SingleNodeTest(output)
         );
         Assert.Equal(
             EndedExecutions(Names[0]).Take(before + 2),
-            EndedExecutions(Names[2]).Take(before + 2).Select(e => e with { Job = JobId.Of(Names[0]) })
+            EndedExecutions(Names[2]).Take(before + 2).Select(e => e with { Job = JobId.Parse(Names[0]) })
         );
     }
 
@@ -234,7 +234,7 @@ public sealed class AfterSpec(ITestOutputHelper output) : SingleNodeTest(output)
     // Retries until the node is up.
     private async Task RunAsync(IActorRef scheduler, string job)
     {
-        var run = new JobCommand.Run(JobId.Of(job), "m1");
+        var run = new JobCommand.Run(JobId.Parse(job), "m1");
         await AdvanceUntilAsync(
             scheduler,
             async () => await scheduler.Ask<JobReply>(run) is JobReply.RunAccepted,
@@ -243,19 +243,19 @@ public sealed class AfterSpec(ITestOutputHelper output) : SingleNodeTest(output)
     }
 
     private static AfterSchedule RunAfter(params string[] parents) =>
-        new([.. parents.Select(JobId.Of)], AfterOn.Success, AfterJoin.All);
+        new([.. parents.Select(JobId.Parse)], AfterOn.Success, AfterJoin.All);
 
     private static JobDefinition Job(string name, Schedule schedule) =>
         new()
         {
-            Name = JobId.Of(name),
+            Name = JobId.Parse(name),
             Schedule = schedule,
             Work = new NoopWork(),
         };
 
     private IEnumerable<JobEvent> Events(string job) =>
         Journal
-            .Entries($"partition-{JobId.Of(job).PartitionOf(3)}")
+            .Entries($"partition-{JobId.Parse(job).GetPartition(3)}")
             .OfType<PartitionEvents>()
             .SelectMany(e => e.Events)
             .Where(e => e.Job.Value == job);

@@ -15,7 +15,7 @@ namespace Dcron.Actors.Tests.Scheduler;
 /// <summary>The calendar actor, with two test probes as its partitions.</summary>
 public sealed class CalendarActorSpec(ITestOutputHelper output) : TestKit(Store.Settings, "keeper", output)
 {
-    private static readonly CalendarId Name = CalendarId.Of("c");
+    private static readonly CalendarId Name = CalendarId.Parse("c");
     private static readonly CalendarDefinition Sundays = new() { Name = Name, Weekly = [DayOfWeek.Sunday] };
 
     private readonly FakeTimeProvider clock = new(new DateTimeOffset(2026, 11, 24, 12, 0, 0, TimeSpan.Zero));
@@ -109,8 +109,8 @@ public sealed class CalendarActorSpec(ITestOutputHelper output) : TestKit(Store.
         await FirstPartition.ExpectMsgAsync<AskCalendarUsers>();
         await SecondPartition.ExpectMsgAsync<AskCalendarUsers>();
 
-        keeper.Tell(new CalendarUsers(0, Name, 6, [.. Enumerable.Range(1, 5).Select(i => JobId.Of($"b{i}"))]));
-        keeper.Tell(new CalendarUsers(1, Name, 1, [JobId.Of("a")]));
+        keeper.Tell(new CalendarUsers(0, Name, 6, [.. Enumerable.Range(1, 5).Select(i => JobId.Parse($"b{i}"))]));
+        keeper.Tell(new CalendarUsers(1, Name, 1, [JobId.Parse("a")]));
 
         Assert.Equal(
             "calendar 'c' is used by 7 jobs: a, b1, b2, b3, b4, ...; remove it from them first",
@@ -153,7 +153,7 @@ public sealed class CalendarActorSpec(ITestOutputHelper output) : TestKit(Store.
         await FirstPartition.ExpectMsgAsync<CalendarsUpdate>();
         await FirstPartition.ExpectMsgAsync<AskCalendarUsers>();
         keeper.Tell(new CalendarUsers(1, Name, 0, []));
-        keeper.Tell(new CalendarUsers(0, Name, 1, [JobId.Of("a")]));
+        keeper.Tell(new CalendarUsers(0, Name, 1, [JobId.Parse("a")]));
 
         Assert.Equal(
             "calendar 'c' is used by 1 job: a; remove it from it first",

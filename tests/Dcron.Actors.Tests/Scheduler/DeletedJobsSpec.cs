@@ -21,9 +21,9 @@ public sealed class DeletedJobsSpec
 
         var (jobs, more) = deleted.ListAfter(null, 10, Noon);
 
-        Assert.Equal([("a", 1), ("b", 2)], jobs.Select(j => (j.Name.Value, (int)(j.At - Noon).TotalMinutes)));
+        Assert.Equal([("a", 1), ("b", 2)], jobs.Select(j => (j.Name.Value, (int)(j.DeletedAt - Noon).TotalMinutes)));
         Assert.False(more);
-        Assert.Equal([JobId.Of("b")], deleted.ListAfter(JobId.Of("a"), 10, Noon).Jobs.Select(j => j.Name));
+        Assert.Equal([JobId.Parse("b")], deleted.ListAfter(JobId.Parse("a"), 10, Noon).Jobs.Select(j => j.Name));
         Assert.Equal((1, true), (deleted.ListAfter(null, 1, Noon).Jobs.Length, deleted.ListAfter(null, 1, Noon).More));
     }
 
@@ -33,16 +33,16 @@ public sealed class DeletedJobsSpec
         deleted.Add(Job("a", 0));
         var later = Noon + Retention;
 
-        Assert.Equal(later, deleted.Find(JobId.Of("a"), Noon)?.KeptUntil);
-        Assert.NotNull(deleted.Find(JobId.Of("a"), later));
-        Assert.Null(deleted.Find(JobId.Of("a"), later.AddSeconds(1)));
+        Assert.Equal(later, deleted.Find(JobId.Parse("a"), Noon)?.PurgeAt);
+        Assert.NotNull(deleted.Find(JobId.Parse("a"), later));
+        Assert.Null(deleted.Find(JobId.Parse("a"), later.AddSeconds(1)));
         Assert.Empty(deleted.Snapshot(later.AddSeconds(1)));
     }
 
     [Fact]
     public void Evicts_the_oldest_jobs_above_the_size_limit()
     {
-        const int size = DeletedJobs.MaxBytes / 10;
+        const int size = DeletedJobs.MaxTotalBytes / 10;
         for (var i = 0; i < 100; i++)
             deleted.Add(Job($"j{i:00}", i, size));
 
@@ -56,16 +56,16 @@ public sealed class DeletedJobsSpec
     {
         deleted.Add(Job("payroll", 0, team: "b"));
         for (var i = 1; i < 100; i++)
-            deleted.Add(Job($"j{i}", i, DeletedJobs.MaxBytes / 10));
+            deleted.Add(Job($"j{i}", i, DeletedJobs.MaxTotalBytes / 10));
 
         Assert.Equal(
             [true, false, true],
-            new[] { "payroll", "j1", "j99" }.Select(name => deleted.Find(JobId.Of(name), Noon) is not null)
+            new[] { "payroll", "j1", "j99" }.Select(name => deleted.Find(JobId.Parse(name), Noon) is not null)
         );
     }
 
     [Fact]
-    public void Keeps_the_entry_of_another_team_through_any_number_of_deletions_and_a_snapshot()
+    public void Keeps_a_teams_deleted_job_when_other_teams_repeatedly_delete_jobs_of_the_same_name()
     {
         deleted.Add(Job("shared", 0, team: "b"));
         for (var i = 1; i <= 30; i++)
@@ -75,18 +75,20 @@ public sealed class DeletedJobsSpec
         foreach (var job in deleted.Snapshot(Noon))
             recovered.Add(job);
 
-        var found = recovered.Find(JobId.Of("shared"), Noon)!;
-        Assert.Equal((Noon.AddMinutes(30), Noon), (found.At, found.Predecessors[^1].At));
+        var found = recovered.Find(JobId.Parse("shared"), Noon)!;
+        Assert.Equal((Noon.AddMinutes(30), Noon), (found.DeletedAt, found.Predecessors[^1].DeletedAt));
         Assert.InRange(found.Predecessors.Length, 1, 8);
         Assert.DoesNotContain(
-            recovered.Find(JobId.Of("shared"), Noon + Retention + TimeSpan.FromSeconds(1))!.Entries(),
-            job => job.At == Noon
+            recovered
+                .Find(JobId.Parse("shared"), Noon + Retention + TimeSpan.FromSeconds(1))!
+                .FlattenWithPredecessors(),
+            job => job.DeletedAt == Noon
         );
     }
 
     private static DeletedJob Job(string name, int minute, int size = 100, string team = "a")
     {
         var document = Encoding.UTF8.GetBytes($$"""{"labels": {"team": "{{team}}"} }""".PadRight(size));
-        return new(JobId.Of(name), Noon.AddMinutes(minute), null, [new EarlierDefinition(1, Noon, [.. document])]);
+        return new(JobId.Parse(name), Noon.AddMinutes(minute), null, [new EarlierDefinition(1, Noon, [.. document])]);
     }
 }

@@ -10,10 +10,10 @@ namespace Dcron.Actors.Tests.Scheduler;
 /// </summary>
 public sealed class DependencyStateSpec
 {
-    private static readonly JobId Parent = JobId.Of("parent");
-    private static readonly JobId Child = JobId.Of("child");
+    private static readonly JobId Parent = JobId.Parse("parent");
+    private static readonly JobId Child = JobId.Parse("child");
 
-    private readonly NotedParents journaled = new();
+    private readonly PersistedDependencies journaled = new();
     private readonly DependencyState dependencies;
 
     public DependencyStateSpec() => dependencies = new DependencyState(journaled);
@@ -23,13 +23,16 @@ public sealed class DependencyStateSpec
     {
         dependencies.BeginTerm();
         Assert.False(dependencies.HandlePartitionUp(Up(0, Child, Parent), 2));
-        Assert.Equal((false, null, null), (dependencies.IsComplete, dependencies.All, dependencies.TakeChanges()));
+        Assert.Equal(
+            (false, null, null),
+            (dependencies.IsComplete, dependencies.AllDependents, dependencies.TakeUnpublishedChanges())
+        );
 
         Assert.True(dependencies.HandlePartitionUp(Up(1), 2));
-        journaled.KeepOnly(dependencies.Parents);
+        journaled.RemoveObsolete(dependencies.ParentsByJob);
 
-        Assert.Equal([Child], dependencies.TakeChanges()!.Dependents[Parent]);
-        Assert.Null(dependencies.TakeChanges());
+        Assert.Equal([Child], dependencies.TakeUnpublishedChanges()!.Dependents[Parent]);
+        Assert.Null(dependencies.TakeUnpublishedChanges());
         Assert.False(dependencies.HandlePartitionUp(Up(1), 2));
     }
 
@@ -39,22 +42,22 @@ public sealed class DependencyStateSpec
         journaled.Recover([new ParentsNoted(Child, [Parent])]);
         dependencies.BeginTerm();
 
-        Assert.Equal([Child], dependencies.All!.Dependents[Parent]);
+        Assert.Equal([Child], dependencies.AllDependents!.Dependents[Parent]);
         Assert.False(dependencies.IsComplete);
-        Assert.Null(dependencies.TakeChanges());
+        Assert.Null(dependencies.TakeUnpublishedChanges());
     }
 
     [Fact]
     public void Reports_which_parents_gained_or_lost_a_dependent_job()
     {
         CompleteRecovery();
-        var reservation = dependencies.Reserve(Child, [Parent]);
-        Assert.Equal([Parent], dependencies.TakeChanges()!.Changed!);
+        var reservation = dependencies.ReserveDependencies(Child, [Parent]);
+        Assert.Equal([Parent], dependencies.TakeUnpublishedChanges()!.ChangedParents!);
 
         dependencies.HandleParentsSaved(new ParentsSaved(Child, reservation, []));
 
-        var news = dependencies.TakeChanges()!;
-        Assert.Equal([Parent], news.Changed!);
+        var news = dependencies.TakeUnpublishedChanges()!;
+        Assert.Equal([Parent], news.ChangedParents!);
         Assert.Empty(news.Dependents);
     }
 
@@ -62,21 +65,21 @@ public sealed class DependencyStateSpec
     public void Rejects_a_cycle_through_a_job_that_is_being_saved()
     {
         CompleteRecovery();
-        dependencies.Reserve(Child, [Parent]);
+        dependencies.ReserveDependencies(Child, [Parent]);
 
-        Assert.Contains("parent -> child -> parent", dependencies.Validate(Parent, [Child])!.Reason);
-        Assert.Null(dependencies.Validate(Parent, [JobId.Of("other")]));
+        Assert.Contains("parent -> child -> parent", dependencies.RefuseIfCyclic(Parent, [Child])!.Reason);
+        Assert.Null(dependencies.RefuseIfCyclic(Parent, [JobId.Parse("other")]));
     }
 
     [Fact]
-    public void The_journal_holds_a_superset_of_the_saved_parents_until_it_is_pruned()
+    public void The_journal_keeps_the_former_parents_of_a_job_until_it_is_pruned()
     {
         journaled.Recover([]);
-        journaled.Add(new ParentsNoted(Child, [Parent, JobId.Of("former")]));
-        Assert.True(journaled.Has(Child, [Parent]));
-        Assert.False(journaled.Has(Parent, [Child]));
+        journaled.Add(new ParentsNoted(Child, [Parent, JobId.Parse("former")]));
+        Assert.True(journaled.ContainsAllParents(Child, [Parent]));
+        Assert.False(journaled.ContainsAllParents(Parent, [Child]));
 
-        journaled.KeepOnly([KeyValuePair.Create(Child, ImmutableArray.Create(Parent))]);
+        journaled.RemoveObsolete([KeyValuePair.Create(Child, ImmutableArray.Create(Parent))]);
 
         Assert.Equal([Parent], Assert.Single(journaled.All!.Value).Parents);
     }
@@ -87,7 +90,7 @@ public sealed class DependencyStateSpec
         journaled.Add(new ParentsNoted(Child, [Parent]));
 
         Assert.Null(journaled.All);
-        Assert.False(journaled.Has(Child, [Parent]));
+        Assert.False(journaled.ContainsAllParents(Child, [Parent]));
     }
 
     [Fact]
@@ -95,12 +98,12 @@ public sealed class DependencyStateSpec
     {
         journaled.Recover([]);
         for (var i = 0; i < 1000; i++)
-            journaled.Add(new ParentsNoted(JobId.Of($"j{i}"), [Parent]));
-        Assert.True(journaled.IsSaveDue);
+            journaled.Add(new ParentsNoted(JobId.Parse($"j{i}"), [Parent]));
+        Assert.True(journaled.IsSnapshotDue);
 
-        journaled.KeepOnly([]);
+        journaled.RemoveObsolete([]);
 
-        Assert.False(journaled.IsSaveDue);
+        Assert.False(journaled.IsSnapshotDue);
     }
 
     private void CompleteRecovery()
@@ -113,5 +116,5 @@ public sealed class DependencyStateSpec
     private static PartitionUp Up(int partition) => new(partition);
 
     private static PartitionUp Up(int partition, JobId job, params ImmutableArray<JobId> parents) =>
-        new(partition) { Parents = ImmutableDictionary<JobId, ImmutableArray<JobId>>.Empty.Add(job, parents) };
+        new(partition) { ParentsByJob = ImmutableDictionary<JobId, ImmutableArray<JobId>>.Empty.Add(job, parents) };
 }

@@ -25,11 +25,11 @@ public sealed class DrainRulesSpec
     {
         var drained = DrainRules.Decide(Drains.None, new DrainNode("n1", "new disk", "ada"), Noon);
         Assert.Equal((JobChange.Created, ExistingDrain), (drained.Answer.Change, drained.Answer.Drain));
-        Assert.Equal([ExistingDrain], drained.Next!.Nodes);
+        Assert.Equal([ExistingDrain], drained.NewDrains!.Nodes);
 
-        var back = DrainRules.Decide(drained.Next, new UndrainNode("n1"));
+        var back = DrainRules.Decide(drained.NewDrains, new UndrainNode("n1"));
         Assert.Equal((JobChange.Deleted, ExistingDrain), (back.Answer.Change, back.Answer.Drain));
-        Assert.Empty(back.Next!.Nodes);
+        Assert.Empty(back.NewDrains!.Nodes);
     }
 
     [Fact]

@@ -36,8 +36,8 @@ public sealed class DrainsSpec(ITestOutputHelper output) : SingleNodeTest(output
             scheduler,
             new JobDefinition
             {
-                Name = JobId.Of("a"),
-                Schedule = ScheduleParser.Parse("@every 1s", null, JobId.Of("a")),
+                Name = JobId.Parse("a"),
+                Schedule = ScheduleParser.Parse("@every 1s", null, JobId.Parse("a")),
                 Work = new ShellWork { Command = "true" },
             }
         );

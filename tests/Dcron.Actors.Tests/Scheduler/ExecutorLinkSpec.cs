@@ -29,7 +29,7 @@ public sealed class ExecutorLinkSpec : TestKit
     [
         .. Enumerable
             .Range(0, 2)
-            .Select(p => Enumerable.Range(0, 99).Select(i => JobId.Of($"j{i}")).First(j => j.PartitionOf(2) == p)),
+            .Select(p => Enumerable.Range(0, 99).Select(i => JobId.Parse($"j{i}")).First(j => j.GetPartition(2) == p)),
     ];
 
     private readonly FakeTimeProvider clock = new();
@@ -52,7 +52,7 @@ public sealed class ExecutorLinkSpec : TestKit
     }
 
     [Fact]
-    public async Task Repeats_the_hello_until_the_executor_replies()
+    public async Task Resends_the_handshake_until_the_executor_replies()
     {
         var hello = await ExpectHelloAsync();
         Assert.Equal((Term, Node.Incarnation), (hello.Term, hello.To));
@@ -76,7 +76,7 @@ public sealed class ExecutorLinkSpec : TestKit
         foreach (var p in new[] { 0, 1 })
         {
             var ready = await partitions[p].ExpectMsgAsync<NodeReady>();
-            Assert.Equal(Entry(p), Assert.Single(ready.Entries));
+            Assert.Equal(Entry(p), Assert.Single(ready.LedgerEntries));
             Assert.Equal(link, ready.Link);
         }
 
@@ -84,7 +84,7 @@ public sealed class ExecutorLinkSpec : TestKit
     }
 
     [Fact]
-    public async Task Passes_on_the_return_grace_and_confirms_adopted_entries_with_an_empty_batch()
+    public async Task Forwards_the_return_grace_to_partitions_and_confirms_adopted_attempts_with_an_empty_batch()
     {
         Assert.True((await ExpectHelloAsync()).AwaitsReturn);
 
@@ -93,7 +93,7 @@ public sealed class ExecutorLinkSpec : TestKit
         foreach (var partition in partitions)
             Assert.Equal(TimeSpan.FromMinutes(1), (await partition.ExpectMsgAsync<NodeReady>()).ReturnGrace);
         var batch = await executor.ExpectMsgAsync<OrderBatch>();
-        Assert.Equal((1, 0), (batch.Number, batch.Orders.Length));
+        Assert.Equal((1, 0), (batch.SequenceNumber, batch.Orders.Length));
     }
 
     [Fact]
@@ -141,7 +141,7 @@ public sealed class ExecutorLinkSpec : TestKit
         SendDisarmOrders(1);
 
         var batch = await executor.ExpectMsgAsync<OrderBatch>();
-        Assert.Equal((Term, Node.Incarnation, 1), (batch.Term, batch.To, batch.Number));
+        Assert.Equal((Term, Node.Incarnation, 1), (batch.Term, batch.Recipient, batch.SequenceNumber));
         Assert.Single(batch.Orders);
     }
 
@@ -181,7 +181,7 @@ public sealed class ExecutorLinkSpec : TestKit
     }
 
     [Fact]
-    public async Task Counts_the_labels_of_an_order_in_encoded_bytes()
+    public async Task Includes_the_encoded_size_of_labels_in_the_size_of_an_order()
     {
         await ConnectAsLinkedExecutorAsync();
         var labels = Enumerable.Range(0, 20).ToImmutableSortedDictionary(i => $"note{i}", _ => new string('語', 5000));
@@ -357,7 +357,7 @@ public sealed class ExecutorLinkSpec : TestKit
         for (var i = 0; i < count; i++)
         {
             var batch = await executor.ExpectMsgAsync<OrderBatch>();
-            batches.Add((batch.Number, batch.Orders.Length));
+            batches.Add((batch.SequenceNumber, batch.Orders.Length));
         }
 
         return batches;
@@ -374,7 +374,7 @@ public sealed class ExecutorLinkSpec : TestKit
         link.Tell(Ledger([Entry(1)]) with { Part = 1 });
 
         foreach (var p in new[] { 0, 1 })
-            Assert.Equal(Entry(p), Assert.Single((await partitions[p].ExpectMsgAsync<NodeReady>()).Entries));
+            Assert.Equal(Entry(p), Assert.Single((await partitions[p].ExpectMsgAsync<NodeReady>()).LedgerEntries));
     }
 
     [Fact]

@@ -15,7 +15,7 @@ public sealed class JobFeedSpec(ITestOutputHelper output) : PartitionTest(output
     [Fact]
     public async Task Sends_all_jobs_to_a_new_subscriber_in_numbered_parts()
     {
-        const int count = JobFeed.MaxJobs + 20;
+        const int count = JobFeed.MaxJobsPerMessage + 20;
         var partition = await StartAsync();
         for (var i = 0; i < count - 1; i++)
             SendCommand(partition, new JobCommand.Put(Job($"j{i:000}", "@manually")));
@@ -28,7 +28,7 @@ public sealed class JobFeedSpec(ITestOutputHelper output) : PartitionTest(output
         while (!told[^1].Whole);
 
         Assert.Equal(Enumerable.Range(1, told.Count).Select(n => (long)n), told.Select(t => t.Number));
-        Assert.All(told, t => Assert.True(t.Jobs.Length <= JobFeed.MaxJobs));
+        Assert.All(told, t => Assert.True(t.Jobs.Length <= JobFeed.MaxJobsPerMessage));
         Assert.Equal(
             Enumerable.Range(0, count).Select(i => $"j{i:000}"),
             told.SelectMany(t => t.Jobs).Select(j => j.Definition.Name.Value)
@@ -65,11 +65,14 @@ public sealed class JobFeedSpec(ITestOutputHelper output) : PartitionTest(output
 
         await AdvanceToAsync(partition, Clock.GetUtcNow() + JobFeed.BatchInterval);
         SendReports(partition, Finished(armed.Id, Outcome.Failed, Due));
-        Assert.Equal(Outcome.Failed, Assert.Single(Assert.Single((await ExpectChangesAsync(projection)).Jobs).Recent));
+        Assert.Equal(
+            Outcome.Failed,
+            Assert.Single(Assert.Single((await ExpectChangesAsync(projection)).Jobs).RecentOutcomes)
+        );
 
         await AdvanceToAsync(partition, Clock.GetUtcNow() + JobFeed.BatchInterval);
-        await AskAndExpectAsync<JobReply.Accepted>(partition, new JobCommand.Delete(JobId.Of("a")));
-        Assert.Equal(JobId.Of("a"), Assert.Single((await ExpectChangesAsync(projection)).Gone));
+        await AskAndExpectAsync<JobReply.Accepted>(partition, new JobCommand.Delete(JobId.Parse("a")));
+        Assert.Equal(JobId.Parse("a"), Assert.Single((await ExpectChangesAsync(projection)).Gone));
     }
 
     [Fact]
@@ -80,12 +83,15 @@ public sealed class JobFeedSpec(ITestOutputHelper output) : PartitionTest(output
         SendReports(partition, new Report.Started(armed.Id, Due));
         await DrainMailboxAsync(partition);
         var dependent = await SubscribeAndSyncAsync(partition);
-        await AskAndExpectAsync<JobReply.Accepted>(partition, new JobCommand.Delete(JobId.Of("a")));
+        await AskAndExpectAsync<JobReply.Accepted>(partition, new JobCommand.Delete(JobId.Parse("a")));
 
         foreach (var projection in (TestProbe[])[dependent, Subscribe(partition)])
         {
             var told = await ExpectChangesAsync(projection);
-            Assert.Equal((JobId.Of("a"), armed.Id.Execution), (Assert.Single(told.Gone), Assert.Single(told.Left).Id));
+            Assert.Equal(
+                (JobId.Parse("a"), armed.Id.Execution),
+                (Assert.Single(told.Gone), Assert.Single(told.Left).Id)
+            );
         }
 
         await AdvanceToAsync(partition, Clock.GetUtcNow() + JobFeed.BatchInterval);
@@ -100,10 +106,10 @@ public sealed class JobFeedSpec(ITestOutputHelper output) : PartitionTest(output
         var partition = await StartAsync();
         await PutAsync(partition, Job("a"));
         var projection = await SubscribeAndSyncAsync(partition);
-        var a = JobId.Of("a");
-        var x = JobId.Of("x");
+        var a = JobId.Parse("a");
+        var x = JobId.Parse("x");
 
-        partition.Tell(new DependentsKnown(Dependents.Add(a, [x]).Add(JobId.Of("of-another-partition"), [x])));
+        partition.Tell(new DependentsKnown(Dependents.Add(a, [x]).Add(JobId.Parse("of-another-partition"), [x])));
 
         var told = await ExpectChangesAsync(projection);
         Assert.Equal([x], Assert.Single(told.Jobs).Dependents);
@@ -119,7 +125,7 @@ public sealed class JobFeedSpec(ITestOutputHelper output) : PartitionTest(output
         Journal.Hold();
         var answer = SendCommand(partition, new JobCommand.Put(Job("a")));
         await Journal.WaitForHeldWriteAsync();
-        partition.Tell(new ProjectionSubscribed(projection.Ref, 8, Reload: true, 0));
+        partition.Tell(new ProjectionSubscribed(projection.Ref, 8, NeedsFullReload: true, 0));
         await DrainMailboxAsync(partition);
         await AssertNoMessageAsync(projection);
 
@@ -137,7 +143,7 @@ public sealed class JobFeedSpec(ITestOutputHelper output) : PartitionTest(output
         await PutAsync(partition, Job("b"));
         Assert.Equal("a", Assert.Single((await ExpectChangesAsync(projection)).Jobs).Definition.Name.Value);
 
-        partition.Tell(new ProjectionSubscribed(projection.Ref, 8, Reload: false, 7));
+        partition.Tell(new ProjectionSubscribed(projection.Ref, 8, NeedsFullReload: false, 7));
 
         var told = await projection.ExpectMsgAsync<JobsUpdate>();
         Assert.Equal(("b", 7L), (Assert.Single(told.Jobs).Definition.Name.Value, told.Mark));
@@ -150,7 +156,7 @@ public sealed class JobFeedSpec(ITestOutputHelper output) : PartitionTest(output
         await PutAsync(partition, Job("a"));
         var projection = await SubscribeAndSyncAsync(partition);
 
-        partition.Tell(new ProjectionSubscribed(projection.Ref, 8, Reload: true, 0));
+        partition.Tell(new ProjectionSubscribed(projection.Ref, 8, NeedsFullReload: true, 0));
 
         Assert.Equal(1, (await projection.ExpectMsgAsync<JobsUpdate>()).Number);
     }
@@ -162,7 +168,7 @@ public sealed class JobFeedSpec(ITestOutputHelper output) : PartitionTest(output
         var stays = await SubscribeAndSyncAsync(partition);
         var leaves = await SubscribeAndSyncAsync(partition);
         await AdvanceToAsync(partition, Noon + JobFeed.SubscriptionTimeout - TimeSpan.FromSeconds(1));
-        partition.Tell(new ProjectionSubscribed(stays.Ref, 8, Reload: false, 0));
+        partition.Tell(new ProjectionSubscribed(stays.Ref, 8, NeedsFullReload: false, 0));
         await stays.ExpectMsgAsync<JobsUpdate>();
 
         await AdvanceToAsync(partition, Noon + JobFeed.SubscriptionTimeout);
@@ -175,7 +181,7 @@ public sealed class JobFeedSpec(ITestOutputHelper output) : PartitionTest(output
     private TestProbe Subscribe(IActorRef partition)
     {
         var projection = CreateTestProbe();
-        partition.Tell(new ProjectionSubscribed(projection.Ref, 8, Reload: false, 0));
+        partition.Tell(new ProjectionSubscribed(projection.Ref, 8, NeedsFullReload: false, 0));
         return projection;
     }
 

@@ -24,7 +24,7 @@ public sealed class JobFormatsSpec(ITestOutputHelper output) : SingleNodeTest(ou
     public async Task Rejects_format_3_jobs_while_an_old_member_blocks_the_upgrade()
     {
         var scheduler = await StartAsync("scheduler", "name:old");
-        var after = new AfterSchedule([JobId.Of("parent")], AfterOn.Success, AfterJoin.All);
+        var after = new AfterSchedule([JobId.Parse("parent")], AfterOn.Success, AfterJoin.All);
 
         foreach (
             var (job, feature) in ((JobDefinition, string)[])
@@ -55,7 +55,7 @@ public sealed class JobFormatsSpec(ITestOutputHelper output) : SingleNodeTest(ou
     {
         var scheduler = await StartAsync("scheduler", "setting:formats-3=on");
         Assert.IsType<JobReply.Accepted>(
-            await PutAsync(scheduler, Job(ConnectorKind.Nats, "subject", "s") with { Name = JobId.Of("plain") })
+            await PutAsync(scheduler, Job(ConnectorKind.Nats, "subject", "s") with { Name = JobId.Parse("plain") })
         );
         Assert.False(formatMarker.WasRead);
 
@@ -124,7 +124,7 @@ public sealed class JobFormatsSpec(ITestOutputHelper output) : SingleNodeTest(ou
 
         var put = PutCalendarAsync(scheduler, "0 H(0-7) * * *");
         await AwaitAssertAsync(() => Assert.True(formatMarker.WasRead), Patience);
-        Assert.Null((await scheduler.Ask<CalendarFound>(new FindCalendar(CalendarId.Of("c")), Patience)).Calendar);
+        Assert.Null((await scheduler.Ask<CalendarFound>(new FindCalendar(CalendarId.Parse("c")), Patience)).Calendar);
         formatMarker.Upgrade.SetResult();
 
         Assert.Equal(JobChange.Created, Assert.IsType<CalendarReply.Accepted>(await put).Change);
@@ -142,7 +142,7 @@ public sealed class JobFormatsSpec(ITestOutputHelper output) : SingleNodeTest(ou
             refused.Reason,
             StringComparison.Ordinal
         );
-        Assert.Empty((await FindAsync(scheduler, "a"))!.Last);
+        Assert.Empty((await FindAsync(scheduler, "a"))!.LastOutcomes);
         Assert.False(formatMarker.WasRead);
     }
 
@@ -154,14 +154,14 @@ public sealed class JobFormatsSpec(ITestOutputHelper output) : SingleNodeTest(ou
         var scheduler = await StartAsync("scheduler", "setting:formats-3=on");
 
         var reply = await SendMarkSucceededAsync(scheduler);
-        Assert.Empty((await FindAsync(scheduler, "a"))!.Last);
+        Assert.Empty((await FindAsync(scheduler, "a"))!.LastOutcomes);
         if (isUpgraded)
             formatMarker.Upgrade.SetResult();
         else
             formatMarker.Upgrade.SetException(new IOException("the disk is full"));
 
         Assert.Equal(isUpgraded, await reply is JobReply.Accepted);
-        Assert.Equal(isUpgraded ? 1 : 0, (await FindAsync(scheduler, "a"))!.Last.Length);
+        Assert.Equal(isUpgraded ? 1 : 0, (await FindAsync(scheduler, "a"))!.LastOutcomes.Length);
     }
 
     private async Task<Task<JobReply>> SendMarkSucceededAsync(IActorRef scheduler)
@@ -175,9 +175,9 @@ public sealed class JobFormatsSpec(ITestOutputHelper output) : SingleNodeTest(ou
 
     private static Task<CalendarReply> PutCalendarAsync(IActorRef scheduler, string start)
     {
-        var window = new CalendarWindow(ScheduleParser.Parse(start, null, JobId.Of("c")), TimeSpan.FromHours(1));
+        var window = new CalendarWindow(ScheduleParser.Parse(start, null, JobId.Parse("c")), TimeSpan.FromHours(1));
         return scheduler.Ask<CalendarReply>(
-            new CalendarCommand.Put(new CalendarDefinition { Name = CalendarId.Of("c"), Windows = [window] }),
+            new CalendarCommand.Put(new CalendarDefinition { Name = CalendarId.Parse("c"), Windows = [window] }),
             Patience
         );
     }
@@ -186,7 +186,7 @@ public sealed class JobFormatsSpec(ITestOutputHelper output) : SingleNodeTest(ou
     {
         Options = Options with
         {
-            Formats = new FormatGate(
+            FormatGate = new FormatGate(
                 formatMarker,
                 () => [roles.ToHashSet(StringComparer.Ordinal)],
                 NullLogger.Instance,
@@ -200,8 +200,8 @@ public sealed class JobFormatsSpec(ITestOutputHelper output) : SingleNodeTest(ou
     private static JobDefinition Job(string connector, string field, string value) =>
         new()
         {
-            Name = JobId.Of("a"),
-            Schedule = ScheduleParser.Parse("@manually", null, JobId.Of("a")),
+            Name = JobId.Parse("a"),
+            Schedule = ScheduleParser.Parse("@manually", null, JobId.Parse("a")),
             Work = new ConnectorWork { Connector = connector }.With(field, value),
         };
 

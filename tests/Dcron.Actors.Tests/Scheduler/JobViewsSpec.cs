@@ -19,14 +19,14 @@ public sealed class JobViewsSpec(ITestOutputHelper output) : PartitionTest(outpu
         var many = RunOverrides.None with { Arguments = [new string('x', 100_000)] };
         await AskAndExpectAsync<JobReply.RunAccepted>(
             partition,
-            new JobCommand.Run(JobId.Of("a"), "m1") { Overrides = few }
+            new JobCommand.Run(JobId.Parse("a"), "m1") { Overrides = few }
         );
         var run = await AskAndExpectAsync<JobReply.RunAccepted>(
             partition,
-            new JobCommand.Run(JobId.Of("a"), "m2") { Overrides = many }
+            new JobCommand.Run(JobId.Parse("a"), "m2") { Overrides = many }
         );
 
-        var open = (await FindAsync(partition, "a"))!.Open;
+        var open = (await FindAsync(partition, "a"))!.OpenExecutions;
         Assert.Equal(
             ["--full", "(too long to be shown here)"],
             open.Select(o => Assert.Single(o.Request.Overrides.Arguments))

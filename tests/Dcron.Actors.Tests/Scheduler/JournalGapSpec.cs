@@ -17,14 +17,17 @@ namespace Dcron.Actors.Tests.Scheduler;
 public sealed class JournalGapSpec
 {
     private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
-    private static readonly JobId Kept = JobId.Of("kept");
+    private static readonly JobId Kept = JobId.Parse("kept");
 
     private static readonly PartitionEvents Entry = new([
-        new JobEvent.Paused(JobId.Of("missing"), Noon, ""),
+        new JobEvent.Paused(JobId.Parse("missing"), Noon, ""),
         new JobEvent.Put(Kept, Noon, Job(Kept), 1),
     ]);
 
-    private readonly Partition partition = new(DcronSettings.From(DcronSettings.Reference), NoLogger.Instance);
+    private readonly Partition partition = new(
+        DcronSettings.FromConfig(DcronSettings.ReferenceConfig),
+        NoLogger.Instance
+    );
 
     [Fact]
     public void After_a_gap_skips_events_of_missing_jobs_and_keeps_the_rest()

@@ -22,7 +22,7 @@ public sealed class LateResultsSpec
 {
     private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
     private static readonly DateTimeOffset Due = Noon.AddSeconds(10);
-    private static readonly JobId Job = JobId.Of("payroll");
+    private static readonly JobId Job = JobId.Parse("payroll");
     private static readonly Incarnation Old = new(0xa1);
     private static readonly Incarnation Newer = new(0xb2);
 
@@ -31,10 +31,10 @@ public sealed class LateResultsSpec
 
     public LateResultsSpec()
     {
-        partition = new Partition(DcronSettings.From(DcronSettings.Reference), log);
+        partition = new Partition(DcronSettings.FromConfig(DcronSettings.ReferenceConfig), log);
         partition.BeginTerm(Noon);
         ReportNodeReady(Old);
-        RunRound(Noon, r => r.Handle(
+        RunRound(Noon, r => r.TryHandleMessage(
                 new RoutedCommand(
                     new JobCommand.Put(
                         new JobDefinition
@@ -54,11 +54,11 @@ public sealed class LateResultsSpec
     [Fact]
     public void Logs_both_outcomes_when_a_lost_attempt_reports_a_result()
     {
-        RunRound(Due.AddSeconds(1), r => r.Handle(Started(Old)));
-        RunRound(Due.AddSeconds(2), r => r.Handle(new NodeGone(Old)));
+        RunRound(Due.AddSeconds(1), r => r.TryHandleMessage(Started(Old)));
+        RunRound(Due.AddSeconds(2), r => r.TryHandleMessage(new NodeGone(Old)));
         Assert.Equal(Outcome.Lost, Assert.Single(partition.Jobs.Find(Job)!.Last).Outcome);
 
-        var events = RunRound(Due.AddSeconds(9), r => r.Handle(Finished(Old)));
+        var events = RunRound(Due.AddSeconds(9), r => r.TryHandleMessage(Finished(Old)));
 
         Assert.Empty(events);
         Assert.Equal(Outcome.Lost, Assert.Single(partition.Jobs.Find(Job)!.Last).Outcome);
@@ -71,14 +71,14 @@ public sealed class LateResultsSpec
     [Fact]
     public void Recognizes_a_late_result_after_a_failover()
     {
-        RunRound(Due.AddSeconds(1), r => r.Handle(Started(Old)));
-        RunRound(Due.AddSeconds(2), r => r.Handle(new NodeGone(Old)));
-        var next = new Partition(DcronSettings.From(DcronSettings.Reference), log);
+        RunRound(Due.AddSeconds(1), r => r.TryHandleMessage(Started(Old)));
+        RunRound(Due.AddSeconds(2), r => r.TryHandleMessage(new NodeGone(Old)));
+        var next = new Partition(DcronSettings.FromConfig(DcronSettings.ReferenceConfig), log);
         next.Recover(new PartitionSnapshot(partition.Jobs.Snapshot(), [], []));
         next.BeginTerm(Due.AddSeconds(3));
 
         var round = new PartitionRound(next, Due.AddSeconds(9));
-        round.Handle(Finished(Old));
+        round.TryHandleMessage(Finished(Old));
 
         Assert.Empty(round.Events);
         Assert.Contains(
@@ -90,9 +90,9 @@ public sealed class LateResultsSpec
     [Fact]
     public void Logs_a_duplicate_result_only_at_debug_level()
     {
-        RunRound(Due.AddSeconds(1), r => r.Handle(Finished(Old)));
+        RunRound(Due.AddSeconds(1), r => r.TryHandleMessage(Finished(Old)));
 
-        Assert.Empty(RunRound(Due.AddSeconds(2), r => r.Handle(Finished(Old))));
+        Assert.Empty(RunRound(Due.AddSeconds(2), r => r.TryHandleMessage(Finished(Old))));
 
         Assert.DoesNotContain(log.Lines, l => l.Level >= LogLevel.WarningLevel);
         Assert.Contains(log.Lines, l =>
@@ -108,14 +108,14 @@ public sealed class LateResultsSpec
     public void Ignores_a_result_from_an_earlier_incarnation_of_the_owning_node()
     {
         // The old process shuts down gracefully, and the attempt moves to the node's new process.
-        RunRound(Noon.AddSeconds(1), r => r.Handle(new NodeGone(Old, Noon)));
+        RunRound(Noon.AddSeconds(1), r => r.TryHandleMessage(new NodeGone(Old, Noon)));
         ReportNodeReady(Newer);
         RunRound(Noon.AddSeconds(2), r => r.PlanDueJobs([Job]));
         Assert.Equal(Newer, Assert.Single(Assert.Single(partition.Jobs.Find(Job)!.Open).Attempts).On);
 
-        Assert.Empty(RunRound(Due, r => r.Handle(Started(Old))));
-        Assert.Empty(RunRound(Due.AddSeconds(1), r => r.Handle(Finished(Old))));
-        Assert.Empty(RunRound(Due.AddSeconds(2), r => r.Handle(Finished(Old))));
+        Assert.Empty(RunRound(Due, r => r.TryHandleMessage(Started(Old))));
+        Assert.Empty(RunRound(Due.AddSeconds(1), r => r.TryHandleMessage(Finished(Old))));
+        Assert.Empty(RunRound(Due.AddSeconds(2), r => r.TryHandleMessage(Finished(Old))));
 
         Assert.False(partition.HasStarted(Attempt));
         var line = Assert.Single(log.Lines, l => l.Level == LogLevel.WarningLevel).Text;
@@ -124,7 +124,7 @@ public sealed class LateResultsSpec
                 + "the owner is b2), which reported Succeeded.",
             line
         );
-        Assert.Contains(RunRound(Due.AddSeconds(3), r => r.Handle(Finished(Newer))), e =>
+        Assert.Contains(RunRound(Due.AddSeconds(3), r => r.TryHandleMessage(Finished(Newer))), e =>
             e is JobEvent.ExecutionEnded { Outcome: Outcome.Succeeded }
         );
     }
@@ -133,7 +133,7 @@ public sealed class LateResultsSpec
     public void Accepts_a_result_from_the_process_that_adopted_the_attempt()
     {
         RunRound(Due.AddSeconds(1), r =>
-            r.Handle(
+            r.TryHandleMessage(
                 new NodeReady(
                     Node(Newer),
                     ActorRefs.Nobody,
@@ -145,7 +145,7 @@ public sealed class LateResultsSpec
             )
         );
 
-        Assert.Contains(RunRound(Due.AddSeconds(2), r => r.Handle(Finished(Newer))), e =>
+        Assert.Contains(RunRound(Due.AddSeconds(2), r => r.TryHandleMessage(Finished(Newer))), e =>
             e is JobEvent.ExecutionEnded { Outcome: Outcome.Succeeded }
         );
         Assert.DoesNotContain(log.Lines, l => l.Level >= LogLevel.WarningLevel);
@@ -156,15 +156,15 @@ public sealed class LateResultsSpec
     [Fact]
     public void Cancels_a_revocation_if_the_adopting_process_reports_the_attempt_as_running()
     {
-        RunRound(Due.AddSeconds(1), r => r.Handle(new NodeGone(Old)));
+        RunRound(Due.AddSeconds(1), r => r.TryHandleMessage(new NodeGone(Old)));
         var edited = partition.Jobs.Find(Job)!.Definition with { Timeout = TimeSpan.FromHours(1) };
         RunRound(Due.AddSeconds(2), r =>
-            r.Handle(new RoutedCommand(new JobCommand.Put(edited), new CallbackActorRef("client", _ => { })))
+            r.TryHandleMessage(new RoutedCommand(new JobCommand.Put(edited), new CallbackActorRef("client", _ => { })))
         );
         Assert.True(partition.Jobs.Find(Job)!.IsRevoking);
 
         RunRound(Due.AddSeconds(3), r =>
-            r.Handle(
+            r.TryHandleMessage(
                 new NodeReady(
                     Node(Newer),
                     ActorRefs.Nobody,
@@ -184,7 +184,7 @@ public sealed class LateResultsSpec
     public void Routes_orders_for_a_dead_process_to_its_successor()
     {
         RunRound(Due.AddSeconds(1), r =>
-            r.Handle(
+            r.TryHandleMessage(
                 new NodeReady(
                     Node(Newer),
                     ActorRefs.Nobody,
@@ -203,13 +203,13 @@ public sealed class LateResultsSpec
     }
 
     private void ReportNodeReady(Incarnation on) =>
-        RunRound(Noon, r => r.Handle(new NodeReady(Node(on), ActorRefs.Nobody, [], 0, 1, [])));
+        RunRound(Noon, r => r.TryHandleMessage(new NodeReady(Node(on), ActorRefs.Nobody, [], 0, 1, [])));
 
     private IReadOnlyList<JobEvent> RunRound(DateTimeOffset at, Action<PartitionRound> action)
     {
         var round = new PartitionRound(partition, at);
         action(round);
-        round.Complete(ActorRefs.Nobody);
+        round.SendOrdersAndReplies(ActorRefs.Nobody);
         return round.Events;
     }
 

@@ -70,7 +70,10 @@ public sealed class LimitsSpec(ITestOutputHelper output) : SingleNodeTest(output
         var waiting = shown.Waiting[0].Execution;
         Assert.Equal(
             "waiting for a slot under the concurrency limit pool=db",
-            (await FindAsync(scheduler, waiting.Job.Value))!.Open.Single(o => o.Id == waiting).Attempts.Single().Reason
+            (await FindAsync(scheduler, waiting.Job.Value))!
+                .OpenExecutions.Single(o => o.Id == waiting)
+                .Attempts.Single()
+                .Reason
         );
     }
 
@@ -103,7 +106,7 @@ public sealed class LimitsSpec(ITestOutputHelper output) : SingleNodeTest(output
 
     private async Task<IActorRef> StartAsync(SlotLimits limits)
     {
-        Settings = Settings with { Limits = limits };
+        Settings = Settings with { ConcurrencyLimits = limits };
         await JoinAsync();
         await StartDirectoryAsync();
         StartExecutor();
@@ -124,8 +127,8 @@ public sealed class LimitsSpec(ITestOutputHelper output) : SingleNodeTest(output
     private static JobDefinition Job(string name) =>
         new()
         {
-            Name = JobId.Of(name),
-            Schedule = ScheduleParser.Parse("0 * * * * *", null, JobId.Of(name)),
+            Name = JobId.Parse(name),
+            Schedule = ScheduleParser.Parse("0 * * * * *", null, JobId.Parse(name)),
             Work = new ShellWork { Command = "true" },
         };
 }

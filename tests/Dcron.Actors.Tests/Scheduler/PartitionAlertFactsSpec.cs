@@ -14,7 +14,7 @@ namespace Dcron.Actors.Tests.Scheduler;
 /// <summary>The alert data that a partition provides, and the alerts that it gets back.</summary>
 public sealed class PartitionAlertFactsSpec(ITestOutputHelper output) : PartitionTest(output)
 {
-    private static readonly JobId Name = JobId.Of("a");
+    private static readonly JobId Name = JobId.Parse("a");
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
@@ -75,11 +75,11 @@ public sealed class PartitionAlertFactsSpec(ITestOutputHelper output) : Partitio
             .Empty.Add("a", watch)
             .Add("node/n1", new Watch("node/n1", Noon, []));
 
-        facts.PublishAll(0, watches);
+        facts.PublishAllFiringAlerts(0, watches);
         Assert.Equal([new JobAlert("too-long", Noon, "slow")], (await FindAsync(partition, "a"))!.Alerts);
 
         watch = watch with { Open = [] };
-        facts.Publish(new AlertEntry { Watches = [watch] }, watches.SetItem("a", watch));
+        facts.PublishAlertChanges(new AlertEntry { Watches = [watch] }, watches.SetItem("a", watch));
         Assert.Empty((await FindAsync(partition, "a"))!.Alerts);
     }
 

@@ -13,7 +13,7 @@ namespace Dcron.Actors.Tests.Scheduler;
 
 public sealed class PartitionCalendarsSpec(ITestOutputHelper output) : PartitionTest(output)
 {
-    private static readonly CalendarId Name = CalendarId.Of("c");
+    private static readonly CalendarId Name = CalendarId.Parse("c");
     private static readonly CalendarDefinition EmptyCalendar = new() { Name = Name };
 
     // Excludes the minute from 12:01, when the jobs of these tests are due.
@@ -22,7 +22,7 @@ public sealed class PartitionCalendarsSpec(ITestOutputHelper output) : Partition
         Windows =
         [
             new CalendarWindow(
-                ScheduleParser.Parse("@at 2026-11-24T12:01:00Z", null, JobId.Of("c")),
+                ScheduleParser.Parse("@at 2026-11-24T12:01:00Z", null, JobId.Parse("c")),
                 TimeSpan.FromMinutes(1)
             ),
         ],
@@ -49,7 +49,7 @@ public sealed class PartitionCalendarsSpec(ITestOutputHelper output) : Partition
     public async Task Journals_only_changed_calendars_and_ignores_a_repeated_update()
     {
         var partition = await StartAsync();
-        var other = new CalendarDefinition { Name = CalendarId.Of("other"), Weekly = [DayOfWeek.Sunday] };
+        var other = new CalendarDefinition { Name = CalendarId.Parse("other"), Weekly = [DayOfWeek.Sunday] };
         SendCalendars(partition, 1, EmptyCalendar, other);
         await ExpectRecordedAsync();
         SendCalendars(partition, 2, OneMinuteCalendar);
@@ -75,11 +75,11 @@ public sealed class PartitionCalendarsSpec(ITestOutputHelper output) : Partition
         var disarm = await ExpectOrderAsync<Order.Disarm>(Link1);
         await DrainMailboxAsync(partition);
         await AssertNoMessageAsync(CalendarProbe);
-        SendReports(partition, new Report.Disarmed(disarm.Attempt, disarm.Revocation));
+        SendReports(partition, new Report.Disarmed(disarm.Attempt, disarm.RevocationId));
 
         Assert.Equal((0, 2L), await ExpectRecordedAsync());
         Assert.Equal(armed.Id, disarm.Attempt);
-        Assert.Empty((await FindAsync(partition, "a"))!.Open);
+        Assert.Empty((await FindAsync(partition, "a"))!.OpenExecutions);
         await AdvanceToAsync(partition, Due);
         await WaitForWritesAsync(partition);
         Assert.Equal(
@@ -100,7 +100,7 @@ public sealed class PartitionCalendarsSpec(ITestOutputHelper output) : Partition
 
         await AdvanceToAsync(partition, Clock.GetUtcNow() + Settings.RevocationTimeout);
 
-        Assert.Equal(["n1"], (await CalendarProbe.ExpectMsgAsync<CalendarsRecorded>()).Unreached);
+        Assert.Equal(["n1"], (await CalendarProbe.ExpectMsgAsync<CalendarsRecorded>()).UnresponsiveNodes);
     }
 
     [Fact]
@@ -148,7 +148,7 @@ public sealed class PartitionCalendarsSpec(ITestOutputHelper output) : Partition
         await ExpectRecordedAsync();
 
         partition.Tell(new AskCalendarUsers(Name, CalendarProbe.Ref));
-        Assert.Equal(0, (await CalendarProbe.ExpectMsgAsync<CalendarUsers>()).Count);
+        Assert.Equal(0, (await CalendarProbe.ExpectMsgAsync<CalendarUsers>()).JobCount);
         Assert.Contains(
             "is being deleted",
             (await AskAndExpectAsync<JobReply.Refused>(partition, new JobCommand.Put(JobWithCalendar("a")))).Reason
@@ -158,7 +158,7 @@ public sealed class PartitionCalendarsSpec(ITestOutputHelper output) : Partition
         await ExpectRecordedAsync();
         await PutAsync(partition, JobWithCalendar("a"));
         partition.Tell(new AskCalendarUsers(Name, CalendarProbe.Ref));
-        Assert.Equal(["a"], (await CalendarProbe.ExpectMsgAsync<CalendarUsers>()).First.Select(j => j.Value));
+        Assert.Equal(["a"], (await CalendarProbe.ExpectMsgAsync<CalendarUsers>()).SampleJobs.Select(j => j.Value));
     }
 
     [Fact]
@@ -171,8 +171,8 @@ public sealed class PartitionCalendarsSpec(ITestOutputHelper output) : Partition
 
         var view = (await FindAsync(partition, "a"))!;
 
-        Assert.Equal(Due.AddMinutes(1), view.Next[0]);
-        Assert.Equal(Due, Assert.Single(view.NextExcluded).Due);
+        Assert.Equal(Due.AddMinutes(1), view.NextDueTimes[0]);
+        Assert.Equal(Due, Assert.Single(view.NextExcludedDueTimes).Due);
     }
 
     private void SendCalendars(IActorRef partition, long version, params CalendarDefinition[] calendars) =>
@@ -187,7 +187,7 @@ public sealed class PartitionCalendarsSpec(ITestOutputHelper output) : Partition
     private async Task<JobFound> QueryJobAsync(IActorRef partition, string job)
     {
         var asker = CreateTestProbe();
-        partition.Tell(new PartitionQuery(new FindJob(JobId.Of(job)).Evaluate, asker.Ref));
+        partition.Tell(new PartitionQuery(new FindJob(JobId.Parse(job)).Evaluate, asker.Ref));
         return await asker.ExpectMsgAsync<JobFound>();
     }
 

@@ -14,14 +14,14 @@ public sealed class PartitionCommandsSpec(ITestOutputHelper output) : PartitionT
         var partition = await StartAsync();
         var armed = await PutAndArmAsync(partition, Job("a"));
 
-        var asker = SendCommand(partition, new JobCommand.Pause(JobId.Of("a"), "holiday"));
+        var asker = SendCommand(partition, new JobCommand.Pause(JobId.Parse("a"), "holiday"));
         var disarm = await ExpectOrderAsync<Order.Disarm>(Link1);
         await DrainMailboxAsync(partition);
         await AssertNoMessageAsync(asker);
-        SendReports(partition, new Report.Disarmed(armed.Id, disarm.Revocation));
+        SendReports(partition, new Report.Disarmed(armed.Id, disarm.RevocationId));
 
         Assert.Empty((await asker.ExpectMsgAsync<JobReply.Accepted>()).Unreached);
-        Assert.Empty((await FindAsync(partition, "a"))!.Open);
+        Assert.Empty((await FindAsync(partition, "a"))!.OpenExecutions);
     }
 
     [Fact]
@@ -29,7 +29,7 @@ public sealed class PartitionCommandsSpec(ITestOutputHelper output) : PartitionT
     {
         var partition = await StartAsync();
         await PutAndArmAsync(partition, Job("a"));
-        var asker = SendCommand(partition, new JobCommand.Pause(JobId.Of("a"), ""));
+        var asker = SendCommand(partition, new JobCommand.Pause(JobId.Parse("a"), ""));
         await ExpectOrderAsync<Order.Disarm>(Link1);
 
         await AdvanceToAsync(partition, Clock.GetUtcNow() + Settings.RevocationTimeout - TimeSpan.FromMilliseconds(1));
@@ -44,13 +44,13 @@ public sealed class PartitionCommandsSpec(ITestOutputHelper output) : PartitionT
     {
         var partition = await StartAsync();
         var armed = await PutAndArmAsync(partition, Job("a"));
-        var asker = SendCommand(partition, new JobCommand.Pause(JobId.Of("a"), ""));
+        var asker = SendCommand(partition, new JobCommand.Pause(JobId.Parse("a"), ""));
         await ExpectOrderAsync<Order.Disarm>(Link1);
 
         SendReports(partition, new Report.DisarmRefused(armed.Id));
 
         Assert.Empty((await asker.ExpectMsgAsync<JobReply.Accepted>()).Unreached);
-        Assert.Equal(armed.Id.Execution, Assert.Single((await FindAsync(partition, "a"))!.Open).Id);
+        Assert.Equal(armed.Id.Execution, Assert.Single((await FindAsync(partition, "a"))!.OpenExecutions).Id);
     }
 
     [Fact]
@@ -58,12 +58,12 @@ public sealed class PartitionCommandsSpec(ITestOutputHelper output) : PartitionT
     {
         var partition = await StartAsync();
         var armed = await PutAndArmAsync(partition, Job("a"));
-        SendCommand(partition, new JobCommand.Pause(JobId.Of("a"), ""));
+        SendCommand(partition, new JobCommand.Pause(JobId.Parse("a"), ""));
         var first = await ExpectOrderAsync<Order.Disarm>(Link1);
 
         await AdvanceToAsync(partition, Clock.GetUtcNow().AddSeconds(2));
         Assert.Equal(first, await ExpectOrderAsync<Order.Disarm>(Link1));
-        SendReports(partition, new Report.Disarmed(armed.Id, first.Revocation));
+        SendReports(partition, new Report.Disarmed(armed.Id, first.RevocationId));
         await AdvanceToAsync(partition, Clock.GetUtcNow().AddSeconds(10));
         await AssertNoMessageAsync(Link1);
     }
@@ -73,13 +73,13 @@ public sealed class PartitionCommandsSpec(ITestOutputHelper output) : PartitionT
     {
         var partition = await StartAsync();
         var armed = await PutAndArmAsync(partition, Job("a"));
-        SendCommand(partition, new JobCommand.Pause(JobId.Of("a"), ""));
+        SendCommand(partition, new JobCommand.Pause(JobId.Parse("a"), ""));
         var disarm = await ExpectOrderAsync<Order.Disarm>(Link1);
 
-        SendReports(partition, new Report.Disarmed(armed.Id, disarm.Revocation - 1));
+        SendReports(partition, new Report.Disarmed(armed.Id, disarm.RevocationId - 1));
         await DrainMailboxAsync(partition);
 
-        Assert.Equal(armed.Id.Execution, Assert.Single((await FindAsync(partition, "a"))!.Open).Id);
+        Assert.Equal(armed.Id.Execution, Assert.Single((await FindAsync(partition, "a"))!.OpenExecutions).Id);
     }
 
     [Fact]
@@ -89,7 +89,7 @@ public sealed class PartitionCommandsSpec(ITestOutputHelper output) : PartitionT
         var armed = await PutAndArmAsync(partition, Job("a"));
         SendReports(partition, new Report.Started(armed.Id, Due));
 
-        await AskAndExpectAsync<JobReply.Accepted>(partition, new JobCommand.Delete(JobId.Of("a")));
+        await AskAndExpectAsync<JobReply.Accepted>(partition, new JobCommand.Delete(JobId.Parse("a")));
 
         await AssertNoMessageAsync(Link1);
         Assert.Null(await FindAsync(partition, "a"));
@@ -104,7 +104,7 @@ public sealed class PartitionCommandsSpec(ITestOutputHelper output) : PartitionT
 
         var asker = SendCommand(partition, new JobCommand.Put(edited));
         var disarm = await ExpectOrderAsync<Order.Disarm>(Link1);
-        SendReports(partition, new Report.Disarmed(armed.Id, disarm.Revocation));
+        SendReports(partition, new Report.Disarmed(armed.Id, disarm.RevocationId));
 
         var again = (await ExpectOrderAsync<Order.Arm>(Link1)).Attempt;
         Assert.Equal((armed.Id, 2, edited.Timeout), (again.Id, again.Revision, again.Timeout));
@@ -118,10 +118,16 @@ public sealed class PartitionCommandsSpec(ITestOutputHelper output) : PartitionT
         ConnectNode1(partition);
         await PutAsync(partition, Job("a"));
 
-        var first = await AskAndExpectAsync<JobReply.RunAccepted>(partition, new JobCommand.Run(JobId.Of("a"), "m1"));
+        var first = await AskAndExpectAsync<JobReply.RunAccepted>(
+            partition,
+            new JobCommand.Run(JobId.Parse("a"), "m1")
+        );
         await ExpectOrderAsync<Order.Arm>(Link1);
         await AdvanceToAsync(partition, Noon.AddSeconds(3));
-        var second = await AskAndExpectAsync<JobReply.RunAccepted>(partition, new JobCommand.Run(JobId.Of("a"), "m1"));
+        var second = await AskAndExpectAsync<JobReply.RunAccepted>(
+            partition,
+            new JobCommand.Run(JobId.Parse("a"), "m1")
+        );
 
         Assert.Equal(first, second);
         await AssertNoMessageAsync(Link1);
@@ -145,8 +151,8 @@ public sealed class PartitionCommandsSpec(ITestOutputHelper output) : PartitionT
     {
         var partition = await StartAsync();
 
-        var reply = await AskAndExpectAsync<JobReply.NotFound>(partition, new JobCommand.Pause(JobId.Of("a"), ""));
+        var reply = await AskAndExpectAsync<JobReply.NotFound>(partition, new JobCommand.Pause(JobId.Parse("a"), ""));
 
-        Assert.Equal(JobId.Of("a"), reply.Job);
+        Assert.Equal(JobId.Parse("a"), reply.Job);
     }
 }

@@ -19,7 +19,7 @@ public sealed class PartitionDrainsSpec(ITestOutputHelper output) : PartitionTes
 
         partition.Tell(Drained);
         var disarm = await ExpectOrderAsync<Order.Disarm>(Link1);
-        SendReports(partition, new Report.Disarmed(armed.Id, disarm.Revocation));
+        SendReports(partition, new Report.Disarmed(armed.Id, disarm.RevocationId));
 
         Assert.Equal(AttemptIdFor("a", "n2"), (await ExpectOrderAsync<Order.Arm>(Link2)).Attempt.Id);
     }
@@ -37,7 +37,7 @@ public sealed class PartitionDrainsSpec(ITestOutputHelper output) : PartitionTes
         SendReports(partition, Finished(armed.Id, Outcome.Succeeded, Due.AddSeconds(1)));
 
         await ExpectOrderAsync<Order.Acknowledge>(Link1);
-        Assert.Equal(Outcome.Succeeded, (await FindAsync(partition, "a"))!.Last[0].Outcome);
+        Assert.Equal(Outcome.Succeeded, (await FindAsync(partition, "a"))!.LastOutcomes[0].Outcome);
     }
 
     [Fact]

@@ -15,8 +15,8 @@ namespace Dcron.Actors.Tests.Scheduler;
 /// <summary>Delivery of upstream results to dependent jobs, on both the sending and the receiving partition.</summary>
 public sealed class PartitionFollowsSpec(ITestOutputHelper output) : PartitionTest(output)
 {
-    private static readonly JobId A = JobId.Of("a");
-    private static readonly JobId X = JobId.Of("x");
+    private static readonly JobId A = JobId.Parse("a");
+    private static readonly JobId X = JobId.Parse("x");
 
     [Fact]
     public async Task Resends_the_upstream_result_until_the_dependent_job_acknowledges_it()
@@ -26,12 +26,17 @@ public sealed class PartitionFollowsSpec(ITestOutputHelper output) : PartitionTe
         var told = await Owner.ExpectMsgAsync<ParentResults>();
         Assert.Equal(
             (X, A, Due, Outcome.Succeeded),
-            (told.Dependent, told.Parent, Assert.Single(told.Ends).Due, told.Ends[0].Outcome)
+            (
+                told.Dependent,
+                told.Parent,
+                Assert.Single(told.UnacknowledgedResults).Due,
+                told.UnacknowledgedResults[0].Outcome
+            )
         );
         await AdvanceToAsync(partition, Clock.GetUtcNow().AddSeconds(2));
         await Owner.ExpectMsgAsync<ParentResults>();
 
-        partition.Tell(new ParentResultsAcknowledged(A, X, told.Epoch, told.Ends[^1].Number));
+        partition.Tell(new ParentResultsAcknowledged(A, X, told.Epoch, told.UnacknowledgedResults[^1].Number));
         await AdvanceToAsync(partition, Clock.GetUtcNow().AddSeconds(10));
         await AssertNoMessageAsync(Owner);
     }
@@ -45,7 +50,10 @@ public sealed class PartitionFollowsSpec(ITestOutputHelper output) : PartitionTe
         await FailOverAsync(partition);
 
         var again = await Owner.ExpectMsgAsync<ParentResults>();
-        Assert.Equal((told.Epoch, told.Ends[0].Number), (again.Epoch, Assert.Single(again.Ends).Number));
+        Assert.Equal(
+            (told.Epoch, told.UnacknowledgedResults[0].Number),
+            (again.Epoch, Assert.Single(again.UnacknowledgedResults).Number)
+        );
     }
 
     [Fact]
@@ -77,7 +85,7 @@ public sealed class PartitionFollowsSpec(ITestOutputHelper output) : PartitionTe
         await AssertNoMessageAsync(Link1);
         Journal.ReleaseWrites();
 
-        Assert.Equal(1, (await Owner.ExpectMsgAsync<ParentResultsAcknowledged>()).Number);
+        Assert.Equal(1, (await Owner.ExpectMsgAsync<ParentResultsAcknowledged>()).LastResultNumber);
         var armed = (await ExpectOrderAsync<Order.Arm>(Link1)).Attempt;
         Assert.Equal((Due, Trigger.After), (armed.Id.Execution.Due, armed.Trigger));
     }
@@ -113,13 +121,13 @@ public sealed class PartitionFollowsSpec(ITestOutputHelper output) : PartitionTe
     }
 
     [Fact]
-    public async Task Recovers_the_results_of_a_lost_message_from_the_next_one()
+    public async Task Processes_every_upstream_result_in_a_message_that_repeats_lost_ones()
     {
         var partition = await StartWithDependentAsync();
         await AdvanceToAsync(partition, Due.AddSeconds(1));
 
         partition.Tell(UpstreamResults(1, 2));
-        Assert.Equal(2, (await Owner.ExpectMsgAsync<ParentResultsAcknowledged>()).Number);
+        Assert.Equal(2, (await Owner.ExpectMsgAsync<ParentResultsAcknowledged>()).LastResultNumber);
 
         Assert.Equal(2, Events.OfType<JobEvent.ExecutionPlanned>().Count());
     }
@@ -136,7 +144,7 @@ public sealed class PartitionFollowsSpec(ITestOutputHelper output) : PartitionTe
         partition.Tell(
             UpstreamResults(1) with
             {
-                Ends =
+                UnacknowledgedResults =
                 [
                     new UndeliveredEnd(1, Due, "", Outcome.Succeeded, Due, [X]),
                     new UndeliveredEnd(2, Due, "m1", Outcome.Succeeded, Due, [X]),
@@ -151,7 +159,7 @@ public sealed class PartitionFollowsSpec(ITestOutputHelper output) : PartitionTe
     }
 
     [Fact]
-    public async Task Inquires_about_an_awaited_parent_and_skips_if_it_does_not_exist()
+    public async Task Queries_a_parent_whose_result_is_missing_and_records_a_skip_if_it_does_not_exist()
     {
         var partition = await StartAsync();
         ConnectNode1(partition);
@@ -159,7 +167,7 @@ public sealed class PartitionFollowsSpec(ITestOutputHelper output) : PartitionTe
             partition,
             DependentJob() with
             {
-                Schedule = new AfterSchedule([A, JobId.Of("gone")], AfterOn.Success, AfterJoin.All),
+                Schedule = new AfterSchedule([A, JobId.Parse("gone")], AfterOn.Success, AfterJoin.All),
             }
         );
         await Owner.ExpectMsgAsync<ParentsSaved>();
@@ -169,7 +177,7 @@ public sealed class PartitionFollowsSpec(ITestOutputHelper output) : PartitionTe
 
         await AdvanceToAsync(partition, Due.AddSeconds(3));
         var asked = await Owner.ExpectMsgAsync<UpstreamProbe>();
-        Assert.Equal((JobId.Of("gone"), X), (asked.Next, asked.Dependent));
+        Assert.Equal((JobId.Parse("gone"), X), (asked.NextJobToCheck, asked.Dependent));
         // Route the inquiry back as the scheduler would. All three job names belong to this partition.
         partition.Tell(asked);
         partition.Tell(await Owner.ExpectMsgAsync<UpstreamProbe>());
@@ -217,17 +225,17 @@ public sealed class PartitionFollowsSpec(ITestOutputHelper output) : PartitionTe
         Sys.Stop(partition);
         await ExpectTerminatedAsync(partition);
         Sys.ActorOf(PartitionProps(2));
-        Assert.Equal([A], (await Owner.ExpectMsgAsync<PartitionUp>()).Parents[X]);
+        Assert.Equal([A], (await Owner.ExpectMsgAsync<PartitionUp>()).ParentsByJob[X]);
     }
 
     [Fact]
-    public async Task Confirms_a_reservation_even_if_the_job_is_unchanged()
+    public async Task Confirms_saved_dependencies_to_the_scheduler_even_if_the_job_is_unchanged()
     {
         var partition = await StartWithDependentAsync();
 
         partition.Tell(new RoutedCommand(new JobCommand.Put(DependentJob()), CreateTestProbe().Ref, 7));
 
-        Assert.Equal(7, (await Owner.ExpectMsgAsync<ParentsSaved>()).Reservation);
+        Assert.Equal(7, (await Owner.ExpectMsgAsync<ParentsSaved>()).ReservationNumber);
     }
 
     /// <summary>Starts a partition with job a, which has finished an execution and has the dependent job x.</summary>

@@ -56,7 +56,7 @@ public sealed class PartitionKillSpec(ITestOutputHelper output) : PartitionTest(
 
         Assert.Equal(
             (Outcome.Cancelled, "killed"),
-            (await FindAsync(partition, "a"))!.Last.Select(l => (l.Outcome, l.Reason)).Single()
+            (await FindAsync(partition, "a"))!.LastOutcomes.Select(l => (l.Outcome, l.Reason)).Single()
         );
     }
 
@@ -95,12 +95,12 @@ public sealed class PartitionKillSpec(ITestOutputHelper output) : PartitionTest(
 
         await AskAndExpectAsync<JobReply.RunAccepted>(
             partition,
-            new JobCommand.Run(JobId.Of("a"), "m1") { Overrides = overrides }
+            new JobCommand.Run(JobId.Parse("a"), "m1") { Overrides = overrides }
         );
 
         var work = Assert.IsType<ShellWork>((await ExpectOrderAsync<Order.Arm>(Link1)).Attempt.Work);
         Assert.Equal(("true", "debug", "--full"), (work.Command, work.Environment["LEVEL"], work.Arguments.Single()));
-        Assert.Equal(overrides, (await FindAsync(partition, "a"))!.Open.Single().Request.Overrides);
+        Assert.Equal(overrides, (await FindAsync(partition, "a"))!.OpenExecutions.Single().Request.Overrides);
     }
 
     [Fact]
@@ -109,10 +109,13 @@ public sealed class PartitionKillSpec(ITestOutputHelper output) : PartitionTest(
         var partition = await StartAsync();
         ConnectNode1(partition);
         await PutAsync(partition, Job("a", "@manually") with { Overlap = OverlapPolicy.Queue });
-        var first = await AskAndExpectAsync<JobReply.RunAccepted>(partition, new JobCommand.Run(JobId.Of("a"), "m1"));
-        await AskAndExpectAsync<JobReply.RunAccepted>(partition, new JobCommand.Run(JobId.Of("a"), "m2"));
+        var first = await AskAndExpectAsync<JobReply.RunAccepted>(
+            partition,
+            new JobCommand.Run(JobId.Parse("a"), "m1")
+        );
+        await AskAndExpectAsync<JobReply.RunAccepted>(partition, new JobCommand.Run(JobId.Parse("a"), "m2"));
 
-        var waiting = (await FindAsync(partition, "a"))!.Open[1].Attempts.Single();
+        var waiting = (await FindAsync(partition, "a"))!.OpenExecutions[1].Attempts.Single();
         Assert.Equal(
             (AttemptState.Waiting, $"overlap: waiting for {first.Execution} to finish"),
             (waiting.State, waiting.Reason)

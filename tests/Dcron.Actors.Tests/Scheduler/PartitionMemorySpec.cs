@@ -22,14 +22,14 @@ public sealed class PartitionMemorySpec(ITestOutputHelper output) : PartitionTes
         var partition = await StartAsync();
         var attempt = await PutAndArmAsync(partition, Job("a"));
         SendReports(partition, new Report.Started(attempt.Id, Due));
-        await AskAndExpectAsync<JobReply.Accepted>(partition, new JobCommand.Delete(JobId.Of("a")));
+        await AskAndExpectAsync<JobReply.Accepted>(partition, new JobCommand.Delete(JobId.Parse("a")));
 
         for (var takeovers = 0; takeovers < 2; takeovers++)
         {
             var listed = await AskAsync<JobsListed>(partition, new ListJobs(null, 10) { Deleted = true }.Evaluate);
             var found = await AskAsync<JobFound>(
                 partition,
-                new FindJob(JobId.Of("a")) { WithRuns = true, WithDeleted = true }.Evaluate
+                new FindJob(JobId.Parse("a")) { WithRuns = true, WithDeleted = true }.Evaluate
             );
 
             Assert.Equal("a", Assert.Single(listed.Deleted).Name.Value);
@@ -53,11 +53,11 @@ public sealed class PartitionMemorySpec(ITestOutputHelper output) : PartitionTes
 
         var closed = (await AskAsync<OpenFound>(partition, new AskOpen(attempt.Id.Execution).Evaluate)).Closed;
         partition = await FailOverAsync(partition);
-        var after = await AskAsync<JobFound>(partition, new FindJob(JobId.Of("a")) { WithRuns = true }.Evaluate);
+        var after = await AskAsync<JobFound>(partition, new FindJob(JobId.Parse("a")) { WithRuns = true }.Evaluate);
 
         Assert.Equal(Outcome.Failed, Assert.Single(closed!.Attempts).Result!.Outcome);
         Assert.Equal(attempt.Id, Assert.Single(Assert.Single(after.Closed).Attempts).Id);
-        Clock.Advance(ExecutionFacts.RecordingGrace + TimeSpan.FromMinutes(1));
+        Clock.Advance(ExecutionFacts.RecordingGracePeriod + TimeSpan.FromMinutes(1));
         Assert.Null((await AskAsync<OpenFound>(partition, new AskOpen(attempt.Id.Execution).Evaluate)).Closed);
     }
 
@@ -96,7 +96,7 @@ public sealed class PartitionMemorySpec(ITestOutputHelper output) : PartitionTes
         async Task<JobsUpdate> ReadFeedAsync()
         {
             var projection = CreateTestProbe();
-            partition.Tell(new ProjectionSubscribed(projection.Ref, 8, Reload: true, 0));
+            partition.Tell(new ProjectionSubscribed(projection.Ref, 8, NeedsFullReload: true, 0));
             return (JobsUpdate)await projection.FishForMessageAsync(m => m is JobsUpdate { Whole: true });
         }
 
@@ -112,7 +112,7 @@ public sealed class PartitionMemorySpec(ITestOutputHelper output) : PartitionTes
         await PutAsync(partition, Job("a", "*/10 * * * * *") with { Overlap = OverlapPolicy.Queue });
         await AdvanceToAsync(partition, Noon.AddSeconds(25));
         var ids = new[] { 10, 20 }
-            .Select(s => new AttemptId(ExecutionId.Scheduled(JobId.Of("a"), Noon.AddSeconds(s)), "n1", 1))
+            .Select(s => new AttemptId(ExecutionId.Scheduled(JobId.Parse("a"), Noon.AddSeconds(s)), "n1", 1))
             .ToArray();
         SendReports(
             partition,
@@ -133,7 +133,7 @@ public sealed class PartitionMemorySpec(ITestOutputHelper output) : PartitionTes
 
         var closed = (await AskAsync<OpenFound>(partition, new AskOpen(ids[1].Execution).Evaluate)).Closed;
 
-        Assert.Equal(Noon.AddSeconds(25), Assert.Single(closed!.Attempts).StartAt);
+        Assert.Equal(Noon.AddSeconds(25), Assert.Single(closed!.Attempts).PlannedStartAt);
     }
 
     private async Task<T> AskAsync<T>(IActorRef partition, Func<Partition, DateTimeOffset, object> query)

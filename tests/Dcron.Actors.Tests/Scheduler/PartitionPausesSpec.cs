@@ -23,10 +23,10 @@ public sealed class PartitionPausesSpec(ITestOutputHelper output) : PartitionTes
         await DrainMailboxAsync(partition);
         await AssertNoMessageAsync(keeper);
 
-        SendReports(partition, new Report.Disarmed(armed.Id, disarm.Revocation));
+        SendReports(partition, new Report.Disarmed(armed.Id, disarm.RevocationId));
 
         var followed = await keeper.ExpectMsgAsync<PausesApplied>();
-        Assert.Equal((0, 1, 0), (followed.Index, followed.Version, followed.Unreached.Count));
+        Assert.Equal((0, 1, 0), (followed.PartitionIndex, followed.Version, followed.UnresponsiveNodes.Count));
         Assert.Equal(ClusterPause.Version, Entries.OfType<PauseRules>().Single().Version);
     }
 
@@ -40,7 +40,7 @@ public sealed class PartitionPausesSpec(ITestOutputHelper output) : PartitionTes
 
         await AdvanceToAsync(partition, Clock.GetUtcNow() + Settings.RevocationTimeout);
 
-        Assert.Equal("n1", Assert.Single((await keeper.ExpectMsgAsync<PausesApplied>()).Unreached));
+        Assert.Equal("n1", Assert.Single((await keeper.ExpectMsgAsync<PausesApplied>()).UnresponsiveNodes));
     }
 
     [Fact]

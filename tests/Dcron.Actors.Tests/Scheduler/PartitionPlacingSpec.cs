@@ -48,7 +48,7 @@ public sealed class PartitionPlacingSpec(ITestOutputHelper output) : PartitionTe
     }
 
     [Fact]
-    public async Task Shows_why_an_execution_is_unplaced()
+    public async Task Shows_why_an_execution_has_not_been_assigned_a_node()
     {
         var partition = await StartAsync();
         ConnectNode1(partition);
@@ -64,7 +64,7 @@ public sealed class PartitionPlacingSpec(ITestOutputHelper output) : PartitionTe
         );
         await AdvanceToAsync(partition, Due);
 
-        var attempt = Assert.Single(Assert.Single((await FindAsync(partition, "a"))!.Open).Attempts);
+        var attempt = Assert.Single(Assert.Single((await FindAsync(partition, "a"))!.OpenExecutions).Attempts);
 
         Assert.Equal(
             (AttemptState.Unplaced, "waiting for a node: no eligible node: none of 1 executors has dc=eu"),
@@ -80,7 +80,7 @@ public sealed class PartitionPlacingSpec(ITestOutputHelper output) : PartitionTe
         string nodes
     )
     {
-        Settings = Settings with { AcceptsLinks = true };
+        Settings = Settings with { AcceptsLinkedExecutors = true };
         var partition = await StartAsync();
         partition.Tell(new NodesAwaited([N1.Incarnation, N2.Incarnation]));
         ConnectNode1(partition);

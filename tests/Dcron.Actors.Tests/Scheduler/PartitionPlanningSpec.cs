@@ -120,18 +120,18 @@ public sealed class PartitionPlanningSpec(ITestOutputHelper output) : PartitionT
     }
 
     [Fact]
-    public async Task Skips_an_unplaced_due_time_and_resends_the_record_until_acknowledged()
+    public async Task Skips_a_due_time_without_a_node_and_resends_the_record_until_acknowledged()
     {
         var partition = await StartAsync();
         await PutAsync(partition, Job("a"));
 
-        await AdvanceToAsync(partition, Due + Settings.NoNodeGrace);
+        await AdvanceToAsync(partition, Due + Settings.NoEligibleNodeGrace);
 
         var told = await History.ExpectMsgAsync<RecordFromScheduler>();
         Assert.Equal("no eligible node: no executor is up", Assert.Single(told.Skips).Reason);
         await AdvanceToAsync(partition, Clock.GetUtcNow().AddSeconds(5));
-        Assert.Equal(told.Number, (await History.ExpectMsgAsync<RecordFromScheduler>()).Number);
-        partition.Tell(new SchedulerRecorded(told.Number));
+        Assert.Equal(told.BatchNumber, (await History.ExpectMsgAsync<RecordFromScheduler>()).BatchNumber);
+        partition.Tell(new SchedulerRecorded(told.BatchNumber));
         await AdvanceToAsync(partition, Clock.GetUtcNow().AddSeconds(30));
         await AssertNoMessageAsync(History);
     }
@@ -175,7 +175,7 @@ public sealed class PartitionPlanningSpec(ITestOutputHelper output) : PartitionT
         partition.Tell(new ClusterStarted());
 
         Assert.Equal(
-            new ExecutionId(JobId.Of("boot"), Noon, ""),
+            new ExecutionId(JobId.Parse("boot"), Noon, ""),
             (await ExpectOrderAsync<Order.Arm>(Link1)).Attempt.Id.Execution
         );
     }

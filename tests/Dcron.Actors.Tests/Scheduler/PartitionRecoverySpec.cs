@@ -113,7 +113,7 @@ public sealed class PartitionRecoverySpec(ITestOutputHelper output) : PartitionT
         await AdvanceToAsync(partition, Due.AddSeconds(1));
 
         ConnectNode1(partition, new LedgerEntry(armed.Id, LedgerPhase.Running, Due));
-        var open = Assert.Single((await FindAsync(partition, "a"))!.Open);
+        var open = Assert.Single((await FindAsync(partition, "a"))!.OpenExecutions);
 
         Assert.Equal(Due, Assert.Single(open.Attempts).StartedAt);
         await AssertNoMessageAsync(Link1);
@@ -166,9 +166,9 @@ public sealed class PartitionRecoverySpec(ITestOutputHelper output) : PartitionT
         await AdvanceToAsync(partition, Due);
 
         partition.Tell(new NodesKnown(ImmutableHashSet<Incarnation>.Empty));
-        await AdvanceToAsync(partition, Due + Settings.DoubtGrace);
+        await AdvanceToAsync(partition, Due + Settings.UnconfirmedAttemptGrace);
 
-        Assert.Equal(Outcome.Lost, (await FindAsync(partition, "a"))!.Last[0].Outcome);
+        Assert.Equal(Outcome.Lost, (await FindAsync(partition, "a"))!.LastOutcomes[0].Outcome);
     }
 
     [Fact]
@@ -181,7 +181,7 @@ public sealed class PartitionRecoverySpec(ITestOutputHelper output) : PartitionT
 
         partition.Tell(new NodesKnown([N1.Incarnation, N2.Incarnation]));
 
-        Assert.Single((await FindAsync(partition, "a"))!.Open);
+        Assert.Single((await FindAsync(partition, "a"))!.OpenExecutions);
         await AssertNoMessageAsync(Link2);
     }
 
@@ -190,15 +190,15 @@ public sealed class PartitionRecoverySpec(ITestOutputHelper output) : PartitionT
     {
         var partition = await StartAsync();
         var armed = await PutAndArmAsync(partition, Job("a"));
-        SendCommand(partition, new JobCommand.Pause(JobId.Of("a"), ""));
+        SendCommand(partition, new JobCommand.Pause(JobId.Parse("a"), ""));
         await ExpectOrderAsync<Order.Disarm>(Link1);
         partition = await FailOverAsync(partition);
 
         ConnectNode1(partition, new LedgerEntry(armed.Id, LedgerPhase.Armed, null));
 
         var disarm = await ExpectOrderAsync<Order.Disarm>(Link1);
-        SendReports(partition, new Report.Disarmed(armed.Id, disarm.Revocation));
-        Assert.Empty((await FindAsync(partition, "a"))!.Open);
+        SendReports(partition, new Report.Disarmed(armed.Id, disarm.RevocationId));
+        Assert.Empty((await FindAsync(partition, "a"))!.OpenExecutions);
     }
 
     [Fact]
@@ -246,7 +246,7 @@ public sealed class PartitionRecoverySpec(ITestOutputHelper output) : PartitionT
         Settings = Settings with { SnapshotAfterEvents = 10 };
         var partition = await StartAsync();
         await PutAsync(partition, Job("a"));
-        await AdvanceToAsync(partition, Due + Settings.NoNodeGrace);
+        await AdvanceToAsync(partition, Due + Settings.NoEligibleNodeGrace);
         var told = await History.ExpectMsgAsync<RecordFromScheduler>();
         for (var i = 1; i <= 15; i++)
             await PutAsync(partition, Job("b") with { Description = $"{i}" });

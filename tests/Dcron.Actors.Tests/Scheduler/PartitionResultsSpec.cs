@@ -27,7 +27,7 @@ public sealed class PartitionResultsSpec(ITestOutputHelper output) : PartitionTe
 
         Journal.ReleaseWrites();
         Assert.Equal(armed.Id, (await ExpectOrderAsync<Order.Acknowledge>(Link1)).Attempt);
-        Assert.Equal(Outcome.Succeeded, (await FindAsync(partition, "a"))!.Last[0].Outcome);
+        Assert.Equal(Outcome.Succeeded, (await FindAsync(partition, "a"))!.LastOutcomes[0].Outcome);
     }
 
     [Fact]
@@ -43,7 +43,7 @@ public sealed class PartitionResultsSpec(ITestOutputHelper output) : PartitionTe
 
         Assert.Equal(armed.Id, (await ExpectOrderAsync<Order.Acknowledge>(Link1)).Attempt);
         Assert.Equal(before, Entries.Length);
-        Assert.Equal(Outcome.Succeeded, Assert.Single((await FindAsync(partition, "a"))!.Last).Outcome);
+        Assert.Equal(Outcome.Succeeded, Assert.Single((await FindAsync(partition, "a"))!.LastOutcomes).Outcome);
     }
 
     [Fact]
@@ -74,7 +74,7 @@ public sealed class PartitionResultsSpec(ITestOutputHelper output) : PartitionTe
         Assert.Equal((AttemptIdFor("a", number: 2), Due.AddSeconds(12)), (retry.Id, retry.StartAt));
         SendReports(partition, Finished(retry.Id, outcome, Due.AddSeconds(12)));
         await ExpectOrderAsync<Order.Acknowledge>(Link1);
-        Assert.Equal(outcome, Assert.Single((await FindAsync(partition, "a"))!.Last).Outcome);
+        Assert.Equal(outcome, Assert.Single((await FindAsync(partition, "a"))!.LastOutcomes).Outcome);
     }
 
     [Fact]
@@ -108,7 +108,7 @@ public sealed class PartitionResultsSpec(ITestOutputHelper output) : PartitionTe
     }
 
     [Fact]
-    public async Task Leaves_the_record_of_a_started_attempt_to_its_executor()
+    public async Task Writes_no_history_record_for_a_started_attempt_because_its_executor_does()
     {
         var partition = await StartAsync();
         var armed = await PutAndArmAsync(partition, Job("a"));
@@ -129,12 +129,15 @@ public sealed class PartitionResultsSpec(ITestOutputHelper output) : PartitionTe
         await AdvanceToAsync(partition, Due);
 
         partition.Tell(new NodeGone(N1.Incarnation));
-        Assert.Equal(armed.Id, Assert.Single(Assert.Single((await FindAsync(partition, "a"))!.Open).Attempts).Id);
-        await AdvanceToAsync(partition, Due + Settings.DoubtGrace);
+        Assert.Equal(
+            armed.Id,
+            Assert.Single(Assert.Single((await FindAsync(partition, "a"))!.OpenExecutions).Attempts).Id
+        );
+        await AdvanceToAsync(partition, Due + Settings.UnconfirmedAttemptGrace);
 
         var told = Assert.Single((await History.ExpectMsgAsync<RecordFromScheduler>()).Attempts);
         Assert.Equal((armed.Id, Outcome.Lost), (told.Id, told.Result.Outcome));
-        Assert.Equal(Outcome.Lost, (await FindAsync(partition, "a"))!.Last[0].Outcome);
+        Assert.Equal(Outcome.Lost, (await FindAsync(partition, "a"))!.LastOutcomes[0].Outcome);
         await AssertNoMessageAsync(Link2);
     }
 
@@ -170,8 +173,8 @@ public sealed class PartitionResultsSpec(ITestOutputHelper output) : PartitionTe
                 [N1.Incarnation]
             )
         );
-        await AdvanceToAsync(partition, Due + Settings.DoubtGrace);
-        Assert.Single((await FindAsync(partition, "a"))!.Open);
+        await AdvanceToAsync(partition, Due + Settings.UnconfirmedAttemptGrace);
+        Assert.Single((await FindAsync(partition, "a"))!.OpenExecutions);
         partition.Tell(
             new NodeReports(
                 N2.Incarnation,
@@ -179,7 +182,7 @@ public sealed class PartitionResultsSpec(ITestOutputHelper output) : PartitionTe
             )
         );
 
-        Assert.Equal(Outcome.Succeeded, (await FindAsync(partition, "a"))!.Last[0].Outcome);
+        Assert.Equal(Outcome.Succeeded, (await FindAsync(partition, "a"))!.LastOutcomes[0].Outcome);
     }
 
     [Fact]
@@ -221,7 +224,7 @@ public sealed class PartitionResultsSpec(ITestOutputHelper output) : PartitionTe
         var disarm = await ExpectOrderAsync<Order.Disarm>(Link1);
         await DrainMailboxAsync(partition);
         await AssertNoMessageAsync(Link2);
-        SendReports(partition, new Report.Disarmed(armed.Id, disarm.Revocation));
+        SendReports(partition, new Report.Disarmed(armed.Id, disarm.RevocationId));
 
         Assert.Equal(AttemptIdFor("a", "n2"), (await ExpectOrderAsync<Order.Arm>(Link2)).Attempt.Id);
     }

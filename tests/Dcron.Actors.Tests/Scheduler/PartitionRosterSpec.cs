@@ -30,8 +30,8 @@ public sealed class PartitionRosterSpec(ITestOutputHelper output) : PartitionTes
 
         var first = Entries.OfType<PartitionEvents>().First();
         var second = Entries.OfType<PartitionEvents>().Last();
-        Assert.Equal(["n1 Able", "n2 Able"], first.Roster.Select(c => $"{c.Node} {c.Standing}"));
-        Assert.Empty(second.Roster);
+        Assert.Equal(["n1 Able", "n2 Able"], first.RosterChanges.Select(c => $"{c.Node} {c.Standing}"));
+        Assert.Empty(second.RosterChanges);
     }
 
     [Fact]
@@ -43,7 +43,7 @@ public sealed class PartitionRosterSpec(ITestOutputHelper output) : PartitionTes
         partition.Tell(new NodeUnavailable(N1.Incarnation));
         ConnectNode1(partition);
         partition.Tell(new NodeLeaving(N1.Incarnation));
-        partition.Tell(new NodeUnavailable(N1.Incarnation, Removed: true));
+        partition.Tell(new NodeUnavailable(N1.Incarnation, IsRemoved: true));
         partition.Tell(new NodeGone(N1.Incarnation));
         await PutAsync(partition, Job("a"));
 
@@ -66,7 +66,7 @@ public sealed class PartitionRosterSpec(ITestOutputHelper output) : PartitionTes
     }
 
     [Fact]
-    public async Task A_failover_keeps_the_roster_and_marks_unreported_nodes_as_unheard()
+    public async Task A_failover_keeps_the_roster_and_marks_nodes_that_have_not_reconnected()
     {
         var partition = await StartAsync();
         ConnectNode1(partition);
@@ -103,7 +103,10 @@ public sealed class PartitionRosterSpec(ITestOutputHelper output) : PartitionTes
 
         var entry = Assert.IsType<PartitionEvents>(Entries[^1]);
         Assert.Empty(entry.Events);
-        Assert.Equal(new AdoptingProcess(N1.Incarnation, "n1", grace, N1.Incarnation), Assert.Single(entry.Adopting));
+        Assert.Equal(
+            new AdoptingProcess(N1.Incarnation, "n1", grace, N1.Incarnation),
+            Assert.Single(entry.ReturnGraceChanges)
+        );
     }
 
     [Fact]
@@ -116,7 +119,7 @@ public sealed class PartitionRosterSpec(ITestOutputHelper output) : PartitionTes
 
         await AskAndExpectAsync<JobReply.RunAccepted>(
             partition,
-            new JobCommand.Run(JobId.Of("a"), "m1") { Overrides = overrides }
+            new JobCommand.Run(JobId.Parse("a"), "m1") { Overrides = overrides }
         );
 
         var run = (await ExpectOrderAsync<Order.Arm>(Link1)).Attempt;
@@ -126,7 +129,7 @@ public sealed class PartitionRosterSpec(ITestOutputHelper output) : PartitionTes
     private async Task<Roster> GetRosterAsync(IActorRef partition)
     {
         var asker = CreateTestProbe();
-        partition.Tell(new PartitionQuery(new FindJob(JobId.Of("a")) { WithRoster = true }.Evaluate, asker.Ref));
+        partition.Tell(new PartitionQuery(new FindJob(JobId.Parse("a")) { WithRoster = true }.Evaluate, asker.Ref));
         return (await asker.ExpectMsgAsync<JobFound>()).Roster;
     }
 }

@@ -12,7 +12,7 @@ public sealed class PartitionSlotsSpec(ITestOutputHelper output) : PartitionTest
     [Fact]
     public async Task Ignores_a_slot_granted_before_the_partition_started()
     {
-        Settings = Settings with { Limits = new SlotLimits(1, []) };
+        Settings = Settings with { ConcurrencyLimits = new SlotLimits(1, []) };
         var partition = Sys.ActorOf(PartitionProps(1));
         var first = (SlotsReported)await Owner.FishForMessageAsync(m => m is SlotsReported);
         await ExpectPartitionUpAsync();
@@ -20,13 +20,13 @@ public sealed class PartitionSlotsSpec(ITestOutputHelper output) : PartitionTest
         await PutAsync(partition, Job("a"));
         await AdvanceToAsync(partition, Due);
         var waiting = (SlotsReported)await Owner.FishForMessageAsync(m => m is SlotsReported { Jobs.IsEmpty: false });
-        var attempt = Assert.Single(Assert.Single(waiting.Jobs).Waiting).Attempt;
+        var attempt = Assert.Single(Assert.Single(waiting.Jobs).WaitingRequests).Attempt;
 
-        partition.Tell(new SlotsGranted(first.Began!.Value - 1, 1, [attempt]));
+        partition.Tell(new SlotsGranted(first.StartSequenceNr!.Value - 1, 1, [attempt]));
         await DrainMailboxAsync(partition);
         await AssertNoMessageAsync(Link1);
 
-        partition.Tell(new SlotsGranted(first.Began.Value, 2, [attempt]));
+        partition.Tell(new SlotsGranted(first.StartSequenceNr.Value, 2, [attempt]));
         Assert.Equal(attempt.Execution, (await ExpectOrderAsync<Order.Arm>(Link1)).Attempt.Id.Execution);
     }
 }

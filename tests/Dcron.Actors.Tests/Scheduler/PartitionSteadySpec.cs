@@ -54,19 +54,19 @@ public sealed class PartitionSteadySpec(ITestOutputHelper output) : PartitionTes
             before.Counters
         );
         Assert.Equal(
-            (before.Counters, before.Cursor, before.Last.Single()),
-            (after.Counters, after.Cursor, after.Last.Single())
+            (before.Counters, before.ScheduleCursor, before.LastOutcomes.Single()),
+            (after.Counters, after.ScheduleCursor, after.LastOutcomes.Single())
         );
-        Assert.Equal(before.Open.Select(o => o.Id), after.Open.Select(o => o.Id));
+        Assert.Equal(before.OpenExecutions.Select(o => o.Id), after.OpenExecutions.Select(o => o.Id));
     }
 
     [Fact]
     public async Task With_many_jobs_publishes_failures_immediately_and_successes_on_request()
     {
-        var partition = await StartWithSteadyJobsAsync(JobFeed.MaxSteady + 2);
+        var partition = await StartWithSteadyJobsAsync(JobFeed.MaxStreamedFastPathJobs + 2);
         var projection = CreateTestProbe();
-        partition.Tell(new ProjectionSubscribed(projection.Ref, 8, Reload: false, 0));
-        Assert.Equal(JobFeed.MaxSteady + 2, (await ExpectChangesAsync(projection)).Withheld);
+        partition.Tell(new ProjectionSubscribed(projection.Ref, 8, NeedsFullReload: false, 0));
+        Assert.Equal(JobFeed.MaxStreamedFastPathJobs + 2, (await ExpectChangesAsync(projection)).Withheld);
 
         SendReports(
             partition,
@@ -75,7 +75,7 @@ public sealed class PartitionSteadySpec(ITestOutputHelper output) : PartitionTes
         );
         Assert.Equal("j1", Assert.Single((await ExpectChangesAsync(projection)).Jobs).Definition.Name.Value);
 
-        partition.Tell(new ProjectionSubscribed(projection.Ref, 8, Reload: false, 1));
+        partition.Tell(new ProjectionSubscribed(projection.Ref, 8, NeedsFullReload: false, 1));
         var told = await ExpectChangesAsync(projection);
         Assert.Equal(
             (1, 1),
@@ -84,7 +84,7 @@ public sealed class PartitionSteadySpec(ITestOutputHelper output) : PartitionTes
     }
 
     private static AttemptId Attempt(DateTimeOffset due, string job = "j0") =>
-        new(ExecutionId.Scheduled(JobId.Of(job), due), "n1", 1);
+        new(ExecutionId.Scheduled(JobId.Parse(job), due), "n1", 1);
 
     private static async Task<JobsUpdate> ExpectChangesAsync(TestProbe projection) =>
         (JobsUpdate)await projection.FishForMessageAsync(m => m is JobsUpdate { Jobs.IsEmpty: false });
@@ -96,7 +96,7 @@ public sealed class PartitionSteadySpec(ITestOutputHelper output) : PartitionTes
         for (var i = 0; i < jobs; i++)
             await PutAsync(partition, Job($"j{i}", "* * * * * *") with { Overlap = OverlapPolicy.Skip });
         await AdvanceToAsync(partition, FirstDue);
-        Assert.Equal(FirstDue.AddSeconds(15), (await FindAsync(partition, "j0"))!.Cursor);
+        Assert.Equal(FirstDue.AddSeconds(15), (await FindAsync(partition, "j0"))!.ScheduleCursor);
         return partition;
     }
 }

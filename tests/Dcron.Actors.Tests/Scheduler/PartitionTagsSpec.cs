@@ -14,7 +14,7 @@ public sealed class PartitionTagsSpec(ITestOutputHelper output) : PartitionTest(
     private static JobDefinition EuropeJob =>
         Job("a") with
         {
-            Target = Job("a").Target with { Tags = NodeRoles.TagsOf(["tag:dc=eu"]) },
+            Target = Job("a").Target with { Tags = NodeRoles.DecodeTags(["tag:dc=eu"]) },
         };
 
     [Theory]
@@ -29,7 +29,7 @@ public sealed class PartitionTagsSpec(ITestOutputHelper output) : PartitionTest(
         ConnectWithTag(partition, N2, "eu");
         ConnectWithTag(partition, N1, "us", new LedgerEntry(armed.Id, LedgerPhase.Armed, null));
         var disarm = await ExpectOrderAsync<Order.Disarm>(Link1);
-        SendReports(partition, new Report.Disarmed(armed.Id, disarm.Revocation));
+        SendReports(partition, new Report.Disarmed(armed.Id, disarm.RevocationId));
 
         Assert.Equal(AttemptIdFor("a", "n2"), (await ExpectOrderAsync<Order.Arm>(Link2)).Attempt.Id);
     }
@@ -86,7 +86,7 @@ public sealed class PartitionTagsSpec(ITestOutputHelper output) : PartitionTest(
             new NodeReady(
                 node with
                 {
-                    Tags = NodeRoles.TagsOf([$"tag:dc={dc}"]),
+                    Tags = NodeRoles.DecodeTags([$"tag:dc={dc}"]),
                 },
                 node == N1 ? Link1.Ref : Link2.Ref,
                 [.. ledger],

@@ -38,7 +38,7 @@ public abstract class PartitionTest(ITestOutputHelper output) : TestKit(Store.Se
     private protected TestProbe Link1 => field ??= CreateTestProbe("link1");
     private protected TestProbe Link2 => field ??= CreateTestProbe("link2");
     private protected DcronSettings Settings { get; set; } =
-        DcronSettings.From(DcronSettings.Reference) with
+        DcronSettings.FromConfig(DcronSettings.ReferenceConfig) with
         {
             NodeName = "s1",
         };
@@ -118,7 +118,7 @@ public abstract class PartitionTest(ITestOutputHelper output) : TestKit(Store.Se
     private protected async Task<JobView?> FindAsync(IActorRef partition, string job)
     {
         var asker = CreateTestProbe();
-        partition.Tell(new PartitionQuery(new FindJob(JobId.Of(job)).Evaluate, asker.Ref));
+        partition.Tell(new PartitionQuery(new FindJob(JobId.Parse(job)).Evaluate, asker.Ref));
         return (await asker.ExpectMsgAsync<JobFound>()).Job;
     }
 
@@ -184,13 +184,13 @@ public abstract class PartitionTest(ITestOutputHelper output) : TestKit(Store.Se
     private protected static JobDefinition Job(string name, string schedule = "0 1 12 * * *") =>
         new()
         {
-            Name = JobId.Of(name),
-            Schedule = ScheduleParser.Parse(schedule, null, JobId.Of(name)),
+            Name = JobId.Parse(name),
+            Schedule = ScheduleParser.Parse(schedule, null, JobId.Parse(name)),
             Work = new ShellWork { Command = "true" },
         };
 
     private protected static AttemptId AttemptIdFor(string job, string node = "n1", int number = 1) =>
-        new(ExecutionId.Scheduled(JobId.Of(job), Due), node, number);
+        new(ExecutionId.Scheduled(JobId.Parse(job), Due), node, number);
 
     // A partition does nothing until it knows the dependent jobs, so the probe sends them automatically.
     private TestProbe CreateOwnerProbe()

@@ -41,7 +41,7 @@ public sealed class PausesSpec(ITestOutputHelper output) : SingleNodeTest(output
         scheduler = StartScheduler();
         await PutAsync(scheduler, Job("late"));
 
-        Assert.Equal(PauseRule.AllJobs, (await FindAsync(scheduler, "late"))!.Pause?.Rule);
+        Assert.Equal(PauseRule.AllJobsRuleId, (await FindAsync(scheduler, "late"))!.Pause?.Rule);
         await AdvanceAsync(scheduler, TimeSpan.FromSeconds(3));
         Assert.Equal(0, Runner.StartedCount);
         Assert.Single((await GetSchedulerStatusAsync(scheduler)).Pauses);
@@ -163,7 +163,7 @@ public sealed class PausesSpec(ITestOutputHelper output) : SingleNodeTest(output
 
         Assert.Equal(2, (await GetSchedulerStatusAsync(scheduler)).Pauses.Length);
         for (var i = 0; i < 6; i++)
-            Assert.Equal(PauseRule.AllJobs, (await FindAsync(scheduler, $"db{i}"))!.Pause?.Rule);
+            Assert.Equal(PauseRule.AllJobsRuleId, (await FindAsync(scheduler, $"db{i}"))!.Pause?.Rule);
     }
 
     private async Task<IActorRef> StartAsync()
@@ -187,8 +187,8 @@ public sealed class PausesSpec(ITestOutputHelper output) : SingleNodeTest(output
     private static JobDefinition Job(string name) =>
         new()
         {
-            Name = JobId.Of(name),
-            Schedule = ScheduleParser.Parse("@every 1h", null, JobId.Of(name)),
+            Name = JobId.Parse(name),
+            Schedule = ScheduleParser.Parse("@every 1h", null, JobId.Parse(name)),
             Work = new Dcron.Core.Work.NoopWork(),
         };
 }

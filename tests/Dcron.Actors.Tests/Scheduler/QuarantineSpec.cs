@@ -16,10 +16,13 @@ namespace Dcron.Actors.Tests.Scheduler;
 public sealed class QuarantineSpec
 {
     private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
-    private static readonly JobId Good = JobId.Of("good");
-    private static readonly JobId Poisoned = JobId.Of("poisoned");
+    private static readonly JobId Good = JobId.Parse("good");
+    private static readonly JobId Poisoned = JobId.Parse("poisoned");
 
-    private readonly Partition partition = new(DcronSettings.From(DcronSettings.Reference), NoLogger.Instance);
+    private readonly Partition partition = new(
+        DcronSettings.FromConfig(DcronSettings.ReferenceConfig),
+        NoLogger.Instance
+    );
     private readonly List<object> replies = [];
 
     public QuarantineSpec()
@@ -36,20 +39,20 @@ public sealed class QuarantineSpec
     [Fact]
     public void A_quarantined_job_does_not_affect_other_jobs()
     {
-        Assert.NotNull(partition.Queue.Next);
+        Assert.NotNull(partition.DueQueue.NextWakeAt);
         Assert.Equal(1, partition.Quarantine.Count);
-        Assert.Null(JobViews.ForJob(partition.Jobs.Find(Good)!, partition, Noon).Fault);
-        Assert.Equal([Good], partition.Queue.TakeDue(Noon.AddHours(1)));
+        Assert.Null(JobViews.CreateJobView(partition.Jobs.Find(Good)!, partition, Noon).QuarantineReason);
+        Assert.Equal([Good], partition.DueQueue.TakeDueJobs(Noon.AddHours(1)));
     }
 
     [Fact]
     public void A_quarantined_job_shows_the_reason_and_no_due_times()
     {
-        var view = JobViews.ForJob(partition.Jobs.Find(Poisoned)!, partition, Noon);
+        var view = JobViews.CreateJobView(partition.Jobs.Find(Poisoned)!, partition, Noon);
 
-        Assert.Contains("poison", view.Fault);
-        Assert.Contains("until it is changed", view.Fault);
-        Assert.Empty(view.Next);
+        Assert.Contains("poison", view.QuarantineReason);
+        Assert.Contains("until it is changed", view.QuarantineReason);
+        Assert.Empty(view.NextDueTimes);
     }
 
     [Fact]
@@ -58,11 +61,11 @@ public sealed class QuarantineSpec
         var events = RunCommand(new JobCommand.Put(Job(Poisoned)), Noon.AddMinutes(5));
 
         Assert.Equal(JobChange.Updated, Assert.IsType<JobReply.Accepted>(Assert.Single(replies)).Change);
-        Assert.Null(partition.Quarantine.FaultOf(Poisoned));
+        Assert.Null(partition.Quarantine.GetQuarantineReason(Poisoned));
         var skipped = Assert.IsType<JobEvent.DueTimesSkipped>(events[0]);
         Assert.Equal((Noon, Noon.AddMinutes(5)), (skipped.After, skipped.Through));
         Assert.StartsWith("quarantined: ", skipped.Reason);
-        Assert.Contains(Poisoned, partition.Queue.TakeDue(Noon.AddHours(1)));
+        Assert.Contains(Poisoned, partition.DueQueue.TakeDueJobs(Noon.AddHours(1)));
     }
 
     [Fact]
@@ -71,7 +74,7 @@ public sealed class QuarantineSpec
         RunCommand(new JobCommand.Delete(Poisoned), Noon.AddMinutes(5));
 
         Assert.IsType<JobReply.Accepted>(Assert.Single(replies));
-        Assert.Null(partition.Quarantine.FaultOf(Poisoned));
+        Assert.Null(partition.Quarantine.GetQuarantineReason(Poisoned));
     }
 
     [Fact]
@@ -93,20 +96,20 @@ public sealed class QuarantineSpec
         round.PlanDueJobs([Good]);
 
         Assert.Empty(round.Events);
-        Assert.NotNull(partition.Quarantine.FaultOf(Good));
+        Assert.NotNull(partition.Quarantine.GetQuarantineReason(Good));
     }
 
     private IReadOnlyList<JobEvent> RunCommand(JobCommand command, DateTimeOffset at)
     {
         var round = new PartitionRound(partition, at);
-        round.Handle(new RoutedCommand(command, new CallbackActorRef("client", replies.Add)));
-        round.Complete(new CallbackActorRef("partition", _ => { }));
+        round.TryHandleMessage(new RoutedCommand(command, new CallbackActorRef("client", replies.Add)));
+        round.SendOrdersAndReplies(new CallbackActorRef("partition", _ => { }));
         return round.Events;
     }
 
     private sealed class ThrowingSchedule() : Schedule("* * * * *", "Poison/Land")
     {
-        public override DateTimeOffset? Next(DateTimeOffset after) => throw new OverflowException("poison");
+        public override DateTimeOffset? GetNextDueTime(DateTimeOffset after) => throw new OverflowException("poison");
     }
 
     private static JobDefinition Job(JobId name) =>

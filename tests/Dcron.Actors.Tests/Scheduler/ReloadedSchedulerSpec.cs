@@ -19,7 +19,7 @@ public sealed class ReloadedSchedulerSpec(ITestOutputHelper output) : SingleNode
     [Fact]
     public async Task Raises_lowers_and_removes_a_limit_while_still_counting_running_attempts()
     {
-        Settings = Settings with { Limits = new SlotLimits(1, []) };
+        Settings = Settings with { ConcurrencyLimits = new SlotLimits(1, []) };
         var scheduler = await StartAsync();
         for (var i = 0; i < 5; i++)
             await PutAsync(scheduler, Job($"a{i}", "0 * * * * *"));
@@ -74,11 +74,11 @@ public sealed class ReloadedSchedulerSpec(ITestOutputHelper output) : SingleNode
     {
         var scheduler = await StartAsync();
         var job = Job("a", "* * * * * *");
-        await PutAsync(scheduler, job with { Target = job.Target with { Tags = NodeRoles.TagsOf(["tag:dc=us"]) } });
+        await PutAsync(scheduler, job with { Target = job.Target with { Tags = NodeRoles.DecodeTags(["tag:dc=us"]) } });
         await AdvanceAsync(scheduler, TimeSpan.FromSeconds(2));
         Assert.Equal(0, Runner.StartedCount);
 
-        Reloaded.Profile.Set(new NodeProfile(1, NodeRoles.TagsOf(["tag:dc=us"]), NodeRoles.SettingsOf([])));
+        Reloaded.Profile.Set(new NodeProfile(1, NodeRoles.DecodeTags(["tag:dc=us"]), NodeRoles.DecodeSettings([])));
         await AdvanceUntilAsync(scheduler, () => Task.FromResult(Runner.StartedCount > 0), "the node has the tag");
         await StopAsync(scheduler);
         scheduler = StartScheduler();
@@ -112,8 +112,8 @@ public sealed class ReloadedSchedulerSpec(ITestOutputHelper output) : SingleNode
     private static JobDefinition Job(string name, string schedule) =>
         new()
         {
-            Name = JobId.Of(name),
-            Schedule = ScheduleParser.Parse(schedule, null, JobId.Of(name)),
+            Name = JobId.Parse(name),
+            Schedule = ScheduleParser.Parse(schedule, null, JobId.Parse(name)),
             Work = new ShellWork { Command = "true" },
         };
 }

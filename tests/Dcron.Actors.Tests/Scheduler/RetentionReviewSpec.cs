@@ -12,7 +12,7 @@ namespace Dcron.Actors.Tests.Scheduler;
 
 public sealed class RetentionReviewSpec(ITestOutputHelper output) : PartitionTest(output)
 {
-    private static readonly JobId Name = JobId.Of("a");
+    private static readonly JobId Name = JobId.Parse("a");
 
     [Fact]
     public async Task Sends_a_lowered_retention_limit_of_an_idle_job_to_the_history()
@@ -42,7 +42,7 @@ public sealed class RetentionReviewSpec(ITestOutputHelper output) : PartitionTes
     }
 
     [Fact]
-    public void An_idle_job_is_reviewed_once_a_day()
+    public void The_retention_of_an_idle_job_is_checked_once_a_day()
     {
         var ended = new LastOutcome(ExecutionId.Scheduled(Name, Noon), Outcome.Succeeded, "", Noon);
         var job = new JobState
@@ -56,9 +56,9 @@ public sealed class RetentionReviewSpec(ITestOutputHelper output) : PartitionTes
         };
         var minutes = Enumerable.Range(60, 3 * 24 * 60).Select(minute => Noon.AddMinutes(minute));
 
-        Assert.Equal(3, minutes.Count(after => RetentionReview.IsDue(job, after, after.AddMinutes(1))));
+        Assert.Equal(3, minutes.Count(after => RetentionReview.IsReviewDue(job, after, after.AddMinutes(1))));
         Assert.False(
-            RetentionReview.IsDue(job, Noon.AddMinutes(-1), Noon),
+            RetentionReview.IsReviewDue(job, Noon.AddMinutes(-1), Noon),
             "A job that was only created would be trimmed."
         );
     }

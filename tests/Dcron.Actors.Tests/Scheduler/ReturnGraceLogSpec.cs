@@ -31,7 +31,7 @@ public sealed class ReturnGraceLogSpec
         log.Lines.Where(line => line.Level >= LogLevel.InfoLevel).Select(line => line.Text);
 
     [Fact]
-    public void Logs_the_wait_and_its_expiry_once_and_keeps_the_start_time()
+    public void Logs_the_wait_for_a_node_and_its_expiry_once_and_keeps_the_attempts_start_time()
     {
         foreach (var story in partitions)
             story.AdvanceTo(60);
@@ -43,12 +43,12 @@ public sealed class ReturnGraceLogSpec
             ],
             Lines
         );
-        var result = Assert.Single(partitions[0].Partition.Outbox.Unacknowledged.Attempts).Result;
+        var result = Assert.Single(partitions[0].Partition.HistoryOutbox.UnacknowledgedRecords.Attempts).Result;
         Assert.Equal((Outcome.Lost, Due), (result.Outcome, result.StartedAt));
     }
 
     [Fact]
-    public void Logs_once_that_an_operator_ended_the_wait()
+    public void Logs_once_that_an_operator_ended_the_wait_for_a_node()
     {
         foreach (var story in partitions)
             story.RunRound(new DownNodes(["n1"], "dead"));

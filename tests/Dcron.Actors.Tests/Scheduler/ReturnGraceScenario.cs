@@ -26,7 +26,7 @@ namespace Dcron.Actors.Tests.Scheduler;
 internal sealed class ReturnGraceScenario
 {
     public static readonly DateTimeOffset Due = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
-    public static readonly JobId Job = JobId.Of("backup");
+    public static readonly JobId Job = JobId.Parse("backup");
     public static readonly Incarnation A = new(0xa),
         B = new(0xb),
         C = new(0xc),
@@ -80,7 +80,7 @@ internal sealed class ReturnGraceScenario
 
     public AttemptView View =>
         JobViews
-            .ForOpenExecutions(Partition.Jobs.Find(Job)!, Partition, Now)
+            .CreateOpenExecutionViews(Partition.Jobs.Find(Job)!, Partition, Now)
             .SelectMany(open => open.Attempts)
             .Single(a => a.Id == Attempt);
 
@@ -141,20 +141,21 @@ internal sealed class ReturnGraceScenario
     {
         var round = new PartitionRound(Partition, Now);
         if (message is not null)
-            Assert.True(round.Handle(message));
+            Assert.True(round.TryHandleMessage(message));
         round.ProcessNodeWaits();
-        round.PlanDueJobs(Partition.Queue.TakeDue(Now));
-        if (round.Events.Count > 0 || Partition.ReturnGraces.MustSave)
-            journal.Add(Partition.NewEntry([.. round.Events]));
-        round.Complete(ActorRefs.Nobody);
+        round.PlanDueJobs(Partition.DueQueue.TakeDueJobs(Now));
+        if (round.Events.Count > 0 || Partition.ReturnGraces.NeedsImmediateSave)
+            journal.Add(Partition.CreateJournalEntry([.. round.Events]));
+        round.SendOrdersAndReplies(ActorRefs.Nobody);
     }
 
-    private Partition NewPartition() => new(DcronSettings.From(DcronSettings.Reference), log, options: options);
+    private Partition NewPartition() =>
+        new(DcronSettings.FromConfig(DcronSettings.ReferenceConfig), log, options: options);
 
     private static T RoundTrip<T>(T value)
         where T : notnull
     {
         var row = WireTable.ByType[typeof(T)];
-        return (T)row.Read(row.Write(value));
+        return (T)row.Deserialize(row.Serialize(value));
     }
 }

@@ -47,7 +47,7 @@ public sealed class ReturnGraceSpec
     }
 
     [Fact]
-    public void An_attempt_that_is_not_yet_due_moves_immediately()
+    public void An_attempt_that_is_not_yet_due_moves_to_another_node_immediately()
     {
         var story = new ReturnGraceScenario(schedule: "0,9 0 12 * * *");
 
@@ -60,7 +60,7 @@ public sealed class ReturnGraceSpec
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_scheduler_that_never_saw_the_process_waits_for_it(bool fromSnapshot)
+    public void A_new_scheduler_waits_for_a_node_process_that_it_never_saw(bool fromSnapshot)
     {
         var story = CrashDuringAttempt();
         story.AdvanceTo(20);
@@ -73,7 +73,7 @@ public sealed class ReturnGraceSpec
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void An_adopting_successor_ends_the_wait_and_reports_the_real_outcome(bool failsOver)
+    public void A_restarted_node_that_adopts_the_command_ends_the_wait_and_reports_the_real_outcome(bool failsOver)
     {
         var story = CrashDuringAttempt();
         if (failsOver)
@@ -83,7 +83,7 @@ public sealed class ReturnGraceSpec
         story.ConnectProcess(B, 60, [A], Adopted);
         story.AdvanceTo(300);
 
-        Assert.Equal((AttemptState.Running, null), (story.View.State, story.View.AwaitedUntil));
+        Assert.Equal((AttemptState.Running, null), (story.View.State, story.View.NodeRestartDeadline));
         story.ReportFinished(B, Outcome.Failed);
         Assert.Equal(Outcome.Failed, story.Outcome);
         Assert.DoesNotContain(story.Orders, sent => sent.Order is Order.CutOff);
@@ -97,7 +97,11 @@ public sealed class ReturnGraceSpec
     [InlineData(0, "", 160)]
     [InlineData(90, "journal", 190)]
     [InlineData(90, "snapshot", 190)]
-    public void The_grace_starts_again_when_the_successor_is_gone(int successorsGrace, string recoversFrom, int lostAt)
+    public void The_return_grace_restarts_when_the_nodes_next_process_also_stops(
+        int successorsGrace,
+        string recoversFrom,
+        int lostAt
+    )
     {
         var story = CrashDuringAttempt();
         story.ConnectProcess(B, successorsGrace, [A], Adopted);
@@ -112,7 +116,7 @@ public sealed class ReturnGraceSpec
     }
 
     [Fact]
-    public void A_kill_goes_to_the_latest_successor_even_if_ledgers_arrive_out_of_order()
+    public void A_kill_goes_to_the_nodes_latest_process_even_if_ledgers_arrive_out_of_order()
     {
         var story = CrashDuringAttempt();
         story.ConnectProcess(C, 60, [A, B], Adopted);
@@ -129,7 +133,10 @@ public sealed class ReturnGraceSpec
     [InlineData("kill", true)]
     [InlineData("replace", true)]
     [InlineData("delete", false)]
-    public void Commands_issued_while_the_node_is_away_apply_on_return_without_a_retry(string command, bool isKilled)
+    public void Commands_issued_while_the_node_is_down_apply_on_its_return_without_a_retry(
+        string command,
+        bool isKilled
+    )
     {
         var story = CrashDuringAttempt(
             command == "replace" ? "0,20 0 12 * * *" : "0 0 12 * * *",
@@ -155,7 +162,7 @@ public sealed class ReturnGraceSpec
     [InlineData(OverlapPolicy.Skip, false, false)]
     [InlineData(OverlapPolicy.Queue, false, true)]
     [InlineData(OverlapPolicy.Replace, false, true)]
-    public void A_due_time_while_the_node_is_away_follows_the_overlap_policy(
+    public void A_due_time_while_the_node_is_down_follows_the_overlap_policy(
         OverlapPolicy policy,
         bool duringGap,
         bool inTheEnd
@@ -181,7 +188,7 @@ public sealed class ReturnGraceSpec
     [InlineData(60, true, true, true)]
     [InlineData(10, false, true, true)]
     [InlineData(60, true, false, false)]
-    public void Cuts_off_an_adopted_command_that_is_closed_or_reported_by_a_non_successor(
+    public void Terminates_an_adopted_command_if_its_attempt_has_ended_or_an_unrelated_process_reports_it(
         int returnsAt,
         bool answers,
         bool adopted,
@@ -233,7 +240,7 @@ public sealed class ReturnGraceSpec
     }
 
     [Fact]
-    public void Downing_a_successor_that_never_reported_to_this_scheduler_ends_the_wait()
+    public void Downing_a_restarted_node_that_never_reported_to_this_scheduler_ends_the_wait()
     {
         var story = CrashDuringAttempt();
         story.ConnectProcess(B, 60, [A], Adopted);
@@ -247,7 +254,7 @@ public sealed class ReturnGraceSpec
     [Theory]
     [InlineData(false, AttemptState.Running)]
     [InlineData(true, AttemptState.Armed)]
-    public void An_awaited_attempt_shows_its_deadline_and_is_not_stalled_late_or_overlong(
+    public void An_attempt_waiting_for_its_node_shows_its_deadline_and_is_not_stalled_late_or_overrunning(
         bool failsOver,
         AttemptState state
     )
@@ -266,12 +273,12 @@ public sealed class ReturnGraceSpec
             story.Now
         );
 
-        Assert.Equal((state, Due.AddHours(1)), (view.State, view.AwaitedUntil));
+        Assert.Equal((state, Due.AddHours(1)), (view.State, view.NodeRestartDeadline));
         Assert.Equal("node n1 is away; the attempt is awaited until 2026-11-24T13:00:00Z", view.Reason);
-        Assert.False(ExecutionViews.IsLate(view, story.Now));
+        Assert.False(ExecutionViews.IsOverdueToStart(view, story.Now));
         Assert.Empty(story.Partition.SampleWork(story.Now).Items);
-        Assert.Null(times.Length);
-        Assert.Equal(failsOver ? null : TimeSpan.Zero, times.Delay);
+        Assert.Null(times.Duration);
+        Assert.Equal(failsOver ? null : TimeSpan.Zero, times.StartDelay);
     }
 
     [Fact]
@@ -286,7 +293,7 @@ public sealed class ReturnGraceSpec
         Assert.Equal([B], Kept());
 
         IEnumerable<Core.Nodes.Incarnation> Kept() =>
-            story.Partition.Snapshot(1, story.Now).Adopting.Select(a => a.Process).OrderBy(p => p.Value);
+            story.Partition.Snapshot(1, story.Now).ReturnGraces.Select(a => a.Process).OrderBy(p => p.Value);
     }
 
     [Fact]

@@ -26,15 +26,15 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : SingleNodeTes
 
         await AdvanceUntilAsync(scheduler, () => Task.FromResult(Runner.StartedCount == 1), "the job runs");
         var run = await Runner.WaitForStartAsync();
-        Assert.Equal(run.Run.Attempt.Id.Execution, Assert.Single((await FindAsync(scheduler, "a"))!.Open).Id);
+        Assert.Equal(run.Run.Attempt.Id.Execution, Assert.Single((await FindAsync(scheduler, "a"))!.OpenExecutions).Id);
         run.Complete(RunEnd.Failed("exit code 3", 3));
 
         await AdvanceUntilAsync(
             scheduler,
-            async () => !(await FindAsync(scheduler, "a"))!.Last.IsEmpty,
+            async () => !(await FindAsync(scheduler, "a"))!.LastOutcomes.IsEmpty,
             "its outcome is known"
         );
-        var last = (await FindAsync(scheduler, "a"))!.Last[0];
+        var last = (await FindAsync(scheduler, "a"))!.LastOutcomes[0];
         Assert.Equal((run.Run.Attempt.Id.Execution, Outcome.Failed), (last.Execution, last.Outcome));
     }
 
@@ -81,7 +81,7 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : SingleNodeTes
         var scheduler = await StartAllAsync();
         await PutAsync(scheduler, Job("a", "@every 10s"));
         await StopAsync(scheduler);
-        Settings = Settings with { Partitions = 8 };
+        Settings = Settings with { PartitionCount = 8 };
 
         scheduler = StartScheduler();
 
@@ -101,13 +101,14 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : SingleNodeTes
         scheduler = StartScheduler();
         await AdvanceUntilAsync(
             scheduler,
-            async () => (await FindAsync(scheduler, "a"))!.Open is [{ Attempts: [{ StartedAt: not null }] }, ..],
+            async () =>
+                (await FindAsync(scheduler, "a"))!.OpenExecutions is [{ Attempts: [{ StartedAt: not null }] }, ..],
             "it knows that the job runs"
         );
         run.Complete(RunEnd.Succeeded(0));
         await AdvanceUntilAsync(
             scheduler,
-            async () => !(await FindAsync(scheduler, "a"))!.Last.IsEmpty,
+            async () => !(await FindAsync(scheduler, "a"))!.LastOutcomes.IsEmpty,
             "its outcome is known"
         );
 
@@ -192,13 +193,13 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : SingleNodeTes
         await RunAsync(scheduler, "a");
 
         RemoveNode(scheduler);
-        await AdvanceAsync(scheduler, Settings.Lease - TimeSpan.FromMilliseconds(200));
-        Assert.Single((await FindAsync(scheduler, "a"))!.Open);
+        await AdvanceAsync(scheduler, Settings.LeaseDuration - TimeSpan.FromMilliseconds(200));
+        Assert.Single((await FindAsync(scheduler, "a"))!.OpenExecutions);
         await AdvanceAsync(scheduler, TimeSpan.FromMilliseconds(500));
 
         Assert.Equal(
             Outcome.Lost,
-            (await FindAsync(scheduler, "a"))!.Last.Single(l => l.Execution.Suffix == "m1").Outcome
+            (await FindAsync(scheduler, "a"))!.LastOutcomes.Single(l => l.Execution.Suffix == "m1").Outcome
         );
     }
 
@@ -212,13 +213,13 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : SingleNodeTes
             new NodeDied(new Incarnation(Cluster.Get(Sys).SelfUniqueAddress.Uid), Clock.GetUtcNow())
         );
         await AdvanceAsync(scheduler, TimeSpan.FromMilliseconds(100));
-        Assert.Single((await FindAsync(scheduler, "a"))!.Open);
+        Assert.Single((await FindAsync(scheduler, "a"))!.OpenExecutions);
         RemoveNode(scheduler);
         await AdvanceAsync(scheduler, TimeSpan.FromMilliseconds(200));
 
         Assert.Equal(
             Outcome.Lost,
-            (await FindAsync(scheduler, "a"))!.Last.Single(l => l.Execution.Suffix == "m1").Outcome
+            (await FindAsync(scheduler, "a"))!.LastOutcomes.Single(l => l.Execution.Suffix == "m1").Outcome
         );
     }
 
@@ -236,7 +237,7 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : SingleNodeTes
         await detector.ExpectMsgAsync<AskDead>(cancellationToken: TestContext.Current.CancellationToken);
         await AdvanceUntilAsync(
             scheduler,
-            async () => (await FindAsync(scheduler, "a"))!.Open is [{ Attempts: [{ StartedAt: not null }] }],
+            async () => (await FindAsync(scheduler, "a"))!.OpenExecutions is [{ Attempts: [{ StartedAt: not null }] }],
             "it knows that the job runs"
         );
         // Reply only at this point: the test's executor is alive, and an earlier reply would race with its ledger.
@@ -246,7 +247,7 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : SingleNodeTes
 
         Assert.Equal(
             Outcome.Lost,
-            (await FindAsync(scheduler, "a"))!.Last.Single(l => l.Execution.Suffix == "m1").Outcome
+            (await FindAsync(scheduler, "a"))!.LastOutcomes.Single(l => l.Execution.Suffix == "m1").Outcome
         );
     }
 
@@ -260,7 +261,7 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : SingleNodeTes
         bool failover
     )
     {
-        Settings = Settings with { DoubtGrace = TimeSpan.FromSeconds(1) };
+        Settings = Settings with { UnconfirmedAttemptGrace = TimeSpan.FromSeconds(1) };
         var scheduler = await StartAllAsync();
         var watch = Sys.ActorOf(
             Props.Create(() => new CrashDetector(null, TimeProvider.System)),
@@ -268,14 +269,14 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : SingleNodeTes
         );
         var executor = await Sys.ActorSelection($"/user/{ClusterPeers.ExecutorName}").ResolveOne(Patience);
         await RunAsync(scheduler, "running");
-        await PutAsync(scheduler, Job("armed", $"@at {Instants.Text(Clock.GetUtcNow().AddSeconds(2))}"));
+        await PutAsync(scheduler, Job("armed", $"@at {Instants.Format(Clock.GetUtcNow().AddSeconds(2))}"));
         await AdvanceUntilAsync(
             scheduler,
-            async () => !(await FindAsync(scheduler, "armed"))!.Open.IsEmpty,
+            async () => !(await FindAsync(scheduler, "armed"))!.OpenExecutions.IsEmpty,
             "the attempt is armed"
         );
 
-        Journal.Hold($"partition-{JobId.Of("armed").PartitionOf(Settings.Partitions)}");
+        Journal.Hold($"partition-{JobId.Parse("armed").GetPartition(Settings.PartitionCount)}");
         executor.Tell(StopWork.Instance, ActorRefs.NoSender);
         await Journal.WaitForHeldWriteAsync();
         Clock.Advance(TimeSpan.FromSeconds(3));
@@ -300,13 +301,13 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : SingleNodeTes
         RemoveNode(scheduler);
         await AdvanceUntilAsync(
             scheduler,
-            async () => (await FindAsync(scheduler, "running"))!.Last is [{ Outcome: Outcome.Lost }],
+            async () => (await FindAsync(scheduler, "running"))!.LastOutcomes is [{ Outcome: Outcome.Lost }],
             "what had started is lost"
         );
 
         var armed = (await FindAsync(scheduler, "armed"))!;
-        Assert.Equal(reportsStop ? [] : [Outcome.Lost], armed.Last.Select(last => last.Outcome));
-        Assert.Equal(reportsStop ? 1 : 0, armed.Open.Length);
+        Assert.Equal(reportsStop ? [] : [Outcome.Lost], armed.LastOutcomes.Select(last => last.Outcome));
+        Assert.Equal(reportsStop ? 1 : 0, armed.OpenExecutions.Length);
         Assert.Equal(reportsStop, Events().Any(e => e is JobEvent.AttemptMoved { Job.Value: "armed" }));
         Assert.Equal(1, Runner.StartedCount);
     }
@@ -323,7 +324,9 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : SingleNodeTes
         JobsListed page;
         do
         {
-            page = await scheduler.Ask<JobsListed>(new ListJobs(listed.Count == 0 ? null : JobId.Of(listed[^1]), 10));
+            page = await scheduler.Ask<JobsListed>(
+                new ListJobs(listed.Count == 0 ? null : JobId.Parse(listed[^1]), 10)
+            );
             listed.AddRange(page.Items.Select(j => j.Definition.Name.Value));
         } while (page.More);
 
@@ -348,20 +351,20 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : SingleNodeTes
         await AdvanceUntilAsync(
             scheduler,
             async () =>
-                await scheduler.Ask<JobReply>(new JobCommand.Run(JobId.Of("first"), "m1")) is JobReply.RunAccepted,
+                await scheduler.Ask<JobReply>(new JobCommand.Run(JobId.Parse("first"), "m1")) is JobReply.RunAccepted,
             "a run is accepted"
         );
-        await scheduler.Ask<JobReply>(new JobCommand.Delete(JobId.Of("first")));
+        await scheduler.Ask<JobReply>(new JobCommand.Delete(JobId.Parse("first")));
     }
 
     private async Task RunAsync(IActorRef scheduler, string job)
     {
         await PutAsync(scheduler, Job(job, "@every 1h"));
-        Assert.IsType<JobReply.RunAccepted>(await scheduler.Ask<JobReply>(new JobCommand.Run(JobId.Of(job), "m1")));
+        Assert.IsType<JobReply.RunAccepted>(await scheduler.Ask<JobReply>(new JobCommand.Run(JobId.Parse(job), "m1")));
         await AdvanceUntilAsync(scheduler, () => Task.FromResult(Runner.StartedCount == 1), "the job runs");
         await AdvanceUntilAsync(
             scheduler,
-            async () => (await FindAsync(scheduler, job))!.Open is [{ Attempts: [{ StartedAt: not null }] }],
+            async () => (await FindAsync(scheduler, job))!.OpenExecutions is [{ Attempts: [{ StartedAt: not null }] }],
             "it knows that the job runs"
         );
     }
@@ -387,8 +390,8 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : SingleNodeTes
     private static JobDefinition Job(string name, string schedule, WorkSpec? work = null) =>
         new()
         {
-            Name = JobId.Of(name),
-            Schedule = ScheduleParser.Parse(schedule, null, JobId.Of(name)),
+            Name = JobId.Parse(name),
+            Schedule = ScheduleParser.Parse(schedule, null, JobId.Parse(name)),
             Work = work ?? new ShellWork { Command = "true" },
         };
 }

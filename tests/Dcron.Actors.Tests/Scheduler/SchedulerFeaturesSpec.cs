@@ -37,7 +37,7 @@ public sealed class SchedulerFeaturesSpec(ITestOutputHelper output) : SingleNode
     }
 
     [Fact]
-    public async Task A_feature_receives_changed_facts_before_the_next_message()
+    public async Task A_feature_receives_membership_and_executor_changes_before_its_next_message()
     {
         Features.Add(
             new SchedulerFeature(
@@ -54,7 +54,7 @@ public sealed class SchedulerFeaturesSpec(ITestOutputHelper output) : SingleNode
         scheduler.Tell(members, TestActor);
         Assert.Same(members, (await FactsAsync()).Members);
 
-        var executors = ExecutorRegistry.Empty.With(new RegistryChange(0, 7, [], [], []));
+        var executors = ExecutorRegistry.Empty.WithChange(new RegistryChange(0, 7, [], [], []));
         scheduler.Tell(new RegistryPersisted(executors, []), TestActor);
         Assert.Same(executors, (await FactsAsync()).Executors);
 
@@ -63,7 +63,7 @@ public sealed class SchedulerFeaturesSpec(ITestOutputHelper output) : SingleNode
     }
 
     [Fact]
-    public async Task An_actor_stashes_messages_in_order_until_it_has_the_facts()
+    public async Task A_feature_actor_stashes_messages_in_order_until_it_has_the_scheduler_state()
     {
         var scheduler = CreateTestProbe();
         var facts = new SchedulerFacts(null, ExecutorRegistry.Empty, null);
@@ -88,7 +88,7 @@ public sealed class SchedulerFeaturesSpec(ITestOutputHelper output) : SingleNode
             () => throw new InvalidOperationException("no channel"),
             () => throw new InvalidOperationException("no channel")
         );
-        Features.AddRange([TokenActor.Feature, AlertActor.Feature(alerting)]);
+        Features.AddRange([TokenActor.Feature, AlertActor.CreateFeature(alerting)]);
         await JoinAsync();
         var scheduler = StartScheduler();
 
@@ -107,11 +107,11 @@ public sealed class SchedulerFeaturesSpec(ITestOutputHelper output) : SingleNode
     private sealed record Answer(string Question, long Term, SchedulerFacts Facts);
 
     private sealed class FactsActor(long term, IActorRef scheduler)
-        : ClusterStateActor("facts", term, TimeProvider.System, factsFrom: scheduler)
+        : ClusterStateActor("facts", term, TimeProvider.System, schedulerFactsSource: scheduler)
     {
         protected override void OnTermEntered() { }
 
-        protected override bool Recover(object entry) => false;
+        protected override bool TryApplyStoredEntry(object entry) => false;
 
         protected override bool TryHandleMessage(object message)
         {

@@ -20,7 +20,7 @@ public sealed class SchedulerHeartbeatSpec(ITestOutputHelper output)
     [Fact]
     public async Task Sends_a_heartbeat_with_the_next_due_time_every_second()
     {
-        var expected = new ExpectedDue(JobId.Of("a"), clock.GetUtcNow().AddSeconds(5), "*/5 * * * * *", null);
+        var expected = new ExpectedDue(JobId.Parse("a"), clock.GetUtcNow().AddSeconds(5), "*/5 * * * * *", null);
         var beats = Start();
         Assert.Empty((await Watchdog.ExpectMsgAsync<SchedulerBeat>()).Expected);
 
@@ -83,10 +83,10 @@ public sealed class SchedulerHeartbeatSpec(ITestOutputHelper output)
     {
         var asked = await Partition.ExpectMsgAsync<HeartbeatPing>();
         if (partition)
-            beats.Tell(new HeartbeatPong(asked.Index, asked.Number, expected));
+            beats.Tell(new HeartbeatPong(asked.TargetIndex, asked.PingNumber, expected));
         asked = await Scheduler.ExpectMsgAsync<HeartbeatPing>();
         if (scheduler)
-            beats.Tell(new HeartbeatPong(asked.Index, asked.Number, null));
+            beats.Tell(new HeartbeatPong(asked.TargetIndex, asked.PingNumber, null));
     }
 
     private async Task<SchedulerBeat> NextBeatAsync(IActorRef beats)

@@ -18,16 +18,16 @@ public sealed class SchedulerStateSpec
         Assert.True(state.Apply(new TermBegan(1, "n1", Noon)));
         Assert.True(state.Apply(new TermBegan(2, "n2", Noon.AddHours(1))));
         Assert.True(state.Apply(Drains.None.With(new Drain("n1", "", "", Noon))));
-        state.Parents.KeepOnly([]);
-        Assert.True(state.Apply(new ParentsNoted(JobId.Of("a"), [JobId.Of("b")])));
+        state.JobParents.RemoveObsolete([]);
+        Assert.True(state.Apply(new ParentsNoted(JobId.Parse("a"), [JobId.Parse("b")])));
 
         var next = new SchedulerState();
         next.Recover(state.Snapshot);
 
-        Assert.Equal((16, 2, "n2"), (next.Partitions, next.Term, next.Terms[^1].Node));
-        Assert.Equal(state.Terms, next.Terms);
+        Assert.Equal((16, 2, "n2"), (next.PartitionCount, next.Term, next.RecentTerms[^1].Node));
+        Assert.Equal(state.RecentTerms, next.RecentTerms);
         Assert.NotNull(next.Drains.Find("n1"));
-        Assert.True(next.Parents.Has(JobId.Of("a"), [JobId.Of("b")]));
+        Assert.True(next.JobParents.ContainsAllParents(JobId.Parse("a"), [JobId.Parse("b")]));
     }
 
     [Fact]
@@ -36,7 +36,7 @@ public sealed class SchedulerStateSpec
         for (var term = 1; term <= 30; term++)
             state.Apply(new TermBegan(term, "n1", Noon.AddHours(term)));
 
-        Assert.Equal(Enumerable.Range(11, 20).Select(t => (long)t), state.Terms.Select(t => t.Term));
+        Assert.Equal(Enumerable.Range(11, 20).Select(t => (long)t), state.RecentTerms.Select(t => t.Term));
     }
 
     [Fact]

@@ -44,12 +44,12 @@ public abstract class SingleNodeTest : TestKit
     private protected FakeTimeProvider Clock { get; } = new(new DateTimeOffset(2026, 11, 24, 12, 0, 0, TimeSpan.Zero));
     private protected ScriptedRunner Runner { get; } = new();
     private protected DcronSettings Settings { get; set; } =
-        DcronSettings.From(DcronSettings.Reference) with
+        DcronSettings.FromConfig(DcronSettings.ReferenceConfig) with
         {
             NodeName = "n1",
             ArmAhead = TimeSpan.FromSeconds(2),
-            Partitions = 3,
-            NoNodeGrace = TimeSpan.FromDays(1),
+            PartitionCount = 3,
+            NoEligibleNodeGrace = TimeSpan.FromDays(1),
         };
     private protected PartitionOptions Options { get; set; } = new();
     private protected List<SchedulerFeature> Features { get; } =
@@ -83,13 +83,16 @@ public abstract class SingleNodeTest : TestKit
                 ),
             Patience
         );
-        await AwaitAssertAsync(() => Assert.Single(new ClusterPeers(Sys).Directories()), Patience);
+        await AwaitAssertAsync(() => Assert.Single(new ClusterPeers(Sys).GetNodeDirectories()), Patience);
         return directory;
     }
 
     private protected IActorRef StartExecutor()
     {
-        var runners = new RunnerSet(Runner, new NoopRunner()) { SetUp = (_, step, _) => Task.FromResult(step()) };
+        var runners = new RunnerSet(Runner, new NoopRunner())
+        {
+            RunSetUpStep = (_, step, _) => Task.FromResult(step()),
+        };
         var settings = Settings;
         var self = new Incarnation(Cluster.Get(Sys).SelfUniqueAddress.Uid);
         var peers = new ClusterPeers(Sys);
@@ -144,7 +147,7 @@ public abstract class SingleNodeTest : TestKit
         scheduler.Ask<SchedulerShown>(new ShowScheduler(), Patience);
 
     private protected static async Task<JobView?> FindAsync(IActorRef scheduler, string job) =>
-        (await scheduler.Ask<JobFound>(new FindJob(JobId.Of(job)), Patience)).Job;
+        (await scheduler.Ask<JobFound>(new FindJob(JobId.Parse(job)), Patience)).Job;
 
     private protected static Task<JobReply> PutAsync(IActorRef scheduler, JobDefinition job) =>
         scheduler.Ask<JobReply>(new JobCommand.Put(job), Patience);
@@ -201,8 +204,8 @@ public abstract class SingleNodeTest : TestKit
     {
         public FakeHistory()
         {
-            Receive<RecordAttempts>(m => Sender.Tell(new AttemptsRecorded(m.From, m.Number)));
-            Receive<RecordFromScheduler>(m => Sender.Tell(new SchedulerRecorded(m.Number)));
+            Receive<RecordAttempts>(m => Sender.Tell(new AttemptsRecorded(m.Sender, m.BatchNumber)));
+            Receive<RecordFromScheduler>(m => Sender.Tell(new SchedulerRecorded(m.BatchNumber)));
         }
     }
 }

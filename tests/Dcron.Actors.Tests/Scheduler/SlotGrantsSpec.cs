@@ -14,10 +14,10 @@ public sealed class SlotGrantsSpec
     [
         .. Enumerable
             .Range(0, 2)
-            .Select(p => Enumerable.Range(0, 100).Select(i => $"j{i}").First(n => JobId.Of(n).PartitionOf(2) == p)),
+            .Select(p => Enumerable.Range(0, 100).Select(i => $"j{i}").First(n => JobId.Parse(n).GetPartition(2) == p)),
     ];
 
-    private readonly SlotGrants slots = new(new SlotLimits(2, []), partitions: 2);
+    private readonly SlotGrants slots = new(new SlotLimits(2, []), partitionCount: 2);
 
     [Fact]
     public void Grants_no_slots_until_every_partition_has_reported()
@@ -27,7 +27,10 @@ public sealed class SlotGrantsSpec
 
         slots.ApplyReport(new SlotsReported(1, 9, 0, [WaitingJob(1)]));
 
-        Assert.Equal([(0, 7L), (1, 9L)], slots.TakeGrants(Noon).Select(g => (g.Partition, g.Grants.Began)).Order());
+        Assert.Equal(
+            [(0, 7L), (1, 9L)],
+            slots.TakeGrants(Noon).Select(g => (g.Partition, g.Grants.StartSequenceNr)).Order()
+        );
         Assert.Empty(slots.TakeGrants(Noon));
     }
 
@@ -41,14 +44,14 @@ public sealed class SlotGrantsSpec
         slots.ApplyReport(new SlotsReported(0, 12, 0, [WaitingJob(0)]));
 
         var again = Assert.Single(slots.TakeGrants(Noon)).Grants;
-        Assert.Equal((12, first.Attempts.Single()), (again.Began, again.Attempts.Single()));
-        Assert.True(again.Number > first.Number);
+        Assert.Equal((12, first.Attempts.Single()), (again.StartSequenceNr, again.Attempts.Single()));
+        Assert.True(again.LastGrantNumber > first.LastGrantNumber);
     }
 
     [Fact]
     public void Shows_limit_usage_and_the_head_of_the_queue()
     {
-        slots.ApplyReport(new SlotsReported(0, 1, 0, [WaitingJob(0) with { Taken = 2 }]));
+        slots.ApplyReport(new SlotsReported(0, 1, 0, [WaitingJob(0) with { UsedSlots = 2 }]));
         slots.ApplyReport(new SlotsReported(1, 1, 0, [WaitingJob(1)]));
 
         var shown = slots.BuildQueueView(new AskQueue(1), Noon);
@@ -59,7 +62,7 @@ public sealed class SlotGrantsSpec
 
     private static JobSlots WaitingJob(int partition)
     {
-        var job = JobId.Of(Names[partition]);
+        var job = JobId.Parse(Names[partition]);
         return new JobSlots(
             job,
             ["cluster"],

@@ -42,7 +42,7 @@ public sealed class StallMonitorSpec(ITestOutputHelper output) : SingleNodeTest(
     {
         var scheduler = await StartAsync(StartExecutor, "@manually");
         // A run is refused until the executor has reported to the scheduler.
-        var run = new JobCommand.Run(JobId.Of("a"), "r1");
+        var run = new JobCommand.Run(JobId.Parse("a"), "r1");
         await AdvanceUntilAsync(
             scheduler,
             async () => await scheduler.Ask<JobReply>(run, Until.Patience) is JobReply.RunAccepted,
@@ -70,8 +70,8 @@ public sealed class StallMonitorSpec(ITestOutputHelper output) : SingleNodeTest(
             scheduler,
             new JobDefinition
             {
-                Name = JobId.Of("a"),
-                Schedule = ScheduleParser.Parse(schedule, null, JobId.Of("a")),
+                Name = JobId.Parse("a"),
+                Schedule = ScheduleParser.Parse(schedule, null, JobId.Parse("a")),
                 Work = new ShellWork { Command = "true" },
                 Timeout = TimeSpan.FromSeconds(1),
             }

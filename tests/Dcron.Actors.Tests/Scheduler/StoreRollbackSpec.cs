@@ -26,13 +26,14 @@ public sealed class StoreRollbackSpec(ITestOutputHelper output) : SingleNodeTest
             .SelectMany(entry => entry.Events);
 
     [Fact]
-    public async Task Skips_the_due_time_and_keeps_the_rollback_record_in_later_terms()
+    public async Task Skips_a_due_time_in_the_missing_window_and_keeps_the_rollback_record_in_later_terms()
     {
         var scheduler = await RestartAsync(catchUp: false, paused: false);
 
         await AdvanceUntilAsync(
             scheduler,
-            () => Task.FromResult(Events.Any(e => e is JobEvent.DueTimesSkipped { Reason: Rollbacks.Reason })),
+            () =>
+                Task.FromResult(Events.Any(e => e is JobEvent.DueTimesSkipped { Reason: Rollbacks.MayHaveRunReason })),
             "it is skipped"
         );
         Assert.Empty(Events.OfType<JobEvent.ExecutionPlanned>());
@@ -52,12 +53,12 @@ public sealed class StoreRollbackSpec(ITestOutputHelper output) : SingleNodeTest
         await AdvanceUntilAsync(scheduler, () => Task.FromResult(file.Read() is null), "all partitions are paused");
         Assert.Empty(Events.OfType<JobEvent.ExecutionPlanned>());
 
-        scheduler.Tell(new LiftPause(PauseRule.AllJobs), TestActor);
+        scheduler.Tell(new LiftPause(PauseRule.AllJobsRuleId), TestActor);
         await AdvanceUntilAsync(scheduler, () => Task.FromResult(Runner.StartedCount == 1), "the job runs");
     }
 
     [Fact]
-    public void A_corrupt_rollback_notice_means_paused_without_catch_up()
+    public void A_corrupt_rollback_file_defaults_to_pausing_jobs_without_catch_up()
     {
         File.WriteAllText(file.Path, "{\"At\":");
 
@@ -77,7 +78,7 @@ public sealed class StoreRollbackSpec(ITestOutputHelper output) : SingleNodeTest
         await StartDirectoryAsync();
         StartExecutor();
         var before = StartScheduler();
-        var name = JobId.Of("daily");
+        var name = JobId.Parse("daily");
         await PutAsync(
             before,
             new()

@@ -14,9 +14,9 @@ namespace Dcron.Actors.Tests.Scheduler;
 public sealed class UndeliveredEndsSpec
 {
     private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
-    private static readonly JobId Parent = JobId.Of("parent");
-    private static readonly JobId UnresponsiveJob = JobId.Of("deaf");
-    private static readonly JobId ResponsiveJob = JobId.Of("eager");
+    private static readonly JobId Parent = JobId.Parse("parent");
+    private static readonly JobId UnresponsiveJob = JobId.Parse("deaf");
+    private static readonly JobId ResponsiveJob = JobId.Parse("eager");
 
     private readonly UndeliveredEnds ends = new();
     private readonly JobTable jobs = new();
@@ -30,7 +30,7 @@ public sealed class UndeliveredEndsSpec
         for (var second = 0; second < 6; second++)
         {
             AddParentResult(second, second == 0 ? [UnresponsiveJob, ResponsiveJob] : [ResponsiveJob]);
-            var due = ends.TakeDue(jobs, Noon.AddSeconds(second));
+            var due = ends.TakeMessagesToSend(jobs, Noon.AddSeconds(second));
             if (due.Exists(e => e.Dependent == UnresponsiveJob))
                 told.Add(second);
             ends.Acknowledge(new ParentResultsAcknowledged(Parent, ResponsiveJob, 1, second));
@@ -45,7 +45,7 @@ public sealed class UndeliveredEndsSpec
     {
         for (var number = 1; number <= ParentOutbox.MaxUndelivered; number++)
             AddParentResult(number, [UnresponsiveJob]);
-        var partition = new Partition(DcronSettings.From(DcronSettings.Reference), NoLogger.Instance);
+        var partition = new Partition(DcronSettings.FromConfig(DcronSettings.ReferenceConfig), NoLogger.Instance);
         var end = new JobEvent.ExecutionEnded(
             Parent,
             Noon.AddHours(1),
@@ -59,7 +59,7 @@ public sealed class UndeliveredEndsSpec
 
         Effects.QueueHistoryRecords(partition, end, jobs.Find(Parent)!);
 
-        var skip = Assert.Single(partition.Outbox.Unacknowledged.Skips);
+        var skip = Assert.Single(partition.HistoryOutbox.UnacknowledgedRecords.Skips);
         Assert.Equal((UnresponsiveJob, Noon.AddSeconds(1), "after parent"), (skip.Job, skip.Through, skip.Schedule));
         Assert.StartsWith(
             "after: parent.20261124T120001Z ended, but this job could not be told of it",
@@ -90,6 +90,6 @@ public sealed class UndeliveredEndsSpec
             ),
         };
         jobs.Set(Parent, after);
-        ends.Track(Parent, after);
+        ends.TrackParentJob(Parent, after);
     }
 }

@@ -41,7 +41,7 @@ public sealed class WaitingPutsSpec
 
         Assert.StartsWith(
             "job 'a' was changed by a later request",
-            Assert.Single(puts.TakeSuperseded(JobId.Of("a"))).Reply.Reason,
+            Assert.Single(puts.TakeSuperseded(JobId.Parse("a"))).Reply.Reason,
             StringComparison.Ordinal
         );
         Assert.Equal(["b"], puts.TakeAll(Noon).Select(p => p.Put.Job.Value));
@@ -51,8 +51,8 @@ public sealed class WaitingPutsSpec
         new(
             new JobDefinition
             {
-                Name = JobId.Of(job),
-                Schedule = new AfterSchedule([JobId.Of("parent")], AfterOn.Success, AfterJoin.All),
+                Name = JobId.Parse(job),
+                Schedule = new AfterSchedule([JobId.Parse("parent")], AfterOn.Success, AfterJoin.All),
                 Work = new NoopWork(),
             }
         );

@@ -16,7 +16,7 @@ namespace Dcron.Actors.Tests.Simulation;
 /// </summary>
 internal sealed class HealthObserver(DateTimeOffset since)
 {
-    private static readonly StallTimes Times = new(SimulatedScheduler.Settings.StallAfter);
+    private static readonly StallTimes Times = new(SimulatedScheduler.Settings.StallThreshold);
 
     private readonly AlertState alertState = new("simulation");
     private readonly ClusterIncidents incidents = new();
@@ -29,7 +29,7 @@ internal sealed class HealthObserver(DateTimeOffset since)
 
     public ImmutableArray<Stall> Stalls { get; private set; } = [];
 
-    public IEnumerable<Alert> Firing => alertState.Watches.Values.SelectMany(watch => watch.Open);
+    public IEnumerable<Alert> Firing => alertState.StatesBySubject.Values.SelectMany(watch => watch.Open);
 
     public bool IsDue(DateTimeOffset now) => (now - lastEvaluatedAt).Duration() >= Times.SampleInterval;
 
@@ -53,8 +53,8 @@ internal sealed class HealthObserver(DateTimeOffset since)
             detector.RecordProbe(node, new ExecutorProbe(now, probe(node)));
         var report = detector.Evaluate(now);
         Stalls = report.Stalls;
-        ApplyAlerts(ClusterIncidents.EvaluateStalls(alertState.Watches, report, now));
-        ApplyAlerts(incidents.EvaluateNodes(alertState.Watches, nodes, Times.StallAfter, now));
+        ApplyAlerts(ClusterIncidents.EvaluateStalls(alertState.StatesBySubject, report, now));
+        ApplyAlerts(incidents.EvaluateNodes(alertState.StatesBySubject, nodes, Times.StallAfter, now));
 
         var news = journal.Skip(eventsSeen).ToList();
         eventsSeen += news.Count;
@@ -65,16 +65,18 @@ internal sealed class HealthObserver(DateTimeOffset since)
             {
                 RecentFailures = [.. setbacks[job.Name].OfType<RunFailure>()],
             };
-            ApplyAlerts(JobIncidents.Evaluate(facts, alertState.Watches.GetValueOrDefault(job.Name.Value), since, now));
+            ApplyAlerts(
+                JobIncidents.Evaluate(facts, alertState.StatesBySubject.GetValueOrDefault(job.Name.Value), since, now)
+            );
         }
 
         foreach (
-            var watch in alertState.Watches.Values.Where(watch =>
-                watch.IsOfJob && partition.Jobs.Find(JobId.Of(watch.Key)) is not { Deleted: false }
+            var watch in alertState.StatesBySubject.Values.Where(watch =>
+                watch.IsOfJob && partition.Jobs.Find(JobId.Parse(watch.Key)) is not { Deleted: false }
             )
         )
             ApplyAlerts(JobIncidents.CloseForDeletedJob(watch, now));
-        new FiringAlerts(alertState.Watches, null).ApplyTo(partition);
+        new FiringAlerts(alertState.StatesBySubject, null).ApplyTo(partition);
     }
 
     /// <summary>
@@ -82,8 +84,8 @@ internal sealed class HealthObserver(DateTimeOffset since)
     /// </summary>
     public Finding? GetFinding(JobId id, DateTimeOffset now)
     {
-        var view = JobViews.ForJob(term!.Value.Partition.Jobs.Find(id)!, term.Value.Partition, now);
-        return JobFindings.Evaluate(view, new JobBlockers(nodes, _ => true, now).Find(view))?.Finding;
+        var view = JobViews.CreateJobView(term!.Value.Partition.Jobs.Find(id)!, term.Value.Partition, now);
+        return JobFindings.Evaluate(view, new JobBlockers(nodes, _ => true, now).FindBlockingProblem(view))?.Finding;
     }
 
     private void ApplyAlerts(AlertEntry entry)

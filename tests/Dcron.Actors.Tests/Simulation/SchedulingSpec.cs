@@ -50,16 +50,16 @@ public sealed class SchedulingSpec
         .. new[] { 0, 400, -400, 900, -900 }.Select(ms => TimeSpan.FromMilliseconds(ms)),
     ];
 
-    private static readonly AfterSchedule ScheduleOfC = new([JobId.Of("a")], AfterOn.Done, AfterJoin.All);
+    private static readonly AfterSchedule ScheduleOfC = new([JobId.Parse("a")], AfterOn.Done, AfterJoin.All);
     private static readonly AfterSchedule ScheduleOfD = new(
-        [JobId.Of("a"), JobId.Of("b"), JobId.Of("c")],
+        [JobId.Parse("a"), JobId.Parse("b"), JobId.Parse("c")],
         AfterOn.Success,
         AfterJoin.Any
     );
 
     private static readonly DependencyGraph Dependencies = CreateGraph(
-        (JobId.Of("c"), ScheduleOfC),
-        (JobId.Of("d"), ScheduleOfD)
+        (JobId.Parse("c"), ScheduleOfC),
+        (JobId.Parse("d"), ScheduleOfD)
     );
 
     /// <summary>Uses fixed seeds, so that a failure is caused by the change under test.</summary>
@@ -175,7 +175,7 @@ public sealed class SchedulingSpec
     /// Runs new scenarios for CsCheck_Time seconds and shrinks any failure. Run by <c>build.sh explore</c>.
     /// </summary>
     [Fact(Explicit = true)]
-    public void Keeps_its_promises_whatever_happens()
+    public void Keeps_the_guarantees_with_new_seeds()
     {
         Scenarios
             .Seeded()
@@ -241,13 +241,13 @@ public sealed class SchedulingSpec
     {
         var graph = new DependencyGraph();
         foreach (var (job, after) in jobs)
-            graph.Commit(job, 0, after.Jobs);
+            graph.CommitDependencies(job, 0, after.Jobs);
         return graph;
     }
 
     private static void ApplyStep(World world, Step step, Func<string, int, JobDefinition> define)
     {
-        var job = JobId.Of(step.Selector % 2 == 0 ? "a" : "b");
+        var job = JobId.Parse(step.Selector % 2 == 0 ? "a" : "b");
         switch (step.Kind)
         {
             case 0:
@@ -352,11 +352,11 @@ public sealed class SchedulingSpec
     private static JobDefinition Definition(string name, int variant) =>
         new()
         {
-            Name = JobId.Of(name),
+            Name = JobId.Parse(name),
             Schedule = ScheduleParser.Parse(
                 new[] { "@every 1s", "@every 3s", "*/7 * * * * *", "@every 2s" }[variant % 4],
                 null,
-                JobId.Of(name)
+                JobId.Parse(name)
             ),
             Work = new ShellWork { Command = $"{variant / 4 % 2}" },
             Labels = Labels(name, variant),

@@ -24,7 +24,8 @@ internal sealed class SimulatedCommands(ExecutorLedger ledger, TimeSpan returnGr
 
     public IReadOnlyCollection<AttemptId> RunningAttempts => endTimes.Keys;
 
-    private IEnumerable<AttemptId> SupervisedAttempts => ledger.Entries().Select(entry => entry.Id).Where(IsSupervised);
+    private IEnumerable<AttemptId> SupervisedAttempts =>
+        ledger.GetEntries().Select(entry => entry.Id).Where(IsSupervised);
 
     public bool IsRunning(AttemptId id) => endTimes.ContainsKey(id);
 

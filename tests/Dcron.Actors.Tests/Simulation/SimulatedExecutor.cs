@@ -126,8 +126,8 @@ internal sealed class SimulatedExecutor
         if (Stopping || (LeaseEnds is { } until && now >= until))
             return;
         // Loop, because ending one attempt can trigger another overlap decision.
-        while (ledger.NextOverlapDecision is { } at && at <= now + ClockError)
-            foreach (var overlapped in ledger.DecideOverlaps(now + ClockError))
+        while (ledger.NextOverlapDecisionAt is { } at && at <= now + ClockError)
+            foreach (var overlapped in ledger.ApplyOverlapPolicies(now + ClockError))
                 TerminateAttempt(overlapped.Attempt.Id, overlapped.Outcome, overlapped.Reason, now);
         while (ledger.StartNextDue(now + ClockError)?.Attempt is { } attempt)
         {
@@ -161,9 +161,9 @@ internal sealed class SimulatedExecutor
 
     private void FinishAndReport(AttemptId id, AttemptResult result)
     {
-        ledger.Finish(id, result);
+        ledger.RecordResult(id, result);
         ledger.RecordHistoryAck(id);
-        pendingReports.Add(ledger.GetUnacknowledged(DateTimeOffset.MaxValue).First(r => r.Attempt == id));
+        pendingReports.Add(ledger.GetUnacknowledgedResults(DateTimeOffset.MaxValue).First(r => r.Attempt == id));
     }
 
     public void SendReports()
@@ -177,7 +177,7 @@ internal sealed class SimulatedExecutor
     public void RepeatReports()
     {
         pendingReports.AddRange(
-            ledger.GetUnacknowledged(DateTimeOffset.MaxValue).Where(r => !pendingReports.Contains(r)).ToList()
+            ledger.GetUnacknowledgedResults(DateTimeOffset.MaxValue).Where(r => !pendingReports.Contains(r)).ToList()
         );
         SendReports();
     }
@@ -186,7 +186,7 @@ internal sealed class SimulatedExecutor
     {
         if (ReturnGrace == TimeSpan.Zero)
             predecessor.Commands.KillAll();
-        foreach (var entry in predecessor.ledger.Entries().Where(e => e.StartedAt is not null))
+        foreach (var entry in predecessor.ledger.GetEntries().Where(e => e.StartedAt is not null))
         {
             var supervised = predecessor.Commands.IsSupervised(entry.Id);
             if (supervised)
@@ -203,10 +203,13 @@ internal sealed class SimulatedExecutor
         if (Commands.IsRunning(entry.Id))
             return;
         var ended = predecessor
-            .ledger.GetUnacknowledged(DateTimeOffset.MaxValue)
+            .ledger.GetUnacknowledgedResults(DateTimeOffset.MaxValue)
             .FirstOrDefault(r => r.Attempt == entry.Id)
             ?.Result;
-        ledger.Finish(entry.Id, ended ?? new AttemptResult(Outcome.Lost, null, "", entry.StartedAt, now + ClockError));
+        ledger.RecordResult(
+            entry.Id,
+            ended ?? new AttemptResult(Outcome.Lost, null, "", entry.StartedAt, now + ClockError)
+        );
         ledger.RecordHistoryAck(entry.Id);
     }
 
@@ -217,7 +220,13 @@ internal sealed class SimulatedExecutor
             return;
         schedulerLink = from;
         lastBatchNumber = 0;
-        var report = new LedgerReport(hello.Term, Node.Incarnation, previousTerm, [.. ledger.Entries()], hello.Session);
+        var report = new LedgerReport(
+            hello.Term,
+            Node.Incarnation,
+            previousTerm,
+            [.. ledger.GetEntries()],
+            hello.Session
+        );
         from.ToScheduler.Enqueue(report with { Predecessors = predecessors, ReturnGrace = ReturnGrace });
         pendingReports.Clear();
         RepeatReports();
@@ -227,9 +236,9 @@ internal sealed class SimulatedExecutor
     {
         if (batch.Term < ledger.Term)
             return;
-        if (batch.Number == lastBatchNumber + 1)
+        if (batch.SequenceNumber == lastBatchNumber + 1)
         {
-            lastBatchNumber = batch.Number;
+            lastBatchNumber = batch.SequenceNumber;
             Commands.ClearFenceDeadlines();
             foreach (var order in batch.Orders)
                 HandleOrder(order, now);
@@ -249,7 +258,7 @@ internal sealed class SimulatedExecutor
                 ledger.Arm(x.Attempt);
                 break;
             case Order.Disarm x:
-                pendingReports.Add(ledger.Disarm(x.Attempt, x.Revocation));
+                pendingReports.Add(ledger.Disarm(x.Attempt, x.RevocationId));
                 break;
             case Order.Kill x:
                 TerminateAttempt(x.Attempt, Outcome.Cancelled, x.Reason, now);

@@ -122,7 +122,7 @@ internal sealed class SimulatedLink
             case LedgerReport:
                 break;
             case OrdersTaken m:
-                while (IsUp && inFlight.TryPeek(out var batch) && batch.Number <= m.Number)
+                while (IsUp && inFlight.TryPeek(out var batch) && batch.SequenceNumber <= m.Number)
                     inFlight.Dequeue();
                 break;
             case ReportBatch m:

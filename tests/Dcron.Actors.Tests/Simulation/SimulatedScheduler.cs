@@ -22,7 +22,7 @@ internal sealed class SimulatedScheduler
     private readonly List<PartitionEvents> journal;
     private readonly List<CalendarEntry> calendars;
     private readonly List<PauseRules> pauses;
-    private readonly SlotQueue queue = new(Settings.Limits, 1);
+    private readonly SlotQueue queue = new(Settings.ConcurrencyLimits, 1);
     private readonly List<object> inbox = [];
     private readonly IActorRef self;
     private PartitionRound? inFlight;
@@ -57,7 +57,7 @@ internal sealed class SimulatedScheduler
         var context = Partition.CreateContext(now);
         UpdateSlotQueue(
             0,
-            Partition.Jobs.All.Select(j => Partition.Slots.UpdateUsage(j.Name, j, context)).OfType<JobSlots>(),
+            Partition.Jobs.All.Select(j => Partition.SlotState.UpdateUsage(j.Name, j, context)).OfType<JobSlots>(),
             now
         );
     }
@@ -86,15 +86,15 @@ internal sealed class SimulatedScheduler
             return false;
         inFlight = new PartitionRound(Partition, now);
         foreach (var message in inbox)
-            if (!inFlight.Handle(message))
+            if (!inFlight.TryHandleMessage(message))
                 throw new InvalidOperationException($"A partition does not take {message}.");
         inbox.Clear();
         inFlight.ReviewCrontabs();
         inFlight.ProcessNodeWaits();
         if (!IsTimerStuck)
-            inFlight.PlanDueJobs(Partition.Queue.TakeDue(now));
+            inFlight.PlanDueJobs(Partition.DueQueue.TakeDueJobs(now));
         if (repeatRevocationsAt is { } at && now >= at)
-            repeatRevocationsAt = inFlight.RepeatRevocations() ? now + RepeatRevocationAfter : null;
+            repeatRevocationsAt = inFlight.ResendRevocations() ? now + RepeatRevocationAfter : null;
         return true;
     }
 
@@ -107,32 +107,32 @@ internal sealed class SimulatedScheduler
         if (inFlight is not { } round)
             return;
         inFlight = null;
-        if (round.Events.Count > 0 || Partition.ReturnGraces.MustSave)
-            journal.Add(Partition.NewEntry([.. round.Events]));
-        if (round.Calendars is { } changed)
+        if (round.Events.Count > 0 || Partition.ReturnGraces.NeedsImmediateSave)
+            journal.Add(Partition.CreateJournalEntry([.. round.Events]));
+        if (round.CalendarChanges is { } changed)
             calendars.Add(changed);
-        if (round.NewRules is { } rules)
+        if (round.NewPauseRules is { } rules)
             pauses.Add(rules);
         if (!conclude)
             return;
-        round.Complete(self);
+        round.SendOrdersAndReplies(self);
         if (round.SlotReport is { } slots)
             UpdateSlotQueue(slots.LastAppliedGrant, slots.Jobs, now);
         // The scheduler routes dependency messages between partitions. Here they all return to the only one.
         var outgoing = round
-            .ToScheduler.Concat(Partition.UndeliveredEnds.TakeDue(Partition.Jobs, now))
-            .Concat(Partition.Inquiries.TakeDue(Partition.Jobs, now));
+            .MessagesToScheduler.Concat(Partition.UndeliveredParentResults.TakeMessagesToSend(Partition.Jobs, now))
+            .Concat(Partition.UpstreamProbes.TakeDueProbes(Partition.Jobs, now));
         foreach (var message in outgoing.Where(m => m is ParentResults or ParentResultsAcknowledged or UpstreamProbe))
             Tell(message);
-        if (round.Revoked)
+        if (round.HasSentRevocation)
             repeatRevocationsAt ??= now + RepeatRevocationAfter;
     }
 
     private void UpdateSlotQueue(long lastGrantSeen, IEnumerable<JobSlots> jobs, DateTimeOffset now)
     {
         queue.ApplyReport(0, lastGrantSeen, jobs);
-        if (queue.GrantNext(now) is { IsEmpty: false } grants)
-            Tell(new SlotsGranted(0, grants[^1].Number, [.. grants.Select(g => g.Place.Request.Attempt)]));
+        if (queue.GrantFreeSlots(now) is { IsEmpty: false } grants)
+            Tell(new SlotsGranted(0, grants[^1].Number, [.. grants.Select(g => g.Entry.Request.Attempt)]));
     }
 
     /// <summary>The state of all jobs as text, for comparison with another partition.</summary>
@@ -170,19 +170,19 @@ internal sealed class SimulatedScheduler
         {
             NodeName = "s",
             DrainTimeout = TimeSpan.FromSeconds(30),
-            Partitions = 1,
+            PartitionCount = 1,
             ArmAhead = TimeSpan.FromSeconds(15),
-            NoNodeGrace = TimeSpan.FromSeconds(10),
+            NoEligibleNodeGrace = TimeSpan.FromSeconds(10),
             RevocationTimeout = TimeSpan.FromSeconds(5),
             SnapshotAfterEvents = 1000,
-            Lease = World.Lease,
-            MaxRunning = 1000,
-            OutputLimit = 1000,
+            LeaseDuration = World.Lease,
+            MaxRunningAttempts = 1000,
+            OutputLimitBytes = 1000,
             HistoryMaxAge = TimeSpan.FromDays(90),
             ClientTimeout = TimeSpan.FromSeconds(5),
             FastCrashDetection = true,
-            DoubtGrace = TimeSpan.FromSeconds(6),
-            Orphans = OrphanPolicy.Kill,
-            Limits = new SlotLimits(0, [(Pool, Slots)]),
+            UnconfirmedAttemptGrace = TimeSpan.FromSeconds(6),
+            OrphanedCommandPolicy = OrphanPolicy.Kill,
+            ConcurrencyLimits = new SlotLimits(0, [(Pool, Slots)]),
         };
 }

@@ -227,7 +227,7 @@ internal sealed class World
             _ => ("@at 2020-01-01T00:00:00Z", 1),
         };
         var window = new CalendarWindow(
-            ScheduleParser.Parse(start, null, JobId.Of("c")),
+            ScheduleParser.Parse(start, null, JobId.Parse("c")),
             TimeSpan.FromSeconds(duration)
         );
         calendars = CalendarCatalogue.Create(
@@ -235,7 +235,7 @@ internal sealed class World
             [
                 new CalendarDefinition
                 {
-                    Name = CalendarId.Of("c"),
+                    Name = CalendarId.Parse("c"),
                     Windows = [window],
                     Blackout = Blackout.AllJobs,
                 },

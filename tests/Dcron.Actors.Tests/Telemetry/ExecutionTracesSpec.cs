@@ -18,16 +18,16 @@ public sealed class ExecutionTracesSpec(ITestOutputHelper output) : PartitionTes
     {
         Assert.Equal(
             "00-eb2440ae55e3c3d1f5540aa5fc9c1bc2-c0303920b2191681-01",
-            new ExecutionTraces("prod", 1).TraceParentOf(AttemptIdFor("backup"))
+            new ExecutionTraces("prod", 1).GetTraceParent(AttemptIdFor("backup"))
         );
         Assert.Equal(
             "00-eb2440ae55e3c3d1f5540aa5fc9c1bc2-c0303920b2191681-00",
-            new ExecutionTraces("prod", 0).TraceParentOf(AttemptIdFor("backup"))
+            new ExecutionTraces("prod", 0).GetTraceParent(AttemptIdFor("backup"))
         );
     }
 
     [Fact]
-    public void A_smaller_ratio_samples_a_subset_of_a_larger_one()
+    public void A_lower_sampling_ratio_traces_a_subset_of_the_executions_that_a_higher_one_traces()
     {
         Assert.Empty(SampledBy(0));
         Assert.InRange(SampledBy(0.1).Count, 160, 240);
@@ -38,7 +38,10 @@ public sealed class ExecutionTracesSpec(ITestOutputHelper output) : PartitionTes
             [
                 .. Enumerable
                     .Range(0, 2000)
-                    .Where(i => new ExecutionTraces("prod", ratio).Sample(AttemptIdFor($"j{i}").Execution) is not null),
+                    .Where(i =>
+                        new ExecutionTraces("prod", ratio).GetTraceIfSampled(AttemptIdFor($"j{i}").Execution)
+                            is not null
+                    ),
             ];
     }
 
@@ -66,7 +69,7 @@ public sealed class ExecutionTracesSpec(ITestOutputHelper output) : PartitionTes
             (default, ActivityStatusCode.Error, TimeSpan.FromSeconds(16)),
             (root.ParentSpanId, root.Status, root.Duration)
         );
-        Assert.Equal(Options.Traces!.TraceParentOf(attempt), $"00-{run.TraceId}-{run.SpanId}-01");
+        Assert.Equal(Options.Traces!.GetTraceParent(attempt), $"00-{run.TraceId}-{run.SpanId}-01");
     }
 
     [Fact]
@@ -78,7 +81,7 @@ public sealed class ExecutionTracesSpec(ITestOutputHelper output) : PartitionTes
         await PutAsync(partition, Job("tick", "* * * * * *"));
         var attempts = Enumerable
             .Range(1, 16)
-            .Select(i => new AttemptId(ExecutionId.Scheduled(JobId.Of("tick"), Noon.AddSeconds(i)), "n1", 1))
+            .Select(i => new AttemptId(ExecutionId.Scheduled(JobId.Parse("tick"), Noon.AddSeconds(i)), "n1", 1))
             .ToList();
         foreach (var attempt in attempts)
         {
@@ -110,7 +113,7 @@ public sealed class ExecutionTracesSpec(ITestOutputHelper output) : PartitionTes
                 new AttemptResult(Outcome.Lost, null, "why", null, later)
             )
         );
-        round.Add(null, new JobEvent.AttemptDisarmed(JobId.Of("paused"), later, AttemptIdFor("paused")));
+        round.Add(null, new JobEvent.AttemptDisarmed(JobId.Parse("paused"), later, AttemptIdFor("paused")));
         Assert.Empty(spans);
 
         round.Emit(term: 1, TimeSpan.Zero, later);
@@ -119,7 +122,7 @@ public sealed class ExecutionTracesSpec(ITestOutputHelper output) : PartitionTes
             [("run", "Lost"), ("disarm", null)],
             spans.Select(span => (span.DisplayName, span.StatusDescription))
         );
-        Assert.Contains($"-{spans.First().SpanId}-", Options.Traces!.TraceParentOf(lost));
+        Assert.Contains($"-{spans.First().SpanId}-", Options.Traces!.GetTraceParent(lost));
     }
 
     private async Task<List<Activity>> WaitForTraceAsync(AttemptId attempt)
@@ -138,7 +141,7 @@ public sealed class ExecutionTracesSpec(ITestOutputHelper output) : PartitionTes
         Options = Options with { Traces = new ExecutionTraces("prod", 1) };
         var listener = new ActivityListener
         {
-            ShouldListenTo = source => source.Name == ExecutionTraces.Name,
+            ShouldListenTo = source => source.Name == ExecutionTraces.ActivitySourceName,
             Sample = (ref _) => ActivitySamplingResult.AllDataAndRecorded,
             ActivityStopped = spans.Enqueue,
         };

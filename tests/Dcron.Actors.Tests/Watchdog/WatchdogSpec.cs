@@ -43,9 +43,9 @@ public sealed class WatchdogSpec(ITestOutputHelper output)
     public async Task Raises_one_alarm_after_three_missed_heartbeats_and_names_the_missed_due_times()
     {
         var watchdog = await StartAsync();
-        var job = new ExpectedDue(JobId.Of("each-second"), Noon.AddSeconds(1), "* * * * * *", null);
+        var job = new ExpectedDue(JobId.Parse("each-second"), Noon.AddSeconds(1), "* * * * * *", null);
         watchdog.Tell(
-            Heartbeat([job, new ExpectedDue(JobId.Of("later"), Noon.AddMinutes(5), "*/5 * * * *", "Europe/Berlin")])
+            Heartbeat([job, new ExpectedDue(JobId.Parse("later"), Noon.AddMinutes(5), "*/5 * * * *", "Europe/Berlin")])
         );
         await AdvanceSecondsAsync(watchdog, 3);
         Assert.Empty(published);
@@ -111,7 +111,10 @@ public sealed class WatchdogSpec(ITestOutputHelper output)
                 }
             });
 
-        Assert.Equal("partition 3", Assert.IsType<Update.SchedulerSilent>(Assert.Single(published)).What);
+        Assert.Equal(
+            "partition 3",
+            Assert.IsType<Update.SchedulerSilent>(Assert.Single(published)).UnresponsiveComponent
+        );
     }
 
     [Fact]

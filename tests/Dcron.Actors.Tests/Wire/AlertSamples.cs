@@ -151,7 +151,7 @@ internal static class AlertSamples
                         DoneBy = new TimeOnly(6, 0),
                         TimeZone = "Europe/Berlin",
                         StartsWithin = TimeSpan.FromMinutes(5),
-                        RunsAtMost = RunLength.Usual,
+                        RunsAtMost = RunLength.HistoryBased,
                         RunsAtLeast = new RunLength(TimeSpan.FromSeconds(10)),
                     },
                 }

@@ -32,7 +32,10 @@ internal static class BackupSamples
             (
                 "pe.saved",
                 new PartitionEvents([
-                    new JobEvent.Put(NewJobState.Name, BeforeNoon, NewJobState.Definition, 1) { Saved = NewJobState },
+                    new JobEvent.Put(NewJobState.Name, BeforeNoon, NewJobState.Definition, 1)
+                    {
+                        RestoredState = NewJobState,
+                    },
                 ])
             ),
         ];

@@ -15,7 +15,7 @@ internal static class CalendarSamples
     public static CalendarDefinition Holidays =>
         new()
         {
-            Name = CalendarId.Of("holidays"),
+            Name = CalendarId.Parse("holidays"),
             Description = "of the bank",
             TimeZone = "Europe/Berlin",
             Dates = [new DateOnly(2026, 12, 24), new DateOnly(2026, 12, 25)],
@@ -24,7 +24,7 @@ internal static class CalendarSamples
             Windows =
             [
                 new CalendarWindow(
-                    ScheduleParser.Parse("0 22 * * FRI", "Europe/Berlin", JobId.Of("holidays")),
+                    ScheduleParser.Parse("0 22 * * FRI", "Europe/Berlin", JobId.Parse("holidays")),
                     TimeSpan.FromHours(8)
                 ),
             ],
@@ -33,11 +33,11 @@ internal static class CalendarSamples
     private static CalendarDefinition Freeze =>
         new()
         {
-            Name = CalendarId.Of("freeze"),
+            Name = CalendarId.Parse("freeze"),
             Windows =
             [
                 new CalendarWindow(
-                    ScheduleParser.Parse("@at 2026-12-24T18:00:00Z", null, JobId.Of("freeze")),
+                    ScheduleParser.Parse("@at 2026-12-24T18:00:00Z", null, JobId.Parse("freeze")),
                     TimeSpan.FromDays(3)
                 ),
             ],
@@ -63,10 +63,10 @@ internal static class CalendarSamples
                 "vj.excluded",
                 PausedView with
                 {
-                    NextExcluded = [new ExcludedDue(Noon, "calendar 'holidays': 2026-12-25")],
+                    NextExcludedDueTimes = [new ExcludedDue(Noon, "calendar 'holidays': 2026-12-25")],
                 }
             ),
-            ("ke", new CalendarEntry(4, [Holidays, Freeze], [CalendarId.Of("old")])),
+            ("ke", new CalendarEntry(4, [Holidays, Freeze], [CalendarId.Parse("old")])),
             ("kp", new CalendarCommand.Put(Freeze)),
             ("ki", new CalendarCommand.Import(Holidays.Name, [new DateOnly(2026, 12, 25)])),
             ("kd", new CalendarCommand.Delete(Holidays.Name)),

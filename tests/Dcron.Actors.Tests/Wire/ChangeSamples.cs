@@ -58,7 +58,7 @@ internal static class ChangeSamples
         [
             ("udw", new RecordChanges([update, new ChangeUpdate(header)], HasGap: true)),
             ("udl", new ListChanges(caller, 50)),
-            ("udf", new FindChange(caller, FindChange.Latest, WithSteps: true, From: 7)),
+            ("udf", new FindChange(caller, FindChange.LatestChangeId, WithSteps: true, From: 7)),
             ("uda", new ChangeAnswer([summary, new ChangeSummary(header)]) { Steps = [step], Next = 8 }),
             ("ude", new ChangeEntry(3, Noon, [update], HasGap: true)),
             ("uds", new ChangeSnapshot(3, [new SavedChange(summary, [step, reverted], BeforeNoon, Noon)])),

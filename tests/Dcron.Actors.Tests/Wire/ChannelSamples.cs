@@ -7,7 +7,7 @@ namespace Dcron.Actors.Tests.Wire;
 internal static class ChannelSamples
 {
     private static ManagedChannel SlackChannel =>
-        new("ops", ChannelField.NoValues.Add("type", "slack").Add("jobs", "a\nb"))
+        new("ops", ChannelField.EmptyValues.Add("type", "slack").Add("jobs", "a\nb"))
         {
             Credentials = ["url"],
             KeyId = "0123456789abcdef",

@@ -35,10 +35,15 @@ public sealed class DecoderFuzzSpec
             "pack" => CreateFuzzer([PackData.Compress(PackEntries(), order: 1)], ReadPack),
             "pack entries" => CreateFuzzer([PackEntries()], entries => ReadPack(PackData.Compress(entries, order: 1))),
             "backup" => CreateFuzzer(
-                [JsonSerializer.SerializeToUtf8Bytes(CreateBackupFile(BackupFile.Compress(Page)), BackupFile.Json)],
+                [
+                    JsonSerializer.SerializeToUtf8Bytes(
+                        CreateBackupFile(BackupFile.Compress(Page)),
+                        BackupFile.JsonOptions
+                    ),
+                ],
                 bytes => BackupFile.Read(bytes)
             ),
-            _ => CreateFuzzer([WireTable.ByType[typeof(BackupPage)].Write(Page)], ReadPage),
+            _ => CreateFuzzer([WireTable.ByType[typeof(BackupPage)].Serialize(Page)], ReadPage),
         };
 
     private static Fuzzer CreateFuzzer(byte[][] corpus, Action<byte[]> decode) => new(corpus, bytes =>
@@ -91,7 +96,7 @@ public sealed class DecoderFuzzSpec
         var dcronFrames =
             from sample in Samples.All
             let row = WireTable.ByType[sample.Value.GetType()]
-            select DeliveryFrame(DcronSerializer.Number, row.Manifest, row.Write(sample.Value));
+            select DeliveryFrame(DcronSerializer.SerializerId, row.Manifest, row.Serialize(sample.Value));
         // Repeat the Akka frames, so that they are chosen about as often as all of Dcron's messages.
         return Enumerable.Repeat(akkaFrames, 50).SelectMany(frames => frames).Concat(dcronFrames);
     }
@@ -116,7 +121,7 @@ public sealed class DecoderFuzzSpec
             return;
         try
         {
-            message.Row.Read(message.Body.ToArray());
+            message.MessageType.Deserialize(message.Body.ToArray());
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
@@ -142,8 +147,8 @@ public sealed class DecoderFuzzSpec
         var names = new PackedNames(null);
         var due = HistoryRecords.Noon.ToUnixTimeSeconds();
         var pack = new Pack(1, due, due, 1, data);
-        var order = PackData.OrderOf(pack);
-        foreach (var entry in PackData.EntriesOf(pack))
+        var order = PackData.GetWriteOrder(pack);
+        foreach (var entry in PackData.EnumerateEntries(pack))
             entry.Read(names.Jobs[names.GetJobIndex(entry)], names.GetNodeName(entry), order).MergeWith(null);
     }
 

@@ -13,7 +13,7 @@ internal static class DependencySamples
     private static JobDefinition JobWithTwoParents =>
         PlainJob with
         {
-            Schedule = new AfterSchedule([CaféId, JobId.Of("other")], AfterOn.Done, AfterJoin.Any),
+            Schedule = new AfterSchedule([CaféId, JobId.Parse("other")], AfterOn.Done, AfterJoin.Any),
         };
 
     private static Cause ParentFailure => new("'café_2' failed") { Ran = true };
@@ -120,7 +120,7 @@ internal static class DependencySamples
                 new PartitionEvents([
                     new JobEvent.ExecutionPlanned(BackupId, BeforeNoon, ManualRun, Trigger.Backfill, [FirstPlan])
                     {
-                        InPlaceOf = "",
+                        ReplacedSuffix = "",
                     },
                     new JobEvent.DueTimesSkipped(BackupId, BeforeNoon, BeforeNoon, Noon, "paused")
                     {
@@ -148,7 +148,7 @@ internal static class DependencySamples
                     {
                         Dependents = [CaféId],
                         NotifiedDueTimes = [Noon],
-                        Unintended = true,
+                        IsUnintended = true,
                     },
                 ])
             ),
@@ -160,7 +160,7 @@ internal static class DependencySamples
                     Request = new RunRequest(false, RunOverrides.None) { InPlaceOf = "" },
                 }
             ),
-            ("pn", new ParentsNoted(BackupId, [CaféId, JobId.Of("other")])),
+            ("pn", new ParentsNoted(BackupId, [CaféId, JobId.Parse("other")])),
             (
                 "ss.follows",
                 new SchedulerSnapshot(8, 7, "node-1", BeforeNoon) { Follows = [new ParentsNoted(BackupId, [CaféId])] }
@@ -173,7 +173,10 @@ internal static class DependencySamples
                 PausedView with
                 {
                     Dependents = [BackupId],
-                    Waiting = [new WaitingJoin(Noon, "m1", [new ParentEnd(BackupId, Outcome.Succeeded)], [CaféId])],
+                    WaitingJoins =
+                    [
+                        new WaitingJoin(Noon, "m1", [new ParentEnd(BackupId, Outcome.Succeeded)], [CaféId]),
+                    ],
                     Backfill = RunningBackfill,
                 }
             ),

@@ -35,7 +35,10 @@ internal static class DiagnosticSamples
         [
             (
                 "pe.roster",
-                new PartitionEvents([new JobEvent.Deleted(BackupId, BeforeNoon)]) { Roster = [DrainingRosterChange] }
+                new PartitionEvents([new JobEvent.Deleted(BackupId, BeforeNoon)])
+                {
+                    RosterChanges = [DrainingRosterChange],
+                }
             ),
             ("ps.roster", new PartitionSnapshot([], [], []) { Roster = Roster }),
             (
@@ -43,7 +46,7 @@ internal static class DiagnosticSamples
                 new PartitionSnapshot([], [], []) { Roster = Roster with { KnownSince = DateTimeOffset.MinValue } }
             ),
             ("ps.term", new PartitionSnapshot([], [], []) { Term = 14 }),
-            ("pe.ends", new PartitionEvents([]) { NeedsNotification = true, SettledNotifications = [ManualRun] }),
+            ("pe.ends", new PartitionEvents([]) { NeedsNotification = true, CompletedNotifications = [ManualRun] }),
             (
                 "ps.ends",
                 new PartitionSnapshot([], [], [])
@@ -59,7 +62,7 @@ internal static class DiagnosticSamples
                 new PartitionEvents([
                     new JobEvent.ExecutionPlanned(BackupId, BeforeNoon, ManualRun, Trigger.Manual, [FirstPlan])
                     {
-                        By = "ada",
+                        RequestedBy = "ada",
                     },
                 ])
             ),
@@ -70,7 +73,7 @@ internal static class DiagnosticSamples
                     Open = [new OpenExecution(ManualRun, Trigger.Manual, 1, []) { By = "ada" }],
                 }
             ),
-            ("of.by", new OpenFound(ActiveView.Open[0] with { Request = RunRequestWithUser })),
+            ("of.by", new OpenFound(ActiveView.OpenExecutions[0] with { Request = RunRequestWithUser })),
             ("vx.by", TimedOutExecution with { Request = RunRequestWithUser }),
             ("rat.by", FailedRecord with { Request = RunRequestWithUser }),
             (
@@ -168,7 +171,7 @@ internal static class DiagnosticSamples
                     ]
                 )
             ),
-            ("rat.toStart", FailedRecord with { ToStartAt = BeforeNoon }),
+            ("rat.toStart", FailedRecord with { ExpectedStartAt = BeforeNoon }),
             (
                 "va.toStart",
                 new AccountingEntry(Noon, DueTimeOutcome.Succeeded, "", "node-1", ScheduledRun)
@@ -183,7 +186,7 @@ internal static class DiagnosticSamples
             (
                 "of.planned",
                 new OpenFound(
-                    ActiveView.Open[0] with
+                    ActiveView.OpenExecutions[0] with
                     {
                         Attempts =
                         [

@@ -17,7 +17,11 @@ public sealed class FormatGateSpec
     [InlineData("scheduler", false, false)]
     [InlineData("api", true, false)]
     [InlineData("executor", true, false)]
-    public void Format_2_needs_all_scheduler_nodes_and_format_3_all_members(string other, bool two, bool three)
+    public void Format_2_needs_support_from_all_scheduler_nodes_and_format_3_from_all_members(
+        string other,
+        bool two,
+        bool three
+    )
     {
         var gate = GateWith(other);
 
@@ -35,7 +39,7 @@ public sealed class FormatGateSpec
         Assert.False(gate.TryEnable(StoreFormat.V3));
         Assert.Equal(
             "Storage format 2: rollback to 0.2.0 or 0.3.0 is possible; format 3 is held back by other",
-            await gate.DescribeAsync(TestContext.Current.CancellationToken)
+            await gate.DescribeStoreFormatAsync(TestContext.Current.CancellationToken)
         );
     }
 
@@ -50,7 +54,7 @@ public sealed class FormatGateSpec
 
         Assert.Equal(
             "Storage format 3: rollback to 0.3.0 is possible",
-            await gate.DescribeAsync(TestContext.Current.CancellationToken)
+            await gate.DescribeStoreFormatAsync(TestContext.Current.CancellationToken)
         );
     }
 

@@ -106,7 +106,7 @@ internal static class GenJob
     private static readonly Gen<WorkSpec> Work = Gen.OneOf(Shell, Http, Foreign, Gen.Const((WorkSpec)new NoopWork()));
 
     private static readonly Gen<JobId> Name = Gen.String[Gen.Char["abcxyz019_-äßж"], 1, JobId.MaxLength]
-        .Select(JobId.Of);
+        .Select(JobId.Parse);
 
     private static readonly Gen<(string Text, string? Zone)> ScheduleAndZone = Gen.Select(
         Gen.OneOf(
@@ -202,7 +202,7 @@ internal static class GenJob
                         {
                             DoneBy = new TimeOnly(hour, 5),
                             TimeZone = "Asia/Tokyo",
-                            RunsAtLeast = RunLength.Usual,
+                            RunsAtLeast = RunLength.HistoryBased,
                             RunsAtMost = new(TimeSpan.FromHours(hour)),
                         }
                         : new Expectations { StartsWithin = within },
@@ -220,7 +220,7 @@ internal static class GenJob
             (job, calendars, onExcluded, ignore, jitter) =>
                 job with
                 {
-                    Calendars = [.. calendars.Select(c => CalendarId.Of(c.Value))],
+                    Calendars = [.. calendars.Select(c => CalendarId.Parse(c.Value))],
                     OnExcluded = onExcluded,
                     IgnoreBlackouts = ignore,
                     Jitter = jitter,

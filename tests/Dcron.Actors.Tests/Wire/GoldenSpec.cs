@@ -17,7 +17,7 @@ public sealed class GoldenSpec
     {
         var (_, value) = Samples.All.Single(sample => sample.Name == name);
 
-        var read = WireTable.ByManifest[name.Split('.')[0]].Read(Golden[name]);
+        var read = WireTable.ByManifest[name.Split('.')[0]].Deserialize(Golden[name]);
 
         Assert.Equal(Shape.Describe(value), Shape.Describe(read));
     }
@@ -34,7 +34,7 @@ public sealed class GoldenSpec
     }
 
     private static string FormatGoldenLine(string name, object value) =>
-        $"{name} {Convert.ToBase64String(WireTable.ByType[value.GetType()].Write(value))}".TrimEnd();
+        $"{name} {Convert.ToBase64String(WireTable.ByType[value.GetType()].Serialize(value))}".TrimEnd();
 
     private static Dictionary<string, byte[]> ReadAll(string file)
     {

@@ -20,7 +20,7 @@ public sealed class LargeListsSpec
     {
         ImmutableArray<Alert> alerts =
         [
-            .. Enumerable.Range(0, AlertsShown.MaxShown).Select(i => LargestAlert(i, AlertKind.Failed)),
+            .. Enumerable.Range(0, AlertsShown.MaxAlertsShown).Select(i => LargestAlert(i, AlertKind.Failed)),
         ];
         var delivery = new Delivery("d", "mail", "", At)
         {
@@ -37,7 +37,7 @@ public sealed class LargeListsSpec
         };
         Assert.True(MessageSize.OfMessage(whole) > MessageSize.MaxBytes);
 
-        var fitted = AnswerLimit.Fit(whole);
+        var fitted = ResponseSizeLimiter.FitToMessageSize(whole);
 
         Assert.InRange(MessageSize.OfMessage(fitted), 1, MessageSize.MaxBytes);
         Assert.Equal((true, alerts.Length, 500), (fitted.More, fitted.OpenCount, fitted.Deliveries.Length));
@@ -82,17 +82,17 @@ public sealed class LargeListsSpec
     public void The_queue_view_is_truncated_if_limit_names_are_long()
     {
         var limits = new SlotLimits(0, [(new JobLabel("pool", new string('x', 16 * 1024)), 1)]);
-        var grants = new SlotGrants(limits, partitions: 1);
+        var grants = new SlotGrants(limits, partitionCount: 1);
         var waiting = Enumerable
             .Range(0, 1000)
             .Select(i => new JobSlots(
-                JobId.Of(Name(i)),
-                [limits.All.Single().Name],
+                JobId.Parse(Name(i)),
+                [limits.AllLimits.Single().Name],
                 Priority: 0,
-                Taken: i == 0 ? 1 : 0,
+                UsedSlots: i == 0 ? 1 : 0,
                 [new SlotRequest(Attempt(i), At, 1)]
             ));
-        grants.ApplyReport(new SlotsReported(0, Began: 1, 0, [.. waiting]));
+        grants.ApplyReport(new SlotsReported(0, StartSequenceNr: 1, 0, [.. waiting]));
 
         var shown = grants.BuildQueueView(new AskQueue(1000), At);
 
@@ -105,7 +105,7 @@ public sealed class LargeListsSpec
     private static string Text(int characters) => new('語', characters);
 
     private static AttemptId Attempt(int number) =>
-        new(ExecutionId.Scheduled(JobId.Of(Name(number)), At), new string('n', 64), 1);
+        new(ExecutionId.Scheduled(JobId.Parse(Name(number)), At), new string('n', 64), 1);
 
     private static Alert LargestAlert(int number, AlertKind kind) =>
         new(kind, Name(number), At, Text(500))

@@ -102,7 +102,7 @@ internal static class LimitSamples
             (
                 "of.waits",
                 new OpenFound(
-                    ActiveView.Open[0] with
+                    ActiveView.OpenExecutions[0] with
                     {
                         Attempts =
                         [

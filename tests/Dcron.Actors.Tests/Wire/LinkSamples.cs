@@ -52,7 +52,7 @@ internal static class LinkSamples
             ("lka", new LinkAdmitted(5)),
             ("lkn", new LinkRefused("it was taken out of the cluster", IsFinal: true)),
             ("lkf", new LinkShutdown(BeforeNoon)),
-            ("lkq", new AskLinked("web-1", new AskAttempts(1000), IsPassedOn: true)),
+            ("lkq", new AskLinked("web-1", new AskAttempts(1000), IsForwarded: true)),
             ("vn.linked", JoiningNode with { IsLinked = true }),
         ];
 }

@@ -40,14 +40,22 @@ internal static class MembershipSamples
                 "pu.read",
                 new Pulse(3, NodeProcess, 1234)
                 {
-                    Verdict = new MembershipVerdict(HasList: true, KeepsExecutor: true, TimeSpan.FromMilliseconds(350)),
+                    MembershipStatus = new MembershipVerdict(
+                        HasMembershipTable: true,
+                        IsExecutorMember: true,
+                        TimeSpan.FromMilliseconds(350)
+                    ),
                 }
             ),
             (
                 "pu.spared",
                 new Pulse(3, NodeProcess, 1234)
                 {
-                    Verdict = new MembershipVerdict(HasList: true, KeepsExecutor: true, ObservationAge: null),
+                    MembershipStatus = new MembershipVerdict(
+                        HasMembershipTable: true,
+                        IsExecutorMember: true,
+                        ObservationAge: null
+                    ),
                 }
             ),
             ("sn.list", new SchedulerShown("node-1", "127.0.0.1:4053", 3, BeforeNoon, 8) { Members = MembershipTable }),

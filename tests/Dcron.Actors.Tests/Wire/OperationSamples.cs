@@ -23,7 +23,7 @@ internal static class OperationSamples
             ("na", new DrainAnswer(JobChange.Created, NodeDrain)),
             ("na.none", new DrainAnswer(JobChange.None, null)),
             ("nq", new AskAttempts(1000)),
-            ("nq.job", new AskAttempts(0) { Job = JobId.Of("backup") }),
+            ("nq.job", new AskAttempts(0) { Job = JobId.Parse("backup") }),
             ("nw.reason", new NodeAttempts([], 1, 2, 3) { WaitReason = "full" }),
             (
                 "nw",
@@ -69,6 +69,6 @@ internal static class OperationSamples
                 "oa",
                 new OutputRead(Here: true, Ended: true, 131_081, new OutputPart(131_072, "çedilla\n", 131_081, 512))
             ),
-            ("oa.nothing", OutputRead.Nothing),
+            ("oa.nothing", OutputRead.AttemptNotOnNode),
         ];
 }

@@ -22,11 +22,11 @@ public sealed class PartitionEntriesSpec
     private static readonly WireType Snapshots = WireTable.ByManifest["ps"];
 
     [Fact]
-    public void A_small_entry_stays_uncompressed_for_the_first_release()
+    public void A_small_entry_stays_uncompressed_so_that_the_first_release_can_read_it()
     {
         var entry = Entry(PartitionEntries.MinEventsToCompress - 1);
 
-        Assert.Equal(entry.ToProto().ToByteArray(), Entries.Write(entry));
+        Assert.Equal(entry.ToProto().ToByteArray(), Entries.Serialize(entry));
     }
 
     [Fact]
@@ -34,22 +34,22 @@ public sealed class PartitionEntriesSpec
     {
         var entry = Entry(3000);
 
-        var bytes = Entries.Write(entry);
+        var bytes = Entries.Serialize(entry);
 
         Assert.InRange(bytes.Length, 1, entry.ToProto().CalculateSize() / 2);
-        Assert.Equal(entry.ToProto(), ((PartitionEvents)Entries.Read(bytes)).ToProto());
+        Assert.Equal(entry.ToProto(), ((PartitionEvents)Entries.Deserialize(bytes)).ToProto());
     }
 
     [Fact]
     public void A_compressed_entry_is_rejected_by_the_first_release_or_if_truncated()
     {
-        var bytes = Entries.Write(Entry(PartitionEntries.MinEventsToCompress));
+        var bytes = Entries.Serialize(Entry(PartitionEntries.MinEventsToCompress));
 
         Assert.Throws<InvalidProtocolBufferException>(() =>
             Dcron.Actors.Wire.Proto.PartitionEvents.Parser.ParseFrom(bytes)
         );
         Assert.All([1, 6, bytes.Length - 1], length =>
-            Assert.Throws<InvalidDataException>(() => Entries.Read(bytes[..length]))
+            Assert.Throws<InvalidDataException>(() => Entries.Deserialize(bytes[..length]))
         );
     }
 
@@ -60,10 +60,10 @@ public sealed class PartitionEntriesSpec
             .Events.OfType<JobEvent.ExecutionPlanned>();
         var snapshot = new PartitionSnapshot([.. planned.Chunk(4).Select(JobWithArmedAttempts)], [], []) { Term = 4 };
 
-        var bytes = Snapshots.Write(snapshot);
+        var bytes = Snapshots.Serialize(snapshot);
 
         Assert.InRange(bytes.Length, 1, snapshot.ToProto().CalculateSize() / 2);
-        Assert.Equal(snapshot.ToProto(), ((PartitionSnapshot)Snapshots.Read(bytes)).ToProto());
+        Assert.Equal(snapshot.ToProto(), ((PartitionSnapshot)Snapshots.Deserialize(bytes)).ToProto());
     }
 
     [Fact]
@@ -102,8 +102,8 @@ public sealed class PartitionEntriesSpec
             Assert.Equal(
                 (both, both),
                 (
-                    Entries.Write(entry.WithAllowedFormat(gate))[0] == 0,
-                    Snapshots.Write(snapshot.WithAllowedFormat(gate))[0] == 0
+                    Entries.Serialize(entry.WithAllowedFormat(gate))[0] == 0,
+                    Snapshots.Serialize(snapshot.WithAllowedFormat(gate))[0] == 0
                 )
             );
     }
@@ -141,7 +141,7 @@ public sealed class PartitionEntriesSpec
     // Consecutive executions differ in as many fields as possible.
     private static JobEvent[] ExecutionEvents(int i)
     {
-        var job = JobId.Of($"j{i}");
+        var job = JobId.Parse($"j{i}");
         var at = Noon.AddMilliseconds(i);
         var outcome = i % 7 == 6 ? Outcome.Failed : Outcome.Succeeded;
         var id = new AttemptId(

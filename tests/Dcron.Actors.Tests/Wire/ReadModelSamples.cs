@@ -12,14 +12,17 @@ internal static class ReadModelSamples
             ("pjf", new FollowJobs([2, 7], 5)),
             ("pjt", new JobsUpdate(3, 2, 8, 14, [ActiveView, PausedView], [CaféId]) { Whole = true, Mark = 5 }),
             ("pjt.nothing", new JobsUpdate(3, 2, 8, 15, [], [])),
-            ("pjt.left", new JobsUpdate(3, 2, 8, 16, [], [BackupId]) { Left = ActiveView.Open }),
+            ("pjt.left", new JobsUpdate(3, 2, 8, 16, [], [BackupId]) { Left = ActiveView.OpenExecutions }),
             ("pjt.unrecorded", new JobsUpdate(3, 2, 8, 17, [], [BackupId]) { Unrecorded = [ScheduledRun, ManualRun] }),
             ("js.ended", BusyJobState with { Recent = RecentOutcomes.FromOutcomes([Outcome.Succeeded, Outcome.Lost]) }),
             (
                 "vj.recent",
                 ActiveView with
                 {
-                    Recent = RecentOutcomes.FromOutcomes([Outcome.Skipped, .. Enumerable.Repeat(Outcome.Failed, 30)]),
+                    RecentOutcomes = RecentOutcomes.FromOutcomes([
+                        Outcome.Skipped,
+                        .. Enumerable.Repeat(Outcome.Failed, 30),
+                    ]),
                     ConsecutiveFailures = 19,
                 }
             ),

@@ -18,8 +18,8 @@ namespace Dcron.Actors.Tests.Wire;
 /// <summary>Values that the samples share. Never change one, because the golden files depend on them.</summary>
 internal static class SampleValues
 {
-    public static readonly JobId BackupId = JobId.Of("backup");
-    public static readonly JobId CaféId = JobId.Of("café_2");
+    public static readonly JobId BackupId = JobId.Parse("backup");
+    public static readonly JobId CaféId = JobId.Parse("café_2");
     public static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
     public static readonly DateTimeOffset BeforeNoon = Noon.AddMilliseconds(-14_321);
     public static readonly Incarnation NodeProcess = new(unchecked((long)0xfedc_ba98_7654_3210));
@@ -215,7 +215,7 @@ internal static class SampleValues
             )
             {
                 Output = "text",
-                OutputCut = 3,
+                TruncatedOutputBytes = 3,
             },
             new AttemptView(new AttemptId(ManualRun, "node-2", 1), AttemptState.Armed, null, null, null),
         ]

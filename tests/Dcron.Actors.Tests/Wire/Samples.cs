@@ -73,26 +73,44 @@ internal static class Samples
         (
             "pe.restored",
             new PartitionEvents([
-                new JobEvent.Put(BackupId, BeforeNoon, PlainJob, 4) { Restored = true, Earlier = [EarlierRevision] },
+                new JobEvent.Put(BackupId, BeforeNoon, PlainJob, 4)
+                {
+                    IsRestoredFromTrash = true,
+                    EarlierDefinitions = [EarlierRevision],
+                },
             ])
         ),
         (
             "pe.record",
             new PartitionEvents([
-                new JobEvent.Put(BackupId, BeforeNoon, PlainJob, 4) { Restored = true, Record = FailedTrackRecord },
+                new JobEvent.Put(BackupId, BeforeNoon, PlainJob, 4)
+                {
+                    IsRestoredFromTrash = true,
+                    RunStatistics = FailedTrackRecord,
+                },
             ])
         ),
         (
             "ps.trash",
             new PartitionSnapshot([], [], [])
             {
-                Deleted = [TrashedJob with { Record = FailedTrackRecord, KeptFor = TimeSpan.FromDays(30) }],
+                DeletedJobs =
+                [
+                    TrashedJob with
+                    {
+                        RunStatistics = FailedTrackRecord,
+                        RetentionPeriod = TimeSpan.FromDays(30),
+                    },
+                ],
             }
         ),
-        ("ps.deleted", new PartitionSnapshot([], [], []) { Deleted = [TrashedJob] }),
+        ("ps.deleted", new PartitionSnapshot([], [], []) { DeletedJobs = [TrashedJob] }),
         (
             "ps.ended",
-            new PartitionSnapshot([], [], []) { Ended = [new EndedExecution(BusyJobState.Open[0], BeforeNoon)] }
+            new PartitionSnapshot([], [], [])
+            {
+                RecentlyEndedExecutions = [new EndedExecution(BusyJobState.Open[0], BeforeNoon)],
+            }
         ),
         (
             "ps",
@@ -142,7 +160,7 @@ internal static class Samples
                 new JobEvent.ExecutionKilled(BackupId, BeforeNoon, ManualRun, "killed by ada"),
                 new JobEvent.ExecutionPlanned(BackupId, BeforeNoon, ManualRun, Trigger.Manual, [FirstPlan])
                 {
-                    Forced = true,
+                    IgnoresOverlapPolicy = true,
                     Overrides = Overrides,
                 },
             ])
@@ -381,22 +399,22 @@ internal static class Samples
         ("jl.deleted", new JobsListed([], false) { Deleted = [TrashedJob] }),
         ("cp.restored", new JobCommand.Put(FullJob) { Paused = TrashedJob.Pause, Restores = TrashedJob }),
         ("fj.runs", new FindJob(BackupId) { WithRuns = true }),
-        ("jf.runs", new JobFound(null) { Left = ActiveView.Open, Closed = ActiveView.Open }),
+        ("jf.runs", new JobFound(null) { Left = ActiveView.OpenExecutions, Closed = ActiveView.OpenExecutions }),
         ("lj", new ListJobs(BackupId, 100)),
         ("lj.first", new ListJobs(null, 100)),
         ("jl", new JobsListed([ActiveView, PausedView], true)),
         ("ao", new AskOpen(ScheduledRun)),
-        ("of", new OpenFound(ActiveView.Open[0])),
+        ("of", new OpenFound(ActiveView.OpenExecutions[0])),
         (
             "of.forced",
             new OpenFound(
-                ActiveView.Open[0] with
+                ActiveView.OpenExecutions[0] with
                 {
                     Request = new RunRequest(true, Overrides),
                     Reason = "killed",
                     Attempts =
                     [
-                        ActiveView.Open[0].Attempts[0] with
+                        ActiveView.OpenExecutions[0].Attempts[0] with
                         {
                             State = AttemptState.Waiting,
                             Reason = "overlap",
@@ -406,7 +424,7 @@ internal static class Samples
             )
         ),
         ("of.none", new OpenFound(null)),
-        ("of.closed", new OpenFound(null) { Closed = ActiveView.Open[0] }),
+        ("of.closed", new OpenFound(null) { Closed = ActiveView.OpenExecutions[0] }),
         ("sh", new ShowScheduler()),
         ("sn.down", new SchedulerShown("node-1", "127.0.0.1:4053", 3, BeforeNoon, 8, PartitionsDown: 2)),
         ("sn", new SchedulerShown("node-1", "127.0.0.1:4053", 3, BeforeNoon, 8)),
@@ -414,7 +432,7 @@ internal static class Samples
         ("ns", new NodesShown([UpNode, JoiningNode])),
         ("vjp", new Page<JobView>([ActiveView], "backup")),
         ("vj", PausedView),
-        ("vj.fault", ActiveView with { Fault = "it cannot be decided" }),
+        ("vj.fault", ActiveView with { QuarantineReason = "it cannot be decided" }),
         ("vj.tally", ActiveView with { Counters = new Counters(1, 1, Noon, Noon.AddSeconds(1)) }),
         ("vx", TimedOutExecution),
         ("vx.forced", TimedOutExecution with { Request = new RunRequest(true, Overrides) }),

@@ -14,7 +14,7 @@ public sealed class StallWireSpec
     public void An_empty_stall_list_stays_distinct_from_null()
     {
         var shown = new SchedulerShown("n1", "127.0.0.1:4053", 3, At, 8);
-        var stalled = shown with { Stalls = [new Stall("n2", "a-later-cause", At, "detail", [JobId.Of("hung")])] };
+        var stalled = shown with { Stalls = [new Stall("n2", "a-later-cause", At, "detail", [JobId.Parse("hung")])] };
 
         Assert.Null(RoundTrip(shown).Stalls);
         Assert.Empty(RoundTrip(shown with { Stalls = [] }).Stalls!.Value);
@@ -44,7 +44,9 @@ public sealed class StallWireSpec
             ],
         };
 
-        var stored = Actors.Wire.Proto.AlertEntry.Parser.ParseFrom(WireTable.ByType[typeof(AlertEntry)].Write(entry));
+        var stored = Actors.Wire.Proto.AlertEntry.Parser.ParseFrom(
+            WireTable.ByType[typeof(AlertEntry)].Serialize(entry)
+        );
 
         Assert.All(stored.Alerts.SelectMany(alert => alert.Was.Append(alert.Kind)), kind =>
             Assert.InRange(kind, 1, (int)AlertKind.Test)
@@ -53,7 +55,7 @@ public sealed class StallWireSpec
     }
 
     [Fact]
-    public void A_job_view_keeps_its_problem()
+    public void The_problem_of_a_job_view_survives_serialization()
     {
         var job = Samples.All.Select(sample => sample.Value).OfType<JobFound>().First(shown => shown.Job is not null);
         var shown = job with { Job = job.Job! with { Problem = new(MissReason.Hung, "it hangs") { Since = At } } };
@@ -62,5 +64,5 @@ public sealed class StallWireSpec
     }
 
     private static T RoundTrip<T>(T value)
-        where T : notnull => (T)WireTable.ByType[typeof(T)].Read(WireTable.ByType[typeof(T)].Write(value));
+        where T : notnull => (T)WireTable.ByType[typeof(T)].Deserialize(WireTable.ByType[typeof(T)].Serialize(value));
 }

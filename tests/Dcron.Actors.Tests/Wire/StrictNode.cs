@@ -10,7 +10,7 @@ namespace Dcron.Actors.Tests.Wire;
 /// </summary>
 internal static class StrictNode
 {
-    public static Config Settings(string provider) => DcronSerialization.Config().WithFallback(Remoting(provider));
+    public static Config Settings(string provider) => DcronSerialization.BuildConfig().WithFallback(Remoting(provider));
 
     public static Config Remoting(string provider) =>
         ConfigurationFactory.ParseString(

@@ -137,7 +137,10 @@ public sealed class StrictSpec(ITestOutputHelper output) : TestKit(StrictNode.Se
 
             await ExpectMsgAsync(
                 new AskOpen(
-                    ExecutionId.Scheduled(JobId.Of("backup"), new DateTimeOffset(2026, 11, 24, 12, 0, 0, TimeSpan.Zero))
+                    ExecutionId.Scheduled(
+                        JobId.Parse("backup"),
+                        new DateTimeOffset(2026, 11, 24, 12, 0, 0, TimeSpan.Zero)
+                    )
                 ),
                 TimeSpan.FromSeconds(60)
             );

@@ -22,11 +22,11 @@ internal static class ThirdReleaseSamples
             FirstAttempt.Execution,
             Trigger.Schedule,
             4,
-            [new AttemptView(FirstAttempt, AttemptState.Running, Noon, Noon, null) { AwaitedUntil = BeforeNoon }]
+            [new AttemptView(FirstAttempt, AttemptState.Running, Noon, Noon, null) { NodeRestartDeadline = BeforeNoon }]
         );
 
     private static NodeProfile ReloadedProfile =>
-        new(2, NodeRoles.TagsOf(["tag:dc=us"]), NodeRoles.SettingsOf(["setting:dcron.limits.cluster=7"]));
+        new(2, NodeRoles.DecodeTags(["tag:dc=us"]), NodeRoles.DecodeSettings(["setting:dcron.limits.cluster=7"]));
 
     private static OpenExecution MirroredExecution =>
         new(
@@ -119,9 +119,9 @@ internal static class ThirdReleaseSamples
                 "cms.checked",
                 new JobCommand.MarkSucceeded(ManualRun, "s1", "loaded manually")
                 {
-                    By = "ada",
+                    RequestedBy = "ada",
                     BackfillId = "b1",
-                    CheckedThrough = BeforeNoon,
+                    LatestCheckedResultAt = BeforeNoon,
                 }
             ),
             (
@@ -213,7 +213,7 @@ internal static class ThirdReleaseSamples
                 "pe.adopting",
                 new PartitionEvents([])
                 {
-                    Adopting =
+                    ReturnGraceChanges =
                     [
                         new AdoptingProcess(new Incarnation(7), "node-1", TimeSpan.FromMinutes(1), NodeProcess),
                     ],
@@ -223,7 +223,7 @@ internal static class ThirdReleaseSamples
                 "ps.adopting",
                 new PartitionSnapshot([], [], [])
                 {
-                    Adopting = [new AdoptingProcess(NodeProcess, "node-1", TimeSpan.FromMinutes(1), NodeProcess)],
+                    ReturnGraces = [new AdoptingProcess(NodeProcess, "node-1", TimeSpan.FromMinutes(1), NodeProcess)],
                 }
             ),
             ("of.awaited", new OpenFound(AwaitedExecution)),
@@ -262,7 +262,7 @@ internal static class ThirdReleaseSamples
                     IsRecorded = true,
                     Pauses = [new LinePause(BackupId, new Pause(BeforeNoon, "audit"))],
                     Executions = [MirroredExecution with { KillReason = "killed" }],
-                    Duplicates = [new DuplicateLine(BackupId, JobId.Of("imported"))],
+                    Duplicates = [new DuplicateLine(BackupId, JobId.Parse("imported"))],
                     IsProvisional = true,
                 }
             ),

@@ -18,14 +18,14 @@ public sealed class WireMapperSpec
     );
 
     [Fact]
-    public void Generates_no_second_mapping_beside_a_hand_written_one()
+    public void Mapperly_generates_no_duplicate_of_a_hand_written_mapping()
     {
         var implied = MethodsByIsGenerated[true]
             .Where(method => method.Name.StartsWith("MapTo", StringComparison.Ordinal))
             .ToList();
         var declared = MethodsByIsGenerated[true]
             .Except(implied)
-            .Where(method => method.Name != "Plain")
+            .Where(method => method.Name != "MapFieldsByName")
             .Select(method => (method.From, method.To));
         var byHand = MethodsByIsGenerated[false].Select(method => (method.From, method.To)).Except(declared);
 
@@ -41,7 +41,7 @@ public sealed class WireMapperSpec
     public void Generates_no_reader_that_treats_an_absent_field_as_zero() =>
         Assert.All(
             MethodsByIsGenerated[true]
-                .Where(method => method.Name != "Plain" && method.From.IsAssignableTo(typeof(IMessage))),
+                .Where(method => method.Name != "MapFieldsByName" && method.From.IsAssignableTo(typeof(IMessage))),
             method =>
                 Assert.False(
                     ((IMessage)Activator.CreateInstance(method.From)!)

@@ -57,14 +57,14 @@ public sealed class WireTableSpec
         var (_, value) = Samples.All.Single(sample => sample.Name == name);
         var row = WireTable.ByType[value.GetType()];
 
-        var read = row.Read(row.Write(value));
+        var read = row.Deserialize(row.Serialize(value));
 
         Assert.Equal(Shape.Describe(value), Shape.Describe(read));
         Assert.Equal(name.Split('.')[0], row.Manifest);
     }
 
     [Fact]
-    public void Has_a_sample_for_every_row() =>
+    public void Has_a_sample_for_every_registered_message_type() =>
         Assert.Empty(WireTable.Rows.Select(row => row.Manifest).Except(Samples.All.Select(sample => sample.Name)));
 
     [Fact]
@@ -103,7 +103,9 @@ public sealed class WireTableSpec
             ),
         ]);
 
-        var error = Assert.Throws<SerializationException>(() => WireTable.ByType[typeof(UpdateBatch)].Write(update));
+        var error = Assert.Throws<SerializationException>(() =>
+            WireTable.ByType[typeof(UpdateBatch)].Serialize(update)
+        );
 
         Assert.Contains("Outcome 99", error.Message);
     }
@@ -117,7 +119,7 @@ public sealed class WireTableSpec
         };
 
         var error = Assert.Throws<SerializationException>(() =>
-            WireTable.ByManifest["pe"].Read(Google.Protobuf.MessageExtensions.ToByteArray(entry))
+            WireTable.ByManifest["pe"].Deserialize(Google.Protobuf.MessageExtensions.ToByteArray(entry))
         );
 
         Assert.Contains("Job event", error.Message);
@@ -126,9 +128,11 @@ public sealed class WireTableSpec
     [Fact]
     public void Rejects_a_due_time_with_fractional_seconds()
     {
-        var query = new AskOpen(ExecutionId.Scheduled(JobId.Of("backup"), DateTimeOffset.UnixEpoch.AddMilliseconds(1)));
+        var query = new AskOpen(
+            ExecutionId.Scheduled(JobId.Parse("backup"), DateTimeOffset.UnixEpoch.AddMilliseconds(1))
+        );
 
-        var error = Assert.Throws<SerializationException>(() => WireTable.ByType[query.GetType()].Write(query));
+        var error = Assert.Throws<SerializationException>(() => WireTable.ByType[query.GetType()].Serialize(query));
 
         Assert.Contains("whole seconds", error.Message);
     }
@@ -139,6 +143,9 @@ public sealed class WireTableSpec
         var row = WireTable.ByType[typeof(JobDefinition)];
         GenJob
             .Any.Seeded()
-            .Sample(job => job.Equals((JobDefinition)row.Read(row.Write(job))), print: job => Shape.Describe(job));
+            .Sample(
+                job => job.Equals((JobDefinition)row.Deserialize(row.Serialize(job))),
+                print: job => Shape.Describe(job)
+            );
     }
 }

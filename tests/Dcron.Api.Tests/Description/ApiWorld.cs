@@ -22,7 +22,7 @@ internal static class ApiWorld
     {
         client.Clear();
         client.Tokens.KeepOnly("dashboard");
-        var backup = JobId.Of("backup");
+        var backup = JobId.Parse("backup");
         var definition = new JobDefinition
         {
             Name = backup,
@@ -46,7 +46,7 @@ internal static class ApiWorld
                 Backfill = new Backfill("b1", due, FakeClient.Now, 1, FakeClient.Now, 1, [due]),
             }
         );
-        client.Plan = new BackfillPlan(1, [due], Executed: 1, Unknown: 0, Pending: 0);
+        client.Plan = new BackfillPlan(1, [due], ExecutedCount: 1, UnknownCount: 0, PendingCount: 0);
         client.Executions[Execution] = new ExecutionView(
             Execution,
             Trigger.Schedule,
@@ -65,9 +65,9 @@ internal static class ApiWorld
             ]
         );
         client.Entries = [new AccountingEntry(due, DueTimeOutcome.Succeeded, "", "a", Execution)];
-        client.Calendars[CalendarId.Of("holidays")] = new CalendarDefinition
+        client.Calendars[CalendarId.Parse("holidays")] = new CalendarDefinition
         {
-            Name = CalendarId.Of("holidays"),
+            Name = CalendarId.Parse("holidays"),
             Weekly = [DayOfWeek.Sunday],
         };
         client.Nodes = [Node("a", NodeStatus.Up), Node("b", NodeStatus.Up), Node("c", NodeStatus.Unreachable)];

@@ -166,17 +166,17 @@ public sealed class DocumentSchemaSpec : ApiSpec
         switch (operation)
         {
             case "putJob":
-                return JobDocument.TryRead(document, JobId.Of("backup"), out var job, out var inJob)
+                return JobDocument.TryRead(document, JobId.Parse("backup"), out var job, out var inJob)
                     ? (JobDocument.ToJson(job), inJob)
                     : (null, inJob);
             case "previewJob":
-                return PreviewApi.TryRead(document, out var would, out var inPreview)
+                return PreviewApi.TryReadDraftJob(document, out var would, out var inPreview)
                     ? (JobDocument.ToJson(would), inPreview)
                     : (null, inPreview);
             case "putCalendar":
                 return CalendarDocument.TryRead(
                     document,
-                    CalendarId.Of("holidays"),
+                    CalendarId.Parse("holidays"),
                     out var calendar,
                     out var inCalendar
                 )
@@ -184,7 +184,10 @@ public sealed class DocumentSchemaSpec : ApiSpec
                     : (null, inCalendar);
             case "runJob":
                 var run = RunDocument.Read(document, out var inRun);
-                return ($"{run.Force} {run.Overrides.Environment.Count} {run.Overrides.Arguments.Length}", inRun);
+                return (
+                    $"{run.IgnoresOverlapPolicy} {run.Overrides.Environment.Count} {run.Overrides.Arguments.Length}",
+                    inRun
+                );
             default:
                 var asked = BackfillRequest.Read(document);
                 return ($"{asked.From} {asked.To} {asked.MaxParallel} {asked.DryRun}", asked.Problems);

@@ -40,10 +40,12 @@ public sealed class DkronAfterSpec : DkronSpec
     [InlineData("@after 2027-01-01T09:00:00Z <PT0S", "'PT0S' is not a positive")]
     [InlineData("@after 2027-01-01T09:00:00Z <-PT1H", "'-PT1H' is not a positive")]
     [InlineData("@after 2027-01-01T09:00:00Z <P99999999999Y", "is not a positive")]
-    public void Names_the_part_that_is_invalid(string schedule, string message) =>
+    public void The_error_names_the_invalid_part_of_the_schedule(string schedule, string message) =>
         Assert.Contains(
             message,
-            Assert.Throws<DkronRefusal>(() => DkronSchedule.Read(schedule, "", JobId.Of("once"), parent: "")).Message,
+            Assert
+                .Throws<DkronRefusal>(() => DkronSchedule.Read(schedule, "", JobId.Parse("once"), parent: ""))
+                .Message,
             StringComparison.Ordinal
         );
 
@@ -104,7 +106,7 @@ public sealed class DkronAfterSpec : DkronSpec
     }
 
     [Fact]
-    public async Task An_edit_runs_the_job_and_the_next_schedule_does_not_inherit_the_grace_period()
+    public async Task Editing_to_a_late_schedule_runs_the_job_and_a_later_schedule_drops_the_grace_period()
     {
         await CreateAsync(Job("@daily"));
 

@@ -66,7 +66,7 @@ public sealed class DkronClientsSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Pydkron_sends_trailing_slashes()
+    public async Task Accepts_the_trailing_slashes_that_Pydkron_sends()
     {
         const string headers =
             "\nHost: {host}\nUser-Agent: python-requests/2.31.0\nAccept-Encoding: gzip, deflate\nAccept: */*";
@@ -225,7 +225,7 @@ public sealed class DkronClientsSpec : DkronSpec
     }
 
     [Fact]
-    public async Task The_web_UI_lists_edits_runs_and_toggles()
+    public async Task The_Dkron_web_UI_can_list_edit_run_and_toggle_jobs()
     {
         const string headers =
             "\nHost: {host}\nOrigin: http://localhost:3000\nAuthorization: Bearer undefined\nAccept: application/json\nContent-Type: application/json";

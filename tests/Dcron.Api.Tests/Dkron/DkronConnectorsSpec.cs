@@ -52,7 +52,7 @@ public sealed class DkronConnectorsSpec : DkronSpec
                 JsonNode.Parse((await GetAsync("/v1/jobs/j")).Text)!["executor_config"]
             )
         );
-        var again = DkronWork.Read(DkronView.FromDefinition(job));
+        var again = DkronWork.FromDkronJob(DkronView.FromDefinition(job));
         Assert.Equal((job.Work, job.Timeout), (again.Work, again.Timeout));
 
         var masked = JobDocument.ToJson(Masking.Apply(job));
@@ -88,7 +88,7 @@ public sealed class DkronConnectorsSpec : DkronSpec
     [InlineData("""{"url":"amqp://a","queue.name":"q"}""", false)]
     public async Task Warns_about_a_transient_queue(string config, bool warns)
     {
-        var notes = DkronWork.Read(DkronView.FromDefinition(await DefineAsync("rabbitmq", config))).Notes;
+        var notes = DkronWork.FromDkronJob(DkronView.FromDefinition(await DefineAsync("rabbitmq", config))).Notes;
 
         Assert.Equal(warns, notes.Any(note => note.Contains("set queue.durable to true", StringComparison.Ordinal)));
     }

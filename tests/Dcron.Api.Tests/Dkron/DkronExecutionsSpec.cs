@@ -212,12 +212,17 @@ public sealed class DkronExecutionsSpec : DkronSpec
         {
             var view = StoreNativeJob(name);
             var id = ExecutionId.Scheduled(view.Definition.Name, Noon);
-            Client.SetJob(view with { Open = [Execution(id, RunningAttempt(second), ArmedAttemptView("n2"))] });
+            Client.SetJob(
+                view with
+                {
+                    OpenExecutions = [Execution(id, RunningAttempt(second), ArmedAttemptView("n2"))],
+                }
+            );
         }
 
         // The execution keeps running after its job is deleted.
-        Client.Projection.OrphanedExecutions = (await Client.FindJobAsync(JobId.Of("one"), default))!.Open;
-        Client.RemoveJob(JobId.Of("one"));
+        Client.Projection.OrphanedExecutions = (await Client.FindJobAsync(JobId.Parse("one"), default))!.OpenExecutions;
+        Client.RemoveJob(JobId.Parse("one"));
 
         var answer = await SendAsync(HttpMethod.Parse(method), path);
 
@@ -233,7 +238,7 @@ public sealed class DkronExecutionsSpec : DkronSpec
     {
         await CreateAsync(MinimalJob);
         AddExecution("backup", Noon, RunningAttempt());
-        var id = new AttemptId(ExecutionId.Scheduled(JobId.Of("backup"), Noon), "n1", 1);
+        var id = new AttemptId(ExecutionId.Scheduled(JobId.Parse("backup"), Noon), "n1", 1);
         Write("one\n", "two\n");
         var listed = (await GetAsync("/v1/jobs/backup/executions?output_size_limit=4")).Json[0];
         Write("one\n");
@@ -264,7 +269,7 @@ public sealed class DkronExecutionsSpec : DkronSpec
         await Host.PutJobAsync("backup", $$"""{"schedule":"@daily","work":{{work}}}""");
         AddExecution("backup", Noon, RunningAttempt());
         var output = Client.Outputs.GetOrAdd(
-            new AttemptId(ExecutionId.Scheduled(JobId.Of("backup"), Noon), "n1", 1),
+            new AttemptId(ExecutionId.Scheduled(JobId.Parse("backup"), Noon), "n1", 1),
             _ => Channel.CreateUnbounded<OutputPart>()
         );
         output.Writer.TryWrite(new OutputPart(0, "HTTP/1.1 200 OK\n\none", 20, 0));
@@ -305,7 +310,7 @@ public sealed class DkronExecutionsSpec : DkronSpec
                 StringComparison.Ordinal
             )
         );
-        var view = (await Client.FindJobAsync(JobId.Of("backup"), default))!;
+        var view = (await Client.FindJobAsync(JobId.Parse("backup"), default))!;
         Client.SetJob(view with { Counters = new Counters(4, 1, FakeClient.Now, null) });
         AddExecution("backup", Noon, Attempt(1, Outcome.Failed, "oh", ""));
         EditDescriptionConcurrently("backup", "by somebody else");
@@ -341,7 +346,7 @@ public sealed class DkronExecutionsSpec : DkronSpec
 
     private void AddExecution(string job, DateTimeOffset due, params AttemptView[] attempts)
     {
-        var id = ExecutionId.Scheduled(JobId.Of(job), due);
+        var id = ExecutionId.Scheduled(JobId.Parse(job), due);
         Client.Executions[id] = Execution(id, attempts);
     }
 

@@ -32,14 +32,14 @@ public sealed class DkronImporterSpec
 
         var found = await importer.PreviewAsync(there.Http.BaseAddress!.ToString(), CancellationToken.None);
         Assert.Equal(["z-parent", "a-child"], found.Select(j => j.Job.Name));
-        Assert.All(found, job => Assert.Null(job.Refusal));
+        Assert.All(found, job => Assert.Null(job.RejectionReason));
         Assert.NotEmpty(found[0].Notes);
-        Assert.Null(await client.FindJobAsync(JobId.Of("z-parent"), CancellationToken.None));
+        Assert.Null(await client.FindJobAsync(JobId.Parse("z-parent"), CancellationToken.None));
 
-        var run = importer.CopyAll([.. found.Select(job => job.Job)], disabled: true);
+        var run = importer.ImportAll([.. found.Select(job => job.Job)], disabled: true);
         await run.Completion;
-        Assert.Equal(2, run.Done);
-        Assert.NotNull((await client.FindJobAsync(JobId.Of("a-child"), CancellationToken.None))!.Pause);
+        Assert.Equal(2, run.SucceededCount);
+        Assert.NotNull((await client.FindJobAsync(JobId.Parse("a-child"), CancellationToken.None))!.Pause);
     }
 
     [Fact]

@@ -296,7 +296,7 @@ public sealed class DkronJobsApiSpec : DkronSpec
     }
 
     [Fact]
-    public async Task A_new_disabled_job_has_no_due_time_until_it_is_paused()
+    public async Task A_new_disabled_job_is_first_saved_with_a_manual_schedule_so_that_it_cannot_run()
     {
         var job = await CreateAsync(
             MinimalJob.Replace("{\"name\"", "{\"disabled\":true,\"name\"", StringComparison.Ordinal)
@@ -308,7 +308,7 @@ public sealed class DkronJobsApiSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Pauses_submissions_on_this_node()
+    public async Task Pauses_new_job_submissions_on_the_local_node()
     {
         Assert.Equal("""{"paused":false}""", (await GetAsync("/v1/pause")).Text);
         Assert.Equal("""{"paused":true}""", (await PostAsync("/v1/pause")).Text);
@@ -376,18 +376,18 @@ public sealed class DkronJobsApiSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Saving_a_job_only_advances_its_counters_and_timestamps()
+    public async Task Saving_a_job_can_raise_its_counters_and_timestamps_but_not_lower_them()
     {
         await CreateAsync(MinimalJob);
-        var view = (await Client.FindJobAsync(JobId.Of("backup"), default))!;
+        var view = (await Client.FindJobAsync(JobId.Parse("backup"), default))!;
         Client.SetJob(
             view with
             {
                 Counters = new Counters(4, 1, FakeClient.Now, null),
-                Last =
+                LastOutcomes =
                 [
                     new LastOutcome(
-                        ExecutionId.Scheduled(JobId.Of("backup"), FakeClient.Now),
+                        ExecutionId.Scheduled(JobId.Parse("backup"), FakeClient.Now),
                         Outcome.Succeeded,
                         "",
                         FakeClient.Now

@@ -34,7 +34,7 @@ public sealed class DkronListSpec : DkronSpec
     [Fact]
     public async Task Does_not_evaluate_the_schedule_of_a_quarantined_job()
     {
-        Client.SetJob(StoreNativeJob("bad") with { Fault = "its schedule throws", Next = [] });
+        Client.SetJob(StoreNativeJob("bad") with { QuarantineReason = "its schedule throws", NextDueTimes = [] });
 
         Assert.Equal("0001-01-01T00:00:00Z", (await GetAsync("/v1/jobs")).Json[0].GetProperty("next").GetString());
     }

@@ -32,7 +32,7 @@ public sealed class DkronMembersSpec : DkronSpec
     [Theory]
     [InlineData("/v1")]
     [InlineData("/v1/")]
-    public async Task Shows_the_agent(string path)
+    public async Task Returns_the_agent_name_member_counts_and_tags(string path)
     {
         var answer = await GetAsync(path);
 

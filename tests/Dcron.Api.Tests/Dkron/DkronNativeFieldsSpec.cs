@@ -9,7 +9,7 @@ namespace Dcron.Api.Tests.Dkron;
 public sealed class DkronNativeFieldsSpec : DkronSpec
 {
     [Fact]
-    public async Task Keeps_jitter_per_node()
+    public async Task An_edit_keeps_the_per_node_jitter_option()
     {
         var before = StoreNativeJob("fleet", job =>
             job with

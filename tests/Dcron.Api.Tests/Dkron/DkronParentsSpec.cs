@@ -70,7 +70,7 @@ public sealed class DkronParentsSpec : DkronSpec
         Assert.False(answer.Headers.Contains("X-Dcron-Note"));
         Assert.Equal("backup", (await GetAsync("/v1/jobs/child")).Json.GetProperty("parent_job").GetString());
         var after = Assert.IsType<AfterSchedule>(
-            (await Client.FindJobAsync(JobId.Of("child"), default))!.Definition.Schedule
+            (await Client.FindJobAsync(JobId.Parse("child"), default))!.Definition.Schedule
         );
         Assert.Equal("after backup", after.Text);
     }
@@ -79,9 +79,9 @@ public sealed class DkronParentsSpec : DkronSpec
     public async Task Preserves_dependencies_that_Dkron_cannot_express()
     {
         await CreateAsync(MinimalJob);
-        var after = new AfterSchedule([JobId.Of("backup"), JobId.Of("other")], AfterOn.Done, AfterJoin.Any);
+        var after = new AfterSchedule([JobId.Parse("backup"), JobId.Parse("other")], AfterOn.Done, AfterJoin.Any);
         await CreateAsync(MinimalJob.Replace("\"backup\"", "\"child\"", StringComparison.Ordinal));
-        var child = (await Client.FindJobAsync(JobId.Of("child"), default))!;
+        var child = (await Client.FindJobAsync(JobId.Parse("child"), default))!;
         Client.SetJob(child with { Definition = child.Definition with { Schedule = after } });
 
         var shown = (await GetAsync("/v1/jobs/child")).Json;
@@ -91,7 +91,7 @@ public sealed class DkronParentsSpec : DkronSpec
         );
         await CreateAsync(shown.GetRawText());
 
-        Assert.Equal(after, (await Client.FindJobAsync(JobId.Of("child"), default))!.Definition.Schedule);
+        Assert.Equal(after, (await Client.FindJobAsync(JobId.Parse("child"), default))!.Definition.Schedule);
     }
 
     [Fact]
@@ -124,7 +124,7 @@ public sealed class DkronParentsSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Preserves_the_order_of_dependent_jobs_and_notes_that_parent_job_is_required()
+    public async Task Preserves_the_order_of_dependent_jobs_and_warns_that_they_need_the_parent_job_field()
     {
         var answer = await PostAsync(
             "/v1/jobs",

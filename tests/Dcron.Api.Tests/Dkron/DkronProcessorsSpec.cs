@@ -62,7 +62,7 @@ public sealed class DkronProcessorsSpec : DkronSpec
                 StringComparison.Ordinal
             )
         );
-        var view = (await Client.FindJobAsync(JobId.Of("backup"), default))!;
+        var view = (await Client.FindJobAsync(JobId.Parse("backup"), default))!;
         Client.SetJob(
             view with
             {

@@ -7,7 +7,7 @@ namespace Dcron.Api.Tests.Dkron;
 
 public sealed class DkronScheduleSpec
 {
-    private static readonly JobId Job = JobId.Of("test_job");
+    private static readonly JobId Job = JobId.Parse("test_job");
 
     [Theory]
     [InlineData("0 0 ~ * * *", "0 0 18 * * *")]
@@ -109,7 +109,7 @@ public sealed class DkronScheduleSpec
                 var schedule = DkronSchedule.Read($"{string.Join(',', items)} * * * * *", "", Job, parent: "");
                 var at = new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero).AddSeconds(-1);
                 var due = new List<int>();
-                while (schedule.Next(at) is { } next && next.Minute == 0)
+                while (schedule.GetNextDueTime(at) is { } next && next.Minute == 0)
                     due.Add((at = next).Second);
                 Assert.Equal(Enumerable.Range(0, 60).Where(s => items.Any(i => MatchesSecond(i, s))), due);
             });

@@ -74,7 +74,7 @@ public sealed class DkronSignInWordingSpec
             new FakeTimeProvider(DateTimeOffset.UnixEpoch.AddHours(1))
         ).AuthenticateAsync(http);
 
-        Assert.Equal(released, DkronWording.ToReleasedWording(proof!.Refusal!));
+        Assert.Equal(released, DkronWording.ToReleasedWording(proof!.FailureReason!));
     }
 
     [Fact]
@@ -98,7 +98,7 @@ public sealed class DkronSignInWordingSpec
         {
             using var provider = CreateProvider(issuer);
             return DkronWording.ToReleasedWording(
-                (await provider.WhyUnavailableAsync(TestContext.Current.CancellationToken))!
+                (await provider.GetUnavailableReasonAsync(TestContext.Current.CancellationToken))!
             );
         }
     }
@@ -128,10 +128,10 @@ public sealed class DkronSignInWordingSpec
             new FakeTimeProvider(now)
         ).AuthenticateAsync(http);
 
-        released = released.Replace("END", $"{Chains.ValidUntil(certificate):u}").Replace("NOW", $"{now:u}");
+        released = released.Replace("END", $"{CertificateChains.ValidUntil(certificate):u}").Replace("NOW", $"{now:u}");
         Assert.Equal(
             $"The client 'eve' is not let in: {released}. Show another certificate, or a token.",
-            DkronWording.ToReleasedWording(proof!.Refusal!)
+            DkronWording.ToReleasedWording(proof!.FailureReason!)
         );
     }
 

@@ -41,7 +41,7 @@ public abstract class DkronSpec : ApiSpec
     /// <summary>Stores a job as if it had been created through the native API.</summary>
     private protected JobView StoreNativeJob(string name, Func<JobDefinition, JobDefinition>? change = null)
     {
-        var id = JobId.Of(name);
+        var id = JobId.Parse(name);
         var job = new JobDefinition
         {
             Name = id,
@@ -81,7 +81,7 @@ public abstract class DkronSpec : ApiSpec
         };
 
     private protected string DescriptionOf(string name) =>
-        Client.Projection.Current.Find(JobId.Of(name))!.Definition.Description;
+        Client.Projection.Current.Find(JobId.Parse(name))!.Definition.Description;
 
     /// <summary>
     /// Sends the request verbatim, with <c>{host}</c> and <c>{length}</c> filled in and <c>Connection: close</c> added.

@@ -137,9 +137,9 @@ public sealed class DkronStorageWordingSpec : IDisposable
         var faults = typeof(EtcdSettings).Assembly.GetType("Akka.Persistence.Etcd.Client.EtcdFaults")!;
         var kind = words == "tls: tls" ? EtcdFault.Tls : faults.GetMethod("Classify")!.Invoke(null, [rpc]);
         var what = typeof(EtcdHistoryReader)
-            .GetField("Operation", BindingFlags.NonPublic | BindingFlags.Static)!
+            .GetField("OperationName", BindingFlags.NonPublic | BindingFlags.Static)!
             .GetValue(null);
-        var fault = (Exception)faults.GetMethod("Describe")!.Invoke(null, [kind, what, "e", rpc, settings])!;
+        var fault = (Exception)faults.GetMethod("CreateException")!.Invoke(null, [kind, what, "e", rpc, settings])!;
 
         Assert.Equal(
             $"The history in etcd: Read of the history failed: etcd at e: {words}. {released}",
@@ -151,7 +151,7 @@ public sealed class DkronStorageWordingSpec : IDisposable
     public async Task Keeps_the_released_message_for_an_audit_log_error()
     {
         var missing = Path.Combine(directory, "missing");
-        await using var audit = SqlAuditStore.OnSqlite(missing);
+        await using var audit = SqlAuditStore.CreateForSqlite(missing);
 
         Assert.Equal(
             $"The audit in {Path.Combine(missing, "audit.db")} failed: SQLite Error 14: 'unable to open database file'.",
@@ -165,7 +165,7 @@ public sealed class DkronStorageWordingSpec : IDisposable
         DkronWording.ToReleasedWording(
             (string)
                 typeof(HistoryDatabase)
-                    .GetMethod("Explain", BindingFlags.NonPublic | BindingFlags.Instance)!
+                    .GetMethod("DescribeDatabaseError", BindingFlags.NonPublic | BindingFlags.Instance)!
                     .Invoke(history, [fault])!
         );
 

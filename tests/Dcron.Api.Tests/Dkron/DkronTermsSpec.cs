@@ -18,9 +18,9 @@ public sealed class DkronTermsSpec
     [InlineData("""dc=dc2:1""", "dc=dc2", 1)]
     [InlineData("""zone=z1""", "zone=z1", null)]
     [InlineData("", "", null)]
-    public void Reads_tags_with_counts(string tags, string wanted, int? nodes)
+    public void Parses_tags_with_node_counts(string tags, string wanted, int? nodes)
     {
-        Assert.Equal(new Target(ParseTags(wanted), nodes), DkronTags.Read(ParseTags(tags), known: _ => false));
+        Assert.Equal(new Target(ParseTags(wanted), nodes), DkronTags.ToTarget(ParseTags(tags), known: _ => false));
     }
 
     [Fact]
@@ -28,7 +28,7 @@ public sealed class DkronTermsSpec
     {
         Assert.Equal(
             new Target(ParseTags("dc=dc1"), 1),
-            DkronTags.Read(ParseTags("dc=dc1:1"), known: tag => tag == "dc")
+            DkronTags.ToTarget(ParseTags("dc=dc1:1"), known: tag => tag == "dc")
         );
     }
 
@@ -40,7 +40,7 @@ public sealed class DkronTermsSpec
     {
         Assert.Contains(
             "never run",
-            Assert.Throws<DkronRefusal>(() => DkronTags.Read(ParseTags(tags), known: _ => false)).Message,
+            Assert.Throws<DkronRefusal>(() => DkronTags.ToTarget(ParseTags(tags), known: _ => false)).Message,
             StringComparison.Ordinal
         );
     }
@@ -98,7 +98,7 @@ public sealed class DkronTermsSpec
     }
 
     [Fact]
-    public void Writes_a_time_in_its_zone()
+    public void Formats_a_timestamp_in_the_given_time_zone()
     {
         var time = new DateTimeOffset(2026, 7, 1, 10, 0, 0, TimeSpan.Zero);
 

@@ -191,7 +191,7 @@ public sealed class DkronWordingSpec : DkronSpec
             "password" => "hunter2",
             "cut" => token.Text[..^9],
             "mistyped" => token.Text.Replace(token.Id, "000000000000"),
-            "invitation" => Token.New(Token.Join, null).Text,
+            "invitation" => Token.New(Token.JoinKind, null).Text,
             "unknown" or "repeated" => Token.New("api", null).Text,
             _ => token.Text,
         };
@@ -211,7 +211,11 @@ public sealed class DkronWordingSpec : DkronSpec
     )
     {
         var tokens = new FakeTokens();
-        using var access = new CallerContext(new AccessSettings(Required: true), tokens.Copy, tokens.Clock);
+        using var access = new CallerContext(
+            new AccessSettings(IsAuthenticationRequired: true),
+            tokens.Copy,
+            tokens.Clock
+        );
         access.SetCaller(
             new Caller(CallerKind.Machine, "ci", Role.Viewer, []) { TokenId = tokenId, ExpiresAt = FakeClient.Now },
             "127.0.0.1",
@@ -220,7 +224,9 @@ public sealed class DkronWordingSpec : DkronSpec
 
         Assert.Equal(
             released,
-            DkronWording.ToReleasedWording(Assert.ThrowsAny<Exception>(() => access.Demand(Right.See)).Message)
+            DkronWording.ToReleasedWording(
+                Assert.ThrowsAny<Exception>(() => access.RequirePermission(Right.See)).Message
+            )
         );
     }
 
@@ -296,9 +302,9 @@ public sealed class DkronWordingSpec : DkronSpec
     {
         await using var host = await StartHostWithTokenAsync(Role.Editor, Team);
         var theirs = StoreNativeJob("theirs");
-        var ours = JobId.Of("ours");
+        var ours = JobId.Parse("ours");
         host.Client.SetJob(theirs);
-        foreach (var name in Enumerable.Range(0, 200).Select(i => JobId.Of($"ours-{i}")).Append(ours))
+        foreach (var name in Enumerable.Range(0, 200).Select(i => JobId.Parse($"ours-{i}")).Append(ours))
             host.Client.SetJob(
                 theirs with
                 {
@@ -334,13 +340,16 @@ public sealed class DkronWordingSpec : DkronSpec
         var restrictions = new Restrictions
         {
             ProtectAdminPauses = true,
-            RunDuringPause = false,
-            OwnerEmailDomains = ["example.org"],
+            AllowRunDuringPause = false,
+            AllowedOwnerEmailDomains = ["example.org"],
         };
-        var client = new FakeClient { Access = new AccessSettings(Required: true) { Restrictions = restrictions } };
+        var client = new FakeClient
+        {
+            Access = new AccessSettings(IsAuthenticationRequired: true) { Restrictions = restrictions },
+        };
         var request = new TokenRequest("ci", role, [.. labels], TimeSpan.FromHours(1));
         await client.Tokens.SendAsync(
-            new TokenCommand.Create(Caller.Anonymous, token.Id, token.Hash, request),
+            new TokenCommand.Create(Caller.Anonymous, token.Id, token.SecretHash, request),
             default
         );
         return await ApiHost.StartWithClientAsync(client);

@@ -126,7 +126,7 @@ public sealed class DkronWorkSpec : DkronSpec
     {
         const string config = """{"method":"GET","url":"http://x","headers":"a:b"}""";
         await CreateAsync(BuildJobJson("http", config));
-        var view = (await Client.FindJobAsync(JobId.Of("j"), default))!;
+        var view = (await Client.FindJobAsync(JobId.Parse("j"), default))!;
         var refused = new ForeignWork
         {
             Executor = "http",
@@ -258,7 +258,7 @@ public sealed class DkronWorkSpec : DkronSpec
     public async Task Executor_config_reflects_an_edit_through_the_native_API()
     {
         await CreateAsync(BuildJobJson("shell", """{"command":"old","unknown":"kept"}"""));
-        var view = (await Client.FindJobAsync(JobId.Of("j"), default))!;
+        var view = (await Client.FindJobAsync(JobId.Parse("j"), default))!;
         Client.SetJob(view with { Definition = view.Definition with { Work = new ShellWork { Command = "new" } } });
 
         Assert.Equal(

@@ -44,7 +44,7 @@ public sealed class MetricsEndpointSpec
     public async Task The_first_scrape_reports_a_job_without_an_eligible_node_as_unhealthy()
     {
         var client = new FakeClient();
-        var name = JobId.Of("stranded");
+        var name = JobId.Parse("stranded");
         var job = new JobDefinition
         {
             Name = name,
@@ -60,8 +60,8 @@ public sealed class MetricsEndpointSpec
             .Services.AddDcronMetrics("n1")
             .AddJobMetrics()
             .AddSingleton(TimeProvider.System)
-            .AddKeyedSingleton<IJobProjection>(Unguarded.Key, client.Projection)
-            .AddKeyedSingleton<IDcronClient>(Unguarded.Key, client);
+            .AddKeyedSingleton<IJobProjection>(Unguarded.ServiceKey, client.Projection)
+            .AddKeyedSingleton<IDcronClient>(Unguarded.ServiceKey, client);
         await using var app = builder.Build().MapDcronMetrics();
         await app.StartAsync();
         using var http = new HttpClient();

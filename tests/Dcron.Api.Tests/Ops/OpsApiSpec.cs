@@ -39,7 +39,12 @@ public sealed class OpsApiSpec : ApiSpec
             return lines.Reader.ReadAllAsync(cancel);
         });
 
-        await OpsOutputStream.BeginAsync(command, new(new Dictionary<string, string>()), default, stopping.Token);
+        await OpsOutputStream.StartCommandAsync(
+            command,
+            new(new Dictionary<string, string>()),
+            default,
+            stopping.Token
+        );
         await stopping.CancelAsync();
 
         Assert.Equal((true, false), (commandToken.CanBeCanceled, commandToken.IsCancellationRequested));
@@ -127,7 +132,7 @@ public sealed class OpsApiSpec : ApiSpec
         Assert.Equal("gone was not drained\n", await RunAsync("dcron undrain gone"));
 
     [Fact]
-    public async Task Returns_a_problem_for_an_unavailable_scheduler_or_a_missing_command()
+    public async Task Returns_an_error_response_for_an_unavailable_scheduler_or_a_missing_command()
     {
         Client.Fault = new SchedulerUnavailableException("No scheduler answered.");
 
@@ -167,7 +172,7 @@ public sealed class OpsApiSpec : ApiSpec
             .Add(
                 new UpdateBatch([
                     new Update.TermBegan(FakeClient.Now, 8, "b"),
-                    new Update.DueTimesSkipped(FakeClient.Now, JobId.Of("x"), FakeClient.Now, ""),
+                    new Update.DueTimesSkipped(FakeClient.Now, JobId.Parse("x"), FakeClient.Now, ""),
                     new Update.NodeGone(FakeClient.Now, "a", "h:1"),
                 ])
             );

@@ -27,8 +27,8 @@ internal static class RichCluster
     private static readonly DateTimeOffset Now = FakeClient.Now;
     private static readonly DateTimeOffset Due = Now.AddHours(-5);
     private static readonly DateTimeOffset FractionalTime = Due.AddTicks(1_204_567).ToOffset(TimeSpan.FromHours(2));
-    private static readonly JobId Backup = JobId.Of("backup"),
-        Report = JobId.Of("report");
+    private static readonly JobId Backup = JobId.Parse("backup"),
+        Report = JobId.Parse("report");
     private static readonly ExecutionId Good = ExecutionId.Scheduled(Backup, Due.AddDays(-1)),
         Failed = ExecutionId.Scheduled(Backup, Due);
     private static readonly ExecutionId Manual = new(Backup, Now, "m1");
@@ -79,8 +79,8 @@ internal static class RichCluster
         ];
         client.CreateWhyAnswer = job => new WhyAnswer(job, Now.AddDays(1), ["It is paused."], client.Entries)
         {
-            At = FractionalTime,
-            NothingDue = ["It is not due."],
+            RequestedInstant = FractionalTime,
+            NothingDueReasons = ["It is not due."],
         };
         client.Queue = new QueueShown(
             [new LimitView("pool=db", 4, 4, 1)],
@@ -124,8 +124,8 @@ internal static class RichCluster
                 [new LastOutcome(Failed, Outcome.Failed, TextToEscape, FractionalTime)]
             )
             {
-                Recent = RecentOutcomes.FromOutcomes([Outcome.Failed, Outcome.Succeeded]),
-                NextExcluded = [new ExcludedDue(Now.AddHours(1), "Sunday")],
+                RecentOutcomes = RecentOutcomes.FromOutcomes([Outcome.Failed, Outcome.Succeeded]),
+                NextExcludedDueTimes = [new ExcludedDue(Now.AddHours(1), "Sunday")],
                 Backfill = new Backfill("b1", created, Due, 2, FractionalTime, 5, [])
                 {
                     Succeeded = 2,
@@ -147,15 +147,15 @@ internal static class RichCluster
         client.SetJob(
             new JobView(report, 5_000_000_000, created, created, pause, Now, [], [], [])
             {
-                Fault = "its schedule cannot be read",
-                Waiting =
+                QuarantineReason = "its schedule cannot be read",
+                WaitingJoins =
                 [
-                    new(Due, "", [new ParentEnd(Backup, Outcome.Failed)], [JobId.Of("gone")]),
+                    new(Due, "", [new ParentEnd(Backup, Outcome.Failed)], [JobId.Parse("gone")]),
                     new(Now, "m1", [], [Backup]),
                 ],
             }
         );
-        var old = backup with { Name = JobId.Of("old") };
+        var old = backup with { Name = JobId.Parse("old") };
         client.Deleted[old.Name] = new DeletedJob(
             old.Name,
             FractionalTime,
@@ -198,7 +198,7 @@ internal static class RichCluster
                 "dcron",
                 new ListChange("1", ListChangeKind.Founded, "a", "the store is new", Due, [a, b])
             )
-            .With(new ListChange("2", ListChangeKind.TakenOut, "a", "it has crashed", FractionalTime, [b]));
+            .WithChange(new ListChange("2", ListChangeKind.TakenOut, "a", "it has crashed", FractionalTime, [b]));
     }
 
     private static ExecutionView CreateFinishedExecution(
@@ -216,7 +216,7 @@ internal static class RichCluster
         var attempt = new AttemptView(new AttemptId(id, "a", 1), AttemptState.Ended, id.Due, id.Due, result)
         {
             Output = output,
-            OutputCut = exitCode,
+            TruncatedOutputBytes = exitCode,
         };
         return new ExecutionView(id, Trigger.Schedule, revision, [attempt])
         {
@@ -228,7 +228,7 @@ internal static class RichCluster
     private static JobDefinition ParseJob(JobId name, string json) =>
         JobDocument.TryRead(JsonElement.Parse(json), name, out var job, out var problems)
             ? job
-            : throw new ArgumentException(Problem.Summary(problems), nameof(json));
+            : throw new ArgumentException(Problem.Summarize(problems), nameof(json));
 
     private static ImmutableSortedDictionary<string, string> SingleEntryMap(string name, string value) =>
         ImmutableSortedDictionary<string, string>.Empty.Add(name, value);

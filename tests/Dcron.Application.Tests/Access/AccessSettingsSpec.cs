@@ -23,7 +23,10 @@ public sealed class AccessSettingsSpec
 
         Assert.Equal(
             (required, warningCount),
-            (AccessSettingsReader.Read(new SettingsReader(settings), secured, warnings).Required, warnings.Count)
+            (
+                AccessSettingsReader.Read(new SettingsReader(settings), secured, warnings).IsAuthenticationRequired,
+                warnings.Count
+            )
         );
     }
 

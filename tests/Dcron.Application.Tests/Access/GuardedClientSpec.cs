@@ -21,7 +21,11 @@ public sealed class GuardedClientSpec : IDisposable
 
     public GuardedClientSpec()
     {
-        access = new CallerContext(new AccessSettings(Required: true), unguarded.Tokens.Copy, unguarded.Tokens.Clock);
+        access = new CallerContext(
+            new AccessSettings(IsAuthenticationRequired: true),
+            unguarded.Tokens.Copy,
+            unguarded.Tokens.Clock
+        );
         access.SetCaller(new Caller(CallerKind.Person, "ada", Role.Editor, [new("team", "web")]), "127.0.0.1", "ui");
         client = new GuardedClient(
             unguarded,
@@ -43,7 +47,7 @@ public sealed class GuardedClientSpec : IDisposable
             StoreJob($"job{i:0000}", i % 1100 == 0 ? "web" : "db");
 
         var first = await client.ListJobsAsync(null, 2, default);
-        var second = await client.ListJobsAsync(JobId.Of(first.Next!), 2, default);
+        var second = await client.ListJobsAsync(JobId.Parse(first.Next!), 2, default);
 
         Assert.Equal(
             ["job1100", "job2200", "job3300"],
@@ -58,7 +62,7 @@ public sealed class GuardedClientSpec : IDisposable
     public async Task Hides_runs_of_a_previous_job_with_the_same_name_but_not_backfills(int startedAfterDays, bool seen)
     {
         StoreJob("backup", "web");
-        var id = ExecutionId.Scheduled(JobId.Of("backup"), FakeClient.Now.AddDays(-10));
+        var id = ExecutionId.Scheduled(JobId.Parse("backup"), FakeClient.Now.AddDays(-10));
         var started = FakeClient.Now.AddDays(startedAfterDays);
         var attempt = new AttemptView(new AttemptId(id, "a", 1), AttemptState.Ended, started, started, null);
         unguarded.Executions[id] = new ExecutionView(id, Trigger.Schedule, 1, [attempt]);
@@ -72,7 +76,7 @@ public sealed class GuardedClientSpec : IDisposable
     public async Task Followed_output_ends_when_the_job_is_relabelled_but_not_when_it_is_deleted(bool relabelled)
     {
         StoreJob("backup", "web");
-        var attempt = new AttemptId(ExecutionId.Scheduled(JobId.Of("backup"), FakeClient.Now), "a", 1);
+        var attempt = new AttemptId(ExecutionId.Scheduled(JobId.Parse("backup"), FakeClient.Now), "a", 1);
         unguarded.Executions[attempt.Execution] = new ExecutionView(attempt.Execution, Trigger.Schedule, 1, []);
         var output = unguarded.Outputs[attempt] = Channel.CreateUnbounded<OutputPart>();
         Assert.True(
@@ -96,8 +100,8 @@ public sealed class GuardedClientSpec : IDisposable
     {
         var job = new JobDefinition
         {
-            Name = JobId.Of(name),
-            Schedule = ScheduleParser.Parse("@manually", null, JobId.Of(name)),
+            Name = JobId.Parse(name),
+            Schedule = ScheduleParser.Parse("@manually", null, JobId.Parse(name)),
             Work = new NoopWork(),
         };
         unguarded.SetJob(

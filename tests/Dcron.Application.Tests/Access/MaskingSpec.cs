@@ -12,7 +12,7 @@ public sealed class MaskingSpec
     [Fact]
     public void Masks_the_default_of_an_input_whose_name_suggests_a_secret()
     {
-        var name = JobId.Of("load");
+        var name = JobId.Parse("load");
         var work = new HttpWork { Url = "https://example.org" };
         var input = new JobInput("db_password", InputKind.Text) { Default = "sesame" };
         var job = new JobDefinition
@@ -26,7 +26,14 @@ public sealed class MaskingSpec
         Assert.Equal("***", Masking.Apply(job).Inputs[0].Default);
         Assert.Contains(
             "db_password",
-            Masking.WhyNotSavable(Caller.Anonymous with { Kind = CallerKind.Certificate }, Masking.Apply(job), job)
+            Masking.GetMaskedValueError(
+                Caller.Anonymous with
+                {
+                    Kind = CallerKind.Certificate,
+                },
+                Masking.Apply(job),
+                job
+            )
         );
     }
 
@@ -35,7 +42,7 @@ public sealed class MaskingSpec
     [InlineData("executor http: 'ftp://me:SECRET@x' is not an absolute http or https address")]
     public void Hides_credentials_in_the_reason_of_a_job_that_an_earlier_release_stored(string reason)
     {
-        var name = JobId.Of("load");
+        var name = JobId.Parse("load");
         var work = new ForeignWork { Executor = "http", Reason = reason };
         work = work with { Config = work.Config.Add("method", "GET") };
         var job = new JobDefinition
@@ -52,9 +59,9 @@ public sealed class MaskingSpec
     }
 
     [Fact]
-    public void Accepts_the_mask_as_a_literal_value_only_without_authentication()
+    public void Allows_saving_the_masking_placeholder_as_a_value_only_without_authentication()
     {
-        var name = JobId.Of("stars");
+        var name = JobId.Parse("stars");
         var work = new HttpWork { Url = "https://example.org", Body = "***" };
         var job = new JobDefinition
         {
@@ -63,10 +70,10 @@ public sealed class MaskingSpec
             Work = work,
         };
 
-        Assert.Null(Masking.WhyNotSavable(Caller.Anonymous, job, stored: null));
+        Assert.Null(Masking.GetMaskedValueError(Caller.Anonymous, job, stored: null));
         Assert.Contains(
             "work.body",
-            Masking.WhyNotSavable(Caller.Anonymous with { Kind = CallerKind.Certificate }, job, stored: null)
+            Masking.GetMaskedValueError(Caller.Anonymous with { Kind = CallerKind.Certificate }, job, stored: null)
         );
     }
 }

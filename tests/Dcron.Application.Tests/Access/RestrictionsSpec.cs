@@ -18,7 +18,7 @@ public sealed class RestrictionsSpec
 {
     private const string ProtectAdminPausesSetting = "protect-admin-pauses=on";
 
-    private static readonly JobId Name = JobId.Of("backup");
+    private static readonly JobId Name = JobId.Parse("backup");
     private static readonly JobLabel Team = new("team", "a");
     private static readonly Caller Editor = new(CallerKind.Person, "ada", Role.Editor, [Team]);
     private static readonly Caller Administrator = new(CallerKind.Person, "root", Role.Administrator, []);
@@ -105,7 +105,7 @@ public sealed class RestrictionsSpec
             client =>
                 action switch
                 {
-                    "lift" => client.LiftPauseAsync(PauseRule.GetId(Team), default),
+                    "lift" => client.RemovePauseAsync(PauseRule.GetId(Team), default),
                     "replace" => client.PauseJobsAsync(
                         new SetPause(Team, "", "", FakeClient.Now.AddSeconds(1)),
                         default

@@ -15,7 +15,7 @@ namespace Dcron.Application.Tests.Access;
 /// </summary>
 public sealed class SkipEventsSpec
 {
-    private static readonly JobId Shop = JobId.Of("shop");
+    private static readonly JobId Shop = JobId.Parse("shop");
 
     [Theory]
     [InlineData(true)]

@@ -17,7 +17,10 @@ public sealed class StallAccessSpec
     [InlineData("web", ". Jobs: site")]
     [InlineData("other", "")]
     [InlineData(null, ". Jobs: salaries, site, gone")]
-    public async Task Every_caller_sees_a_stall_but_only_the_jobs_of_their_labels(string? team, string jobs)
+    public async Task Every_caller_sees_a_stall_but_only_the_affected_jobs_in_their_label_scope(
+        string? team,
+        string jobs
+    )
     {
         StoreJob("site", "web");
         StoreJob("salaries", "db");
@@ -28,11 +31,11 @@ public sealed class StallAccessSpec
                 StallCauses.SlotsFull,
                 FakeClient.Now,
                 "2 of 2 in use",
-                [JobId.Of("salaries"), JobId.Of("site"), JobId.Of("gone")]
+                [JobId.Parse("salaries"), JobId.Parse("site"), JobId.Parse("gone")]
             ),
         ];
         using var access = new CallerContext(
-            new AccessSettings(Required: true),
+            new AccessSettings(IsAuthenticationRequired: true),
             unguarded.Tokens.Copy,
             unguarded.Tokens.Clock
         );
@@ -44,7 +47,7 @@ public sealed class StallAccessSpec
         var views = new CallerViews(unguarded, unguarded.Projection, unguarded.Tokens.Copy, unguarded.Tokens.Clock);
         var client = new GuardedClient(unguarded, unguarded.Projection, new GuardedProjection(access, views), access);
 
-        var cluster = await client.ShowClusterAsync(TestContext.Current.CancellationToken);
+        var cluster = await client.GetClusterStatusAsync(TestContext.Current.CancellationToken);
 
         Assert.Equal(
             "Node a is stalled (slots-full): 2 of 2 in use" + jobs,
@@ -56,8 +59,8 @@ public sealed class StallAccessSpec
     {
         var job = new JobDefinition
         {
-            Name = JobId.Of(name),
-            Schedule = ScheduleParser.Parse("@manually", null, JobId.Of(name)),
+            Name = JobId.Parse(name),
+            Schedule = ScheduleParser.Parse("@manually", null, JobId.Parse(name)),
             Work = new NoopWork(),
         };
         unguarded.SetJob(

@@ -30,7 +30,7 @@ public sealed class AlertSettingsSpec : IDisposable
         );
         Assert.Equal(
             "all alerts; with team=billing; quiet hours 22:00-07:00 Europe/Berlin",
-            config.Alerts.Policy.Find("billing")!.Describe()
+            config.Alerts.Policy.FindChannel("billing")!.DescribeFilters()
         );
         Assert.DoesNotContain("SECRET", config.MaskedHocon, StringComparison.Ordinal);
     }
@@ -86,14 +86,14 @@ public sealed class AlertSettingsSpec : IDisposable
     [InlineData("repeat = 4h", "repeat = 1m", 1)]
     [InlineData("repeat = 4h", "repeat = off", 0)]
     [InlineData("", "repeat = 90 minutes", 90)]
-    public void A_channel_repeats_at_its_own_interval_or_the_default(string all, string own, int minutes)
+    public void A_channel_sends_reminders_at_its_own_interval_or_the_default(string all, string own, int minutes)
     {
         loading.WithFile(
             "a.conf",
             $"dcron.alerts {{ {all}\n channels.a {{ type = slack, url = \"https://example.org\"\n {own} }} }}"
         );
 
-        Assert.Equal(TimeSpan.FromMinutes(minutes), loading.Load().Alerts.Policy.Find("a")!.Repeat);
+        Assert.Equal(TimeSpan.FromMinutes(minutes), loading.Load().Alerts.Policy.FindChannel("a")!.ReminderInterval);
     }
 
     [Theory]
@@ -111,7 +111,7 @@ public sealed class AlertSettingsSpec : IDisposable
             """
         );
 
-        Assert.Equal(zone, loading.Load().Alerts.Zones["a"].Id);
+        Assert.Equal(zone, loading.Load().Alerts.TimeZonesByChannel["a"].Id);
     }
 
     [Theory]
@@ -147,7 +147,7 @@ public sealed class AlertSettingsSpec : IDisposable
         ];
 
         var (before, after) = loading
-            .Set((await NodeCommandLine.RunAsync(args, new Hashtable(), new(), TimeProvider.System)).Settings)
+            .Set((await NodeCommandLine.RunAsync(args, new Hashtable(), new(), TimeProvider.System)).SettingOverrides)
             .Load()
             .Webhooks;
 

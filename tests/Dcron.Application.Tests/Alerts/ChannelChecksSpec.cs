@@ -11,7 +11,7 @@ public sealed class ChannelChecksSpec
     [InlineData("slack", ChannelStatus.Ok, Severity.Ok, "1 notification channel")]
     [InlineData("slack", ChannelStatus.Failing, Severity.Warning, "a is failing, because of HTTP 404")]
     [InlineData("slack", ChannelStatus.Broken, Severity.Warning, "a cannot send: ")]
-    public void A_channel_that_cannot_notify_is_a_finding(
+    public void Reports_a_finding_for_a_channel_that_cannot_send_notifications(
         string type,
         ChannelStatus status,
         Severity severity,

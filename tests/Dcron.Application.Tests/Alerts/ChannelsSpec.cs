@@ -57,7 +57,7 @@ public sealed class ChannelsSpec : IDisposable
             null
         )
         {
-            MaxFactLength = maxFact,
+            MaxFieldLength = maxFact,
         }.Text;
 
         Assert.Contains("Description: Loads orders", text);
@@ -78,7 +78,7 @@ public sealed class ChannelsSpec : IDisposable
             "title":"load failed","cause":"exit code 3","job":"load","node":null,"executionId":"load.20261124T020000Z","output":"é","downstream":["report"],
             "labels":{},"owner":{"name":"","email":""},"link":null}],"omitted":2}
             """.ReplaceLineEndings(""),
-            Encoding.UTF8.GetString(JsonPayloads.Webhook(new Notification(message, "prod", PublicUrl: null)))
+            Encoding.UTF8.GetString(JsonPayloads.RenderWebhook(new Notification(message, "prod", PublicUrl: null)))
         );
     }
 

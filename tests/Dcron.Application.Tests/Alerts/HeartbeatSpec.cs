@@ -31,9 +31,9 @@ public sealed class HeartbeatSpec
         [
             (NoOutage, 1),
             (NoOutage with { IsStalled = true }, 1),
-            (NoOutage with { Scheduler = "away" }, 1),
-            (NoOutage with { Store = "full" }, 1),
-            (NoOutage with { Warning = "slow" }, 2),
+            (NoOutage with { SchedulerError = "away" }, 1),
+            (NoOutage with { StoreError = "full" }, 1),
+            (NoOutage with { StoreWarning = "slow" }, 2),
         ];
         foreach (var (seen, beats) in steps)
         {

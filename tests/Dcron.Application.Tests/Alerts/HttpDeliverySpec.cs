@@ -14,7 +14,7 @@ public sealed class HttpDeliverySpec : IDisposable
     [InlineData("30", 30)]
     [InlineData("Tue, 24 Nov 2026 07:02:00 GMT", 120)]
     [InlineData("soon", null)]
-    public async Task Retry_After_is_seconds_or_a_date(string header, int? seconds)
+    public async Task Parses_Retry_After_as_seconds_or_as_a_date(string header, int? seconds)
     {
         server.ServeHttp(_ => ($"429 Slow\r\nRetry-After: {header}", ""));
 
@@ -50,7 +50,7 @@ public sealed class HttpDeliverySpec : IDisposable
     [InlineData("type = slack", 4000, "語END")]
     [InlineData("type = http, body = \"{{ .Text }}\", max-size = 2kB", 2000, "code 5")]
     [InlineData("type = webhook, max-size = 1000", 1000, "\"omitted\":3")]
-    public async Task A_body_fits_the_size_limit(string keys, int limit, string kept)
+    public async Task Truncates_a_request_body_to_the_channels_size_limit(string keys, int limit, string kept)
     {
         server.ServeHttp(_ => ("200 OK", ""));
 

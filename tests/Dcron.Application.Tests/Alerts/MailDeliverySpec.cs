@@ -36,7 +36,7 @@ public sealed class MailDeliverySpec : IDisposable
 
         var receipt = await channel.SendAsync(Failed);
 
-        Assert.Equal((state, deferred), (receipt.State, string.Concat(receipt.Deferred)));
+        Assert.Equal((state, deferred), (receipt.State, string.Concat(receipt.DeferredRecipients)));
         Assert.Contains("deferred for late@example.org (450 4.1.2 Domain not found)", receipt.Detail);
     }
 
@@ -88,7 +88,7 @@ public sealed class MailDeliverySpec : IDisposable
         string host,
         string local,
         string expected
-    ) => Assert.Equal(expected, MailSender.HeloName(configured, host, IPAddress.Parse(local)));
+    ) => Assert.Equal(expected, MailSender.GetHeloName(configured, host, IPAddress.Parse(local)));
 
     [Fact]
     public async Task An_OAuth_token_is_cached_until_it_expires_or_is_refused()

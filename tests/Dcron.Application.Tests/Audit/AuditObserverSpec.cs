@@ -27,7 +27,7 @@ public sealed class AuditObserverSpec
         Assert.Equal("node.down", audit.LastEntry?.Action);
 
         Task<bool> PerformAsync(string action) =>
-            access.ChangeAsync(
+            access.RunAuthorizedChangeAsync(
                 Right.Administer,
                 new Change(action, "node/b"),
                 () => Task.FromResult(true),

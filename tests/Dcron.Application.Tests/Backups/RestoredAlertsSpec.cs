@@ -33,7 +33,7 @@ public sealed class RestoredAlertsSpec
 
         var restored = await backups.RestoreAsync(
             await backups.CreateAsync(cancel),
-            new RestoreRequest(CatchUp: false, Paused: false, dryRun),
+            new RestoreRequest(CatchUpMissedRuns: false, KeepJobsPaused: false, dryRun),
             cancel
         );
 

@@ -24,7 +24,7 @@ public sealed class ChangeLogSpec : IDisposable
     public void Dispose() => log.Dispose();
 
     [Fact]
-    public async Task Updates_that_arrive_during_a_write_share_the_next_one()
+    public async Task Updates_that_arrive_during_a_write_are_batched_into_the_next_write()
     {
         store.Blocker = release.Task;
         var first = AddAsync("first");
@@ -44,16 +44,16 @@ public sealed class ChangeLogSpec : IDisposable
         await AddAsync("old");
         store.Blocker = release.Task;
         var first = AddAsync("first");
-        clock.Advance(ChangeLog.MaxWait);
+        clock.Advance(ChangeLog.MaxWriteWait);
         await first;
         Assert.True(AddAsync("second").IsCompleted);
 
-        var latest = FindAsync(FindChange.Latest);
+        var latest = FindAsync(FindChange.LatestChangeId);
         clock.Advance(ChangeLog.FlushTimeout);
         await Assert.ThrowsAsync<SchedulerUnavailableException>(() => latest);
 
         release.SetResult();
-        Assert.True(await FindAsync(FindChange.Latest) is { Header.Id: "second", PrecedesGap: false });
+        Assert.True(await FindAsync(FindChange.LatestChangeId) is { Header.Id: "second", PrecedesGap: false });
     }
 
     [Fact]
@@ -71,7 +71,7 @@ public sealed class ChangeLogSpec : IDisposable
     }
 
     [Fact]
-    public async Task An_update_that_does_not_fit_the_queue_leaves_a_gap()
+    public async Task An_update_that_overflows_the_queue_is_recorded_as_a_gap_in_the_change_log()
     {
         store.Blocker = release.Task;
         var added = Enumerable.Range(0, 9).Select(i => AddAsync($"c{i}", ChangeLog.MaxQueuedBytes / 8)).ToList();
@@ -79,7 +79,7 @@ public sealed class ChangeLogSpec : IDisposable
         release.SetResult();
         await Task.WhenAll(added);
 
-        Assert.True(await FindAsync(FindChange.Latest) is { Header.Id: "c6", PrecedesGap: true });
+        Assert.True(await FindAsync(FindChange.LatestChangeId) is { Header.Id: "c6", PrecedesGap: true });
     }
 
     [Fact]
@@ -97,12 +97,12 @@ public sealed class ChangeLogSpec : IDisposable
 
         store.IsSupported = true;
         await AdvanceUntilAsync(() => store.Stored == 2);
-        Assert.True(await FindAsync(FindChange.Latest) is { Header.Id: "old", PrecedesGap: true });
+        Assert.True(await FindAsync(FindChange.LatestChangeId) is { Header.Id: "old", PrecedesGap: true });
     }
 
     private Task AdvanceUntilAsync(Func<bool> condition) => Until.TrueAsync("the log has tried again", () =>
         {
-            clock.Advance(ChangeLog.RetryAfter);
+            clock.Advance(ChangeLog.RetryDelay);
             return condition();
         });
 

@@ -28,7 +28,7 @@ public sealed class CronCheckSpec
     private static string Check(CrontabSettings settings, params string[] misnamed)
     {
         using var crontabs = new NodeCrontabs { Settings = settings };
-        crontabs.Publish(WatchedCrontabs.None with { MisnamedFiles = [.. misnamed] });
+        crontabs.PublishScan(WatchedCrontabs.None with { MisnamedFiles = [.. misnamed] });
         var finding = Assert.Single(NodeChecks.CheckCrontabs(crontabs, hidesCause: false));
         return $"{finding.Severity}: {finding.Cause}";
     }

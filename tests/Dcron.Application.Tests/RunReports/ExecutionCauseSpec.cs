@@ -25,12 +25,12 @@ public sealed class ExecutionCauseSpec
     {
         FailBothBranches();
 
-        var group = (await ReadAsync(FakeRunHistory.Id(job, 3)))!.Group!;
+        var group = (await ReadAsync(FakeRunHistory.Id(job, 3)))!.RootCauseGroup!;
 
-        Assert.Equal(title, $"{group.Title()}: {group.Cause}");
+        Assert.Equal(title, $"{group.FormatTitle()}: {group.Cause}");
         Assert.Equal(
             ["top succeeded", "left failed", "right timed out", "join did not run"],
-            group.Chain.Select(step => $"{step.Job} {step.State}")
+            group.WorkflowSteps.Select(step => $"{step.Job} {step.State}")
         );
         Assert.Equal(["left", "right"], group.Repairs.Select(id => id.Job.Value).Order());
     }
@@ -51,14 +51,17 @@ public sealed class ExecutionCauseSpec
     {
         var manual = FakeRunHistory.Id("top", 5) with { Suffix = "m1" };
         history.FinishExecution(manual, Failed, Trigger.Manual);
-        var failed = (await ReadAsync(manual))!.Group!;
+        var failed = (await ReadAsync(manual))!.RootCauseGroup!;
         Assert.Equal([manual], failed.Repairs);
-        Assert.Equal(["failed", "not reached", "not reached", "not reached"], failed.Chain.Select(step => step.State));
+        Assert.Equal(
+            ["failed", "not reached", "not reached", "not reached"],
+            failed.WorkflowSteps.Select(step => step.State)
+        );
 
         var rerun = Assert.Single(await history.Repair.RunAsync(failed.Repairs, "", default)).Execution!.Value;
         history.FinishExecution(rerun, Succeeded, inPlaceOf: "m1");
 
-        Assert.Equal(rerun, (await ReadAsync(manual))!.Own.Entry.Execution);
+        Assert.Equal(rerun, (await ReadAsync(manual))!.DueTimeState.Entry.Execution);
         Assert.Equal(0, (await history.ReadAsync()).Counts[Fate.Ran]);
     }
 
@@ -67,12 +70,15 @@ public sealed class ExecutionCauseSpec
     {
         history.SkipAllDueTimes("top", "no eligible node: none is up");
 
-        Assert.Equal([FakeRunHistory.Id("top", 3)], (await ReadAsync(FakeRunHistory.Id("top", 3)))!.Group!.Repairs);
+        Assert.Equal(
+            [FakeRunHistory.Id("top", 3)],
+            (await ReadAsync(FakeRunHistory.Id("top", 3)))!.RootCauseGroup!.Repairs
+        );
         Assert.Null(await ReadAsync(FakeRunHistory.Id("top", 4)));
     }
 
     [Fact]
-    public async Task A_grid_pages_through_runs_and_skips_and_omits_manual_runs()
+    public async Task The_workflow_grid_paginates_runs_and_skipped_due_times_and_omits_manual_runs()
     {
         history
             .AddJob("often", "*/15 * * * *")
@@ -83,11 +89,11 @@ public sealed class ExecutionCauseSpec
             .ToList();
         var reader = new WorkflowReader(history.Client, history.Clock);
 
-        var grid = await reader.ReadGridAsync(jobs, FakeRunHistory.AllJobsQuery.Window.Through, default);
+        var grid = await reader.ReadGridAsync(jobs, FakeRunHistory.AllJobsQuery.Window.LastIncludedSecond, default);
 
         Assert.Equal(
             (FakeRunHistory.Midnight.AddHours(7.75), FakeRunHistory.Midnight.AddHours(2), true),
-            (grid.Columns[0], grid.Columns[^1], grid.HasOlder)
+            (grid.ColumnDueTimes[0], grid.ColumnDueTimes[^1], grid.HasOlderDueTimes)
         );
         Assert.Equal(
             ["join 1 NeverRan", "often 24 NeverRan", "top 1 Ran"],

@@ -24,7 +24,7 @@ namespace Dcron.Application.Tests.RunReports;
 public class FakeRunHistory : DispatchProxy, IJobProjection, ILogger<RerunQueue>
 {
     public static readonly DateTimeOffset Midnight = DateTimeOffset.Parse("2025-10-20T00:00:00Z");
-    public static readonly RunReportQuestion AllJobsQuery = new(
+    public static readonly RunReportQuery AllJobsQuery = new(
         new RunReportWindow("Last night", Midnight, Midnight.AddHours(8), TimeZoneInfo.Utc)
     );
 
@@ -63,7 +63,8 @@ public class FakeRunHistory : DispatchProxy, IJobProjection, ILogger<RerunQueue>
 
     JobReadModel IJobProjection.Current => ReadModel;
 
-    public static ExecutionId Id(string job, int hour) => ExecutionId.Scheduled(JobId.Of(job), Midnight.AddHours(hour));
+    public static ExecutionId Id(string job, int hour) =>
+        ExecutionId.Scheduled(JobId.Parse(job), Midnight.AddHours(hour));
 
     public static FakeRunHistory New() => (FakeRunHistory)Create<IDcronClient, FakeRunHistory>();
 
@@ -92,7 +93,7 @@ public class FakeRunHistory : DispatchProxy, IJobProjection, ILogger<RerunQueue>
         Assert.True(
             JobDocument.TryRead(
                 JsonSerializer.SerializeToElement(document),
-                JobId.Of(name),
+                JobId.Parse(name),
                 out var job,
                 out var wrong
             ),
@@ -123,7 +124,7 @@ public class FakeRunHistory : DispatchProxy, IJobProjection, ILogger<RerunQueue>
         string reason = "exit code 1"
     )
     {
-        var id = new ExecutionId(JobId.Of(name), Midnight.AddHours(hour), suffix);
+        var id = new ExecutionId(JobId.Parse(name), Midnight.AddHours(hour), suffix);
         var at = id.Due.AddHours(suffix.Length);
         var result = new AttemptResult(
             outcome,
@@ -150,10 +151,10 @@ public class FakeRunHistory : DispatchProxy, IJobProjection, ILogger<RerunQueue>
         );
         jobs[id.Job] = jobs[id.Job] with
         {
-            Last =
+            LastOutcomes =
             [
                 new LastOutcome(id, outcome, result.Reason, at),
-                .. jobs[id.Job].Last.Take(JobState.MaxLastOutcomes - 1),
+                .. jobs[id.Job].LastOutcomes.Take(JobState.MaxLastOutcomes - 1),
             ],
         };
         return this;
@@ -164,7 +165,7 @@ public class FakeRunHistory : DispatchProxy, IJobProjection, ILogger<RerunQueue>
     /// </summary>
     public FakeRunHistory WithInput(string name, string input, string value)
     {
-        var id = JobId.Of(name);
+        var id = JobId.Parse(name);
         var declared = new JobInput(input, InputKind.Text) { Default = "" };
         var request = new RunRequest(
             false,
@@ -197,14 +198,18 @@ public class FakeRunHistory : DispatchProxy, IJobProjection, ILogger<RerunQueue>
         );
         jobs[id.Job] = jobs[id.Job] with
         {
-            Last = [new LastOutcome(id, outcome, "", at), .. jobs[id.Job].Last.Take(JobState.MaxLastOutcomes - 1)],
+            LastOutcomes =
+            [
+                new LastOutcome(id, outcome, "", at),
+                .. jobs[id.Job].LastOutcomes.Take(JobState.MaxLastOutcomes - 1),
+            ],
         };
         return this;
     }
 
     public FakeRunHistory PauseJob(string name)
     {
-        jobs[JobId.Of(name)] = jobs[JobId.Of(name)] with { Pause = new Pause(Clock.GetUtcNow(), "") };
+        jobs[JobId.Parse(name)] = jobs[JobId.Parse(name)] with { Pause = new Pause(Clock.GetUtcNow(), "") };
         return this;
     }
 
@@ -213,16 +218,16 @@ public class FakeRunHistory : DispatchProxy, IJobProjection, ILogger<RerunQueue>
             name,
             Outcome.Skipped,
             hour: hour,
-            reason: $"after: {Cause.FromUpstreamOutcome(JobId.Of(by), Outcome.Failed).Text}, so '{name}' did not run"
+            reason: $"after: {Cause.FromUpstreamOutcome(JobId.Parse(by), Outcome.Failed).Text}, so '{name}' did not run"
         );
 
     public FakeRunHistory SkipAllDueTimes(string name, string reason)
     {
-        var job = jobs[JobId.Of(name)].Definition;
+        var job = jobs[JobId.Parse(name)].Definition;
         skips.Add(
             new SkipRecord(
                 job.Name,
-                AllJobsQuery.Window.After,
+                AllJobsQuery.Window.SecondBeforeStart,
                 AllJobsQuery.Window.To,
                 reason,
                 job.Schedule.Text,
@@ -233,17 +238,18 @@ public class FakeRunHistory : DispatchProxy, IJobProjection, ILogger<RerunQueue>
         return this;
     }
 
-    public Task<RunReport> ReadAsync(RunReportQuestion? question = null, int timeoutSeconds = 600) =>
+    public Task<RunReport> ReadAsync(RunReportQuery? question = null, int timeoutSeconds = 600) =>
         new RunReportReader(Client, null, TimeProvider.System)
         {
             CountTimeout = TimeSpan.FromSeconds(timeoutSeconds),
         }.ReadAsync(question ?? AllJobsQuery, ReadModel, default);
 
-    Task<JobReadModel> IJobProjection.FreshAsync(CancellationToken cancel) => Task.FromResult(ReadModel);
+    Task<JobReadModel> IJobProjection.GetWithLocalChangesAsync(CancellationToken cancel) => Task.FromResult(ReadModel);
 
-    Task<JobReadModel> IJobProjection.LatestAsync(CancellationToken cancel) => Task.FromResult(ReadModel);
+    Task<JobReadModel> IJobProjection.GetSyncedWithSchedulerAsync(CancellationToken cancel) =>
+        Task.FromResult(ReadModel);
 
-    Task<JobReadModel> IJobProjection.NextAsync(JobReadModel seen, CancellationToken cancel) =>
+    Task<JobReadModel> IJobProjection.WaitForNewerAsync(JobReadModel seen, CancellationToken cancel) =>
         throw new NotSupportedException();
 
     IDisposable? ILogger.BeginScope<TState>(TState state) => null;
@@ -295,7 +301,7 @@ public class FakeRunHistory : DispatchProxy, IJobProjection, ILogger<RerunQueue>
                 return Task.FromResult<ImmutableArray<AccountingEntry>?>(
                     Accounting.BuildEntries(jobs[job], range, from, to, Midnight.AddDays(1))
                 );
-            case (nameof(IDcronClient.SummarizeAsync), [DateTimeOffset after, DateTimeOffset through, _]):
+            case (nameof(IDcronClient.SummarizeExecutionsAsync), [DateTimeOffset after, DateTimeOffset through, _]):
                 return Task.FromResult<ImmutableArray<JobSummary>?>(
                     SupportsSummaries ? Summarize(new SummaryBuilder(after, through)) : null
                 );

@@ -52,7 +52,10 @@ public sealed class RepairQueueSpec
         history.AddJob("other").AddRun("other", Failed);
         await RepairAsync("head", 1, 2);
 
-        Assert.Equal(["it is already queued", null], (await RepairAsync("head", 2, 3)).Select(one => one.Refusal));
+        Assert.Equal(
+            ["it is already queued", null],
+            (await RepairAsync("head", 2, 3)).Select(one => one.RejectionReason)
+        );
         await RepairAsync("other", 3);
         await AssertStartedAsync("head1 other3");
     }
@@ -65,7 +68,7 @@ public sealed class RepairQueueSpec
             .FinishExecution(results[0].Execution!.Value, Failed)
             .FinishExecution(FakeRunHistory.Id("head", 2) with { Suffix = "m1" }, Failed);
 
-        await history.Queue.AdvanceAsync(default);
+        await history.Queue.StartReadyRerunsAsync(default);
         await AssertStartedAsync("head1 head3");
     }
 
@@ -73,7 +76,7 @@ public sealed class RepairQueueSpec
     public async Task The_queue_survives_a_failover()
     {
         history.FinishExecution((await RepairAsync("head", 1, 2))[0].Execution!.Value, Failed).IsUnavailable = true;
-        await Assert.ThrowsAsync<SchedulerUnavailableException>(() => history.Queue.AdvanceAsync(default));
+        await Assert.ThrowsAsync<SchedulerUnavailableException>(() => history.Queue.StartReadyRerunsAsync(default));
 
         history.IsUnavailable = false;
         await AssertStartedAsync("head1 head2");
@@ -87,7 +90,7 @@ public sealed class RepairQueueSpec
         await RepairAsync("head", 1, 2, 3);
 
         if (pause)
-            await history.PauseJob("head").Queue.AdvanceAsync(default);
+            await history.PauseJob("head").Queue.StartReadyRerunsAsync(default);
         else
             history.Queue.Dispose();
 
@@ -129,7 +132,10 @@ public sealed class RepairQueueSpec
 
         var results = await RepairAsync("head", 1, 2);
 
-        Assert.Equal([null, "this node is stopping; try again on another node"], results.Select(one => one.Refusal));
+        Assert.Equal(
+            [null, "this node is stopping; try again on another node"],
+            results.Select(one => one.RejectionReason)
+        );
     }
 
     private Task<List<Rerun>> RepairAsync(string job, params int[] hours) =>
@@ -137,7 +143,7 @@ public sealed class RepairQueueSpec
 
     private async Task AssertStartedAsync(string started)
     {
-        await history.Queue.AdvanceAsync(default);
+        await history.Queue.StartReadyRerunsAsync(default);
         Assert.Equal(started, StartedRuns);
     }
 }

@@ -39,8 +39,8 @@ public sealed class RunReportReaderSpec
             report.Counts.ToString()
         );
         Assert.Equal(
-            (report.Counts.Due, "3 problems need attention"),
-            (report.Steps.Sum(step => step.Counts.Due), report.Verdict)
+            (report.Counts.TotalDueTimes, "3 problems need attention"),
+            (report.TimeBuckets.Sum(step => step.Counts.TotalDueTimes), report.StatusSummary)
         );
         Assert.Equal(
             [
@@ -51,26 +51,26 @@ public sealed class RunReportReaderSpec
                 "`holiday` was skipped: calendar 'bank': a holiday.",
                 "`resting` was skipped: paused by Ada: new disk.",
             ],
-            report.Groups.Select(RunReportWords.Sentence)
+            report.CauseGroups.Select(RunReportFormatter.FormatSummary)
         );
         Assert.Equal(
             "Due Mon 20 Oct 03:00 · rerun Mon 20 Oct 04:00 · on n1",
-            report.Groups[3].Circumstances(FakeRunHistory.AllJobsQuery.Window)
+            report.CauseGroups[3].FormatRunDetails(FakeRunHistory.AllJobsQuery.Window)
         );
-        Assert.Equal([50, 1, 0, 0, 0, 0], report.Groups.Select(group => group.Reruns.Length));
+        Assert.Equal([50, 1, 0, 0, 0, 0], report.CauseGroups.Select(group => group.RerunTargets.Length));
     }
 
     [Fact]
     public async Task Distinguishes_recovered_problems_from_current_ones()
     {
         history.AddJob("a", "0 1,2 * * *").AddRun("a", Failed, "boom", hour: 1).AddRun("a", Succeeded, hour: 2);
-        Assert.Equal("1 problem, since recovered", (await history.ReadAsync()).Verdict);
+        Assert.Equal("1 problem, since recovered", (await history.ReadAsync()).StatusSummary);
 
         history.AddJob("b").AddRun("b", Cancelled, reason: "killed");
         var report = await history.ReadAsync();
 
-        Assert.Equal(("2 problems, 1 since recovered", false), (report.Verdict, report.IsAllClear));
-        Assert.Contains("`b` was killed.", report.Groups.Select(RunReportWords.Sentence));
+        Assert.Equal(("2 problems, 1 since recovered", false), (report.StatusSummary, report.IsAllClear));
+        Assert.Contains("`b` was killed.", report.CauseGroups.Select(RunReportFormatter.FormatSummary));
     }
 
     [Fact]
@@ -78,11 +78,16 @@ public sealed class RunReportReaderSpec
     {
         history.AddJob("a", "0 1-4 * * *").AddRun("a", Succeeded, hour: 1).AddRun("a", Succeeded, hour: 3);
         foreach (var hour in new[] { 2, 4 })
-            history.AddRun("a", Skipped, hour: hour, reason: StoredReason.Overlap(FakeRunHistory.Id("a", hour - 1)));
+            history.AddRun(
+                "a",
+                Skipped,
+                hour: hour,
+                reason: StoredReason.FormatOverlap(FakeRunHistory.Id("a", hour - 1))
+            );
 
         Assert.Equal(
             "overlap: earlier runs were still running or queued",
-            Assert.Single((await history.ReadAsync()).Groups).Cause
+            Assert.Single((await history.ReadAsync()).CauseGroups).Cause
         );
     }
 
@@ -116,7 +121,7 @@ public sealed class RunReportReaderSpec
 
         Assert.Equal(
             ["`a` failed (3 scheduled runs): boom.", "`b` failed: exit code 1.", "`c` failed: exit code 1."],
-            report.Groups.Select(RunReportWords.Sentence).Order(StringComparer.Ordinal)
+            report.CauseGroups.Select(RunReportFormatter.FormatSummary).Order(StringComparer.Ordinal)
         );
     }
 
@@ -135,7 +140,7 @@ public sealed class RunReportReaderSpec
 
         Assert.Equal(
             ["`j100`, `j101`, `j102` and 297 more jobs failed", "`other` failed", "`x` failed", "`y` failed"],
-            (await history.ReadAsync()).Groups.Select(RunReportWords.Title)
+            (await history.ReadAsync()).CauseGroups.Select(RunReportFormatter.FormatTitle)
         );
     }
 
@@ -154,14 +159,14 @@ public sealed class RunReportReaderSpec
         var sales = FakeRunHistory.AllJobsQuery with { Owner = "SALES" };
         Assert.Equal(
             "`a` failed: no a. As a result, `join` and `end` did not run.",
-            Assert.Single((await history.ReadAsync(sales)).Groups).Sentence()
+            Assert.Single((await history.ReadAsync(sales)).CauseGroups).FormatSummary()
         );
 
         var report = await history.AddRun("a", Succeeded, suffix: "r").ReadAsync(sales);
 
         Assert.Equal(
             "`b` failed: no b. As a result, `join` and `end` did not run.",
-            Assert.Single(report.Groups).Sentence()
+            Assert.Single(report.CauseGroups).FormatSummary()
         );
         Assert.Equal("2 scheduled, 0 succeeded, 0 failed, 2 did not run", report.Counts.ToString());
     }
@@ -183,7 +188,7 @@ public sealed class RunReportReaderSpec
         Assert.Equal(1, history.AccountingCallCount);
 
         var timedOut = await history.ReadAsync(timeoutSeconds: -1);
-        Assert.Equal((false, "The report is incomplete"), (timedOut.IsAllClear, timedOut.Verdict));
+        Assert.Equal((false, "The report is incomplete"), (timedOut.IsAllClear, timedOut.StatusSummary));
         Assert.Contains("247 more jobs", Assert.Single(timedOut.Notes), StringComparison.Ordinal);
     }
 
@@ -237,7 +242,7 @@ public sealed class RunReportReaderSpec
             default
         );
 
-        Assert.Null(Assert.Single(report.Groups).Comparison);
+        Assert.Null(Assert.Single(report.CauseGroups).LastSuccessComparison);
         Assert.DoesNotContain("salaries", RunReportText.Render(report, null), StringComparison.Ordinal);
     }
 
@@ -274,7 +279,7 @@ public sealed class RunReportReaderSpec
                 "the job is paused; resume it first",
                 "the job does not exist",
             ],
-            first.Select(one => one.Refusal)
+            first.Select(one => one.RejectionReason)
         );
         Assert.Equal(first[0].DueTime, Assert.IsType<JobCommand.Run>(Assert.Single(history.SentCommands)).InPlaceOf);
         Assert.Equal(first[0], (await RepairAsync("a"))[0]);
@@ -292,13 +297,16 @@ public sealed class RunReportReaderSpec
             .SkipAllDueTimes("head", "no node")
             .AddJob("tail", "after head");
 
-        var done = await history.Repair.RunAsync((await history.ReadAsync()).Groups[0].Reruns, "", default);
+        var done = await history.Repair.RunAsync((await history.ReadAsync()).CauseGroups[0].RerunTargets, "", default);
 
         Assert.True(
             history.SentCommands
-                is [JobCommand.Backfill { Due.Length: 8, MaxParallel: 1 }, JobCommand.Run { InPlaceOf.Due.Hour: 0 }]
+                is [
+                    JobCommand.Backfill { DueTimes.Length: 8, MaxParallel: 1 },
+                    JobCommand.Run { InPlaceOf.Due.Hour: 0 },
+                ]
         );
-        Assert.Equal((0, 7), (done.Count(one => one.Refusal is not null), done.Count(one => one.IsQueued)));
+        Assert.Equal((0, 7), (done.Count(one => one.RejectionReason is not null), done.Count(one => one.IsQueued)));
     }
 
     [Theory]
@@ -312,8 +320,12 @@ public sealed class RunReportReaderSpec
             .AddRun("a", failures == 2 ? Failed : Succeeded, hour: 4)
             .WithInput("a", "dry_run", "true");
 
-        var reruns = await history.Repair.RunAsync((await history.ReadAsync()).Groups[0].Reruns, "", default);
-        await history.FinishExecution(reruns[0].Execution!.Value, Succeeded).Queue.AdvanceAsync(default);
+        var reruns = await history.Repair.RunAsync(
+            (await history.ReadAsync()).CauseGroups[0].RerunTargets,
+            "",
+            default
+        );
+        await history.FinishExecution(reruns[0].Execution!.Value, Succeeded).Queue.StartReadyRerunsAsync(default);
 
         Assert.Equal(failures, history.SentCommands.Count);
         Assert.All(history.SentCommands, sent =>
@@ -328,7 +340,7 @@ public sealed class RunReportReaderSpec
 
         Assert.Contains(
             "its last run used overrides",
-            Assert.Single(await RepairAsync("a")).Refusal,
+            Assert.Single(await RepairAsync("a")).RejectionReason,
             StringComparison.Ordinal
         );
         Assert.Empty(history.SentCommands);
@@ -347,7 +359,7 @@ public sealed class RunReportReaderSpec
 
     private Task<List<Rerun>> RepairAsync(params string[] jobs) =>
         history.Repair.RunAsync(
-            jobs.Select(job => ExecutionId.Scheduled(JobId.Of(job), FakeRunHistory.Midnight.AddHours(3))),
+            jobs.Select(job => ExecutionId.Scheduled(JobId.Parse(job), FakeRunHistory.Midnight.AddHours(3))),
             "",
             default
         );

@@ -11,7 +11,7 @@ public sealed class AbsenceSpec
     private static readonly NodeLife NodeB = new("b", EvidenceBuilder.At(-10), DateTimeOffset.MaxValue);
 
     [Fact]
-    public void Counts_from_the_crash_of_the_active_scheduler_until_the_next_term()
+    public void Measures_scheduler_downtime_from_the_crash_until_the_next_term()
     {
         var absence = MeasureAbsence(
             [
@@ -27,7 +27,7 @@ public sealed class AbsenceSpec
     }
 
     [Fact]
-    public void Separates_the_time_when_no_scheduler_node_was_running()
+    public void Measures_downtime_both_with_and_without_the_time_when_no_scheduler_node_was_running()
     {
         var absence = MeasureAbsence(
             [

@@ -12,7 +12,7 @@ public sealed class IsolationRulesSpec
     [InlineData(40, false, false)] // The chaos run ended before the limit.
     [InlineData(61, false, true)]
     [InlineData(61, true, true)]
-    public void Allows_a_minute_for_a_healthy_start_and_for_the_report_of_a_stall(
+    public void Allows_one_minute_for_a_healthy_job_to_start_and_for_a_stall_to_be_reported(
         int seconds,
         bool met,
         bool isViolation
@@ -33,7 +33,7 @@ public sealed class IsolationRulesSpec
     [InlineData(110, 125, "")]
     [InlineData(190, 250, "")]
     [InlineData(210, 250, "silent stall")]
-    public void Counts_only_the_time_after_another_fault_and_the_recovery_from_it(int from, int to, string broken)
+    public void The_stall_report_deadline_starts_only_after_recovery_from_another_fault(int from, int to, string broken)
     {
         var evidence = EvidenceWithProbe(Expectation.StallIsReported, 100, met: false);
 
@@ -49,7 +49,7 @@ public sealed class IsolationRulesSpec
     }
 
     [Fact]
-    public void Expects_no_stall_of_a_node_that_restarted() =>
+    public void Requires_no_stall_report_for_a_node_that_restarted() =>
         Assert.Equal(
             "",
             GetViolatedRules(

@@ -11,7 +11,7 @@ namespace Dcron.Chaos.Tests.Checker;
 public sealed class SurvivalRulesSpec
 {
     [Fact]
-    public void Accepts_a_command_with_its_true_result()
+    public void Accepts_an_adopted_command_whose_actual_result_was_recorded()
     {
         var evidence = WithAdoption(Interrupted().WithRun(10, 10, 18));
 

@@ -9,7 +9,7 @@ public sealed class FailoverOptionsSpec
         Assert.Equal(FailoverFault.All, FailoverOptions.Parse([]).SelectedFaults);
 
     [Fact]
-    public void Expands_stop_to_all_of_its_durations() =>
+    public void Expands_the_stop_fault_into_one_fault_per_duration() =>
         Assert.Equal(
             ["kill", "stop 1 s", "stop 5 s", "stop 25 s"],
             FailoverOptions.Parse(["--fault", "stop,kill"]).SelectedFaults.Select(s => s.Name)

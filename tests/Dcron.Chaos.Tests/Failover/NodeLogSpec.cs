@@ -18,7 +18,7 @@ public sealed class NodeLogSpec
         );
 
     [Fact]
-    public void Assigns_each_line_the_nearest_date()
+    public void Infers_the_date_of_each_log_line_across_midnight()
     {
         var lines = NodeLog
             .Parse("a", ["23:59:59.000 INF before midnight", "00:00:05.000 INF after it"], LocalTime(25, 0, 0, 1))

@@ -19,7 +19,7 @@ public sealed class RoundResultSpec
         Assert.Equal(300, RoundBuilder.Clean().WithLateRun(19, 300).WithLateRun(20, 400).Evaluate().Steady.Max);
 
     [Fact]
-    public void Counts_a_due_time_just_before_the_fault_as_after_it() =>
+    public void Counts_a_due_time_just_before_the_fault_as_affected_by_it() =>
         Assert.Equal(400, RoundBuilder.Clean().WithLateRun(20, 400).Evaluate().GetLateness(ArmingState.NotArmed).Max);
 
     [Fact]
@@ -69,7 +69,7 @@ public sealed class RoundResultSpec
         Assert.Single(RoundBuilder.Clean().WithoutRun(22, "Succeeded").Evaluate("cut").Violations);
 
     [Fact]
-    public void Reports_a_second_start_for_any_fault() =>
+    public void Reports_a_duplicate_start_regardless_of_the_fault_type() =>
         Assert.Single(RoundBuilder.Clean().WithRun(22, 4000, "a").Evaluate("stop 25 s").Violations, v =>
             v.Contains("more than once", StringComparison.Ordinal)
         );
@@ -93,7 +93,7 @@ public sealed class RoundResultSpec
     }
 
     [Fact]
-    public void Reports_a_skip_after_a_kill() =>
+    public void Reports_a_due_time_that_was_skipped_after_a_node_was_killed() =>
         Assert.Single(RoundBuilder.Clean().WithoutRun(22, "Skipped").Evaluate().Violations);
 
     [Fact]

@@ -71,19 +71,19 @@ public sealed class TokenRulesSpec
     }
 
     [Fact]
-    public void A_token_cannot_end_its_parent_siblings_or_the_session_of_its_creator()
+    public void A_token_cannot_revoke_its_parent_its_siblings_or_the_session_of_its_creator()
     {
         var session = BeginSession(Ada);
         var parent = CreateToken(Ada, "parent").Tokens[0];
         var child = CreateToken(parent.Caller, "child").Tokens[0];
         var sibling = CreateToken(parent.Caller, "sibling").Tokens[0];
 
-        for (var i = 0; i <= TokenRules.MaxPerCaller; i++)
+        for (var i = 0; i <= TokenRules.MaxTokensPerCaller; i++)
             BeginSession(child.Caller);
         foreach (var other in new[] { session, parent, sibling })
             Execute(new TokenCommand.Revoke(child.Caller, other.Id));
 
-        Assert.All([session, parent, sibling], other => Assert.Null(state.WhyNotValid(other.Caller, now)));
+        Assert.All([session, parent, sibling], other => Assert.Null(state.GetInvalidCallerReason(other.Caller, now)));
     }
 
     [Fact]
@@ -94,11 +94,11 @@ public sealed class TokenRulesSpec
 
         Execute(new TokenCommand.Revoke(first.Caller, "admin"));
 
-        Assert.Null(state.WhyNotValid(next.Caller, now));
+        Assert.Null(state.GetInvalidCallerReason(next.Caller, now));
     }
 
     [Fact]
-    public void Callers_manage_only_their_own_tokens_without_greater_privileges()
+    public void Callers_cannot_manage_tokens_of_other_users_or_tokens_with_a_higher_role()
     {
         CreateToken(Root, "ada");
         CreateToken(Ada, "runner", Role.Operator);
@@ -130,9 +130,9 @@ public sealed class TokenRulesSpec
     public void Limits_the_tokens_and_sessions_of_each_user()
     {
         var by = Ada;
-        for (var i = 0; i < TokenRules.MaxPerCaller; i++)
+        for (var i = 0; i < TokenRules.MaxTokensPerCaller; i++)
             by = CreateToken(by, $"ci{i}").Tokens[0].Caller;
-        var sessions = Enumerable.Range(0, TokenRules.MaxPerCaller + 1).Select(_ => BeginSession(Ada)).ToList();
+        var sessions = Enumerable.Range(0, TokenRules.MaxTokensPerCaller + 1).Select(_ => BeginSession(Ada)).ToList();
 
         Assert.Equal(TokenFault.Conflict, CreateToken(by, "more").Fault);
         Assert.Equal(sessions[0].Id, Assert.Single(state.All, token => !token.IsValidAt(now)).Id);
@@ -169,7 +169,7 @@ public sealed class TokenRulesSpec
 
     private TokenAnswer Execute(TokenCommand command)
     {
-        var (answer, entry) = TokenRules.Decide(state, command, now);
+        var (answer, entry) = TokenRules.DecideCommand(state, command, now);
         if (entry is not null)
             state = state.Apply(entry);
         return answer;

@@ -19,7 +19,7 @@ public sealed class AlertLifecycleSpec
     [InlineData(null, 3, "FSFSFSSSS", "1 c: j failed", "9 c: j recovered")]
     [InlineData(null, 3, "FS...F", "1 c: j failed", "5 c: j recovered", "6 c: j failed")]
     [InlineData(2, 2, "FFSFS..F", "2 c: j failed", "7 c: j recovered")]
-    public void A_threshold_delays_the_alert_and_damping_delays_its_recovery(
+    public void A_failure_threshold_delays_the_alert_and_flap_damping_delays_its_recovery(
         int? afterFailures,
         int keepMinutes,
         string runs,
@@ -42,7 +42,7 @@ public sealed class AlertLifecycleSpec
         story.Job = story.Job! with
         {
             IsPaused = true,
-            AutomaticPause = new Pause(story.Now, "it failed") { By = Pause.ByFailureGuard },
+            AutomaticPause = new Pause(story.Now, "it failed") { By = Pause.FailureGuardAuthor },
         };
         story.Play(".S");
 
@@ -72,14 +72,14 @@ public sealed class AlertLifecycleSpec
     }
 
     [Fact]
-    public void The_recovery_of_a_marked_run_says_who_marked_it_and_why()
+    public void The_recovery_for_a_run_marked_as_succeeded_says_who_marked_it_and_why()
     {
         var story = new AlertStory(Channel("c")).Play("F");
-        var failed = story.Job!.Last[0];
-        var reason = StoredReason.Mark("ada", "loaded manually");
+        var failed = story.Job!.LastOutcomes[0];
+        var reason = StoredReason.FormatMarkedSucceeded("ada", "loaded manually");
         story.Job = story.Job with
         {
-            Last =
+            LastOutcomes =
             [
                 new(failed.Execution with { Suffix = "s1" }, Outcome.Succeeded, reason, story.Now.AddSeconds(1)),
                 failed,
@@ -96,7 +96,7 @@ public sealed class AlertLifecycleSpec
     }
 
     [Fact]
-    public void A_damped_alert_says_why_it_still_fires()
+    public void An_alert_kept_open_by_keepFiringFor_says_why_it_still_fires()
     {
         var story = new AlertStory()
             .Edit(job => job with { Alerts = new AlertOptions { KeepFiringFor = TimeSpan.FromMinutes(9) } })
@@ -107,7 +107,7 @@ public sealed class AlertLifecycleSpec
         );
 
         Assert.Equal(
-            $"exit code 1; this ended at {Instants.Text(story.Now)}, and alerts.keepFiringFor delays the recovery",
+            $"exit code 1; this ended at {Instants.Format(story.Now)}, and alerts.keepFiringFor delays the recovery",
             shown.Cause
         );
     }
@@ -148,7 +148,7 @@ public sealed class AlertLifecycleSpec
         var story = new AlertStory(
             Channel("c", repeat: 2) with
             {
-                Quiet = QuietHours.Parse("12:02-12:10", "UTC"),
+                QuietHours = QuietHours.Parse("12:02-12:10", "UTC"),
             }
         ).Play("F.........");
 
@@ -160,7 +160,7 @@ public sealed class AlertLifecycleSpec
     public void An_alert_fires_without_a_channel_and_reaches_a_channel_added_later()
     {
         var story = new AlertStory().Play("FSF");
-        Assert.Single(story.State.Watches["j"].Open);
+        Assert.Single(story.State.StatesBySubject["j"].Open);
 
         story.Policy = story.Policy with { Channels = [Channel("c")] };
 
@@ -229,7 +229,7 @@ public sealed class AlertLifecycleSpec
     [InlineData("*/10 * * * *", 0, 0, 1801, true)]
     [InlineData("*/10 * * * *", 900, 1, 1801, false)]
     [InlineData("@every 1s", 0, 0, 59, false)]
-    public void A_run_is_too_long_relative_to_its_longest_success_or_schedule(
+    public void The_default_duration_limit_derives_from_the_longest_successful_run_or_the_schedule(
         string schedule,
         int longest,
         int samples,
@@ -241,7 +241,7 @@ public sealed class AlertLifecycleSpec
 
         Assert.Equal(
             isTooLong,
-            DefaultDurationLimit.WhyExceeded(
+            DefaultDurationLimit.GetBreachReason(
                 Story.Definition(schedule),
                 durations,
                 TimeSpan.FromSeconds(length),
@@ -267,7 +267,7 @@ public sealed class AlertLifecycleSpec
         story.Edit(job => job with { Labels = job.Labels.SetItem("team", "a") }).Play("F");
         story.Edit(job => job with { Labels = job.Labels.SetItem("team", "b") }).Play("F");
 
-        Assert.Equal("b", story.State.Watches["j"].Open.Single().Labels["team"]);
+        Assert.Equal("b", story.State.StatesBySubject["j"].Open.Single().Labels["team"]);
         Assert.Equal(
             ["1 a: j failed", "2 b: j failed", "3 a: j recovered", "3 b: j recovered"],
             story.Play("S").Sent.Order(StringComparer.Ordinal)
@@ -281,14 +281,14 @@ public sealed class AlertLifecycleSpec
         var story = new AlertStory(Channel("c"));
         LastOutcome Manual(int dueAt, Outcome outcome) =>
             new(
-                new ExecutionId(JobId.Of("j"), Story.Noon.AddSeconds(dueAt), $"m{dueAt}"),
+                new ExecutionId(JobId.Parse("j"), Story.Noon.AddSeconds(dueAt), $"m{dueAt}"),
                 outcome,
                 "",
                 story.Now.AddSeconds(1)
             );
         foreach (var (dueAt, outcome) in new[] { (2, Outcome.Failed), (1, Outcome.Succeeded), (3, Outcome.Succeeded) })
         {
-            story.Job = story.Job! with { Last = story.Job.Last.Insert(0, Manual(dueAt, outcome)) };
+            story.Job = story.Job! with { LastOutcomes = story.Job.LastOutcomes.Insert(0, Manual(dueAt, outcome)) };
             story.Play(".");
         }
 
@@ -296,12 +296,12 @@ public sealed class AlertLifecycleSpec
     }
 
     [Fact]
-    public void A_job_problem_alert_survives_successes_and_failovers_until_the_problem_ends()
+    public void A_not_running_alert_keeps_firing_through_successes_and_failovers_until_its_cause_ends()
     {
         var story = new AlertStory(Channel("c"));
-        story.Job = story.Job! with { Problem = new JobProblem(MissReason.NotStarted, "it has not started") };
-        story.Play(".S").Job = story.Job with { Problem = null, IsSettled = false };
-        story.Play(".").Job = story.Job with { IsSettled = true };
+        story.Job = story.Job! with { CurrentProblem = new JobProblem(MissReason.NotStarted, "it has not started") };
+        story.Play(".S").Job = story.Job with { CurrentProblem = null, IsProblemDetectionComplete = false };
+        story.Play(".").Job = story.Job with { IsProblemDetectionComplete = true };
 
         Assert.Equal(["1 c: j is not running", "4 c: j recovered"], story.Play(".").Sent);
         Assert.StartsWith(
@@ -324,19 +324,19 @@ public sealed class AlertLifecycleSpec
     public void A_hung_run_alert_fires_until_the_run_ends_and_another_succeeds()
     {
         var story = new AlertStory(Channel("c"));
-        var hung = ExecutionId.Scheduled(JobId.Of("j"), Story.Noon);
+        var hung = ExecutionId.Scheduled(JobId.Parse("j"), Story.Noon);
         story.Job = story.Job! with
         {
-            Durations = new Durations(null, TimeSpan.FromSeconds(4), 5),
-            Open = [hung],
-            Runs = [new RunTimes(hung, null, TimeSpan.Zero, TimeSpan.FromMinutes(6), Story.Noon)],
+            DurationStatistics = new Durations(null, TimeSpan.FromSeconds(4), 5),
+            OpenExecutionIds = [hung],
+            RunTimings = [new RunTimes(hung, null, TimeSpan.Zero, TimeSpan.FromMinutes(6), Story.Noon)],
         };
         story.Play(".S");
 
         // A new scheduler does not know yet that the attempt has started.
-        story.Job = story.Job with { Runs = [] };
+        story.Job = story.Job with { RunTimings = [] };
         story.Play("S");
-        story.Job = story.Job with { Open = [] };
+        story.Job = story.Job with { OpenExecutionIds = [] };
 
         Assert.Equal(["1 c: j is taking too long", "4 c: j is back to its expected duration"], story.Play("S").Sent);
         Assert.Equal(

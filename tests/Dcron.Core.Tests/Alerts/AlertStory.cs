@@ -34,7 +34,7 @@ internal sealed class AlertStory(params AlertChannel[] channels)
         );
 
     public static AlertChannel Channel(string name, int repeat = 0) =>
-        new(name, "webhook", 3600) { Repeat = TimeSpan.FromMinutes(repeat) };
+        new(name, "webhook", 3600) { ReminderInterval = TimeSpan.FromMinutes(repeat) };
 
     public AlertStory Edit(Func<JobDefinition, JobDefinition> edit)
     {
@@ -59,9 +59,9 @@ internal sealed class AlertStory(params AlertChannel[] channels)
                         _ => Outcome.Cancelled,
                     }
                 );
-            Store(Routing.Route(State, Evaluate(), Policy, Now));
+            Store(Routing.RouteAlerts(State, Evaluate(), Policy, Now));
             Assert.True(Evaluate().IsEmpty, "A new scheduler would notify again.");
-            Store(Reminders.EnqueueDue(State, Policy, Now));
+            Store(Reminders.EnqueueDueNotifications(State, Policy, Now));
             while (SendNext()) { }
         }
 
@@ -70,7 +70,7 @@ internal sealed class AlertStory(params AlertChannel[] channels)
 
     public AlertEntry Evaluate()
     {
-        var watch = State.Watches.GetValueOrDefault("j");
+        var watch = State.StatesBySubject.GetValueOrDefault("j");
         if (Job is not null)
             return JobIncidents.Evaluate(Job, watch, Story.Noon, Now);
 
@@ -88,21 +88,21 @@ internal sealed class AlertStory(params AlertChannel[] channels)
 
     private void FinishRun(Outcome outcome)
     {
-        failures = FailureStreak.Advance(failures, outcome);
+        failures = FailureStreak.ApplyOutcome(failures, outcome);
         Job = Job! with
         {
-            Last =
+            LastOutcomes =
             [
                 new LastOutcome(ExecutionId.Scheduled(Job.Name, Now), outcome, "exit code 1", Now),
-                .. Job.Last.Take(JobState.MaxLastOutcomes - 1),
+                .. Job.LastOutcomes.Take(JobState.MaxLastOutcomes - 1),
             ],
-            ReachesThreshold = failures >= (Job.Definition.Alerts.AfterFailures ?? 1),
+            HasReachedFailureThreshold = failures >= (Job.Definition.Alerts.AfterFailures ?? 1),
         };
     }
 
     private bool SendNext()
     {
-        Store(NotificationQueue.Revise(State, Policy, NoneInFlight, Now));
+        Store(NotificationQueue.ConsolidatePendingDeliveries(State, Policy, NoneInFlight, Now));
         var due = Dispatch.StartDueDeliveries(State, Policy, NoneInFlight, Now);
         Store(due);
         foreach (var delivery in due.Deliveries)

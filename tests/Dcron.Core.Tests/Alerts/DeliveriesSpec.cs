@@ -43,11 +43,11 @@ public sealed class DeliveriesSpec
         (AlertChannel Channel, bool Job, bool Node)[] rows =
         [
             (DefaultChannel, true, true),
-            (DefaultChannel with { Jobs = ["x", "payroll-*"] }, true, false),
-            (DefaultChannel with { Jobs = ["payroll"] }, false, false),
+            (DefaultChannel with { JobNamePatterns = ["x", "payroll-*"] }, true, false),
+            (DefaultChannel with { JobNamePatterns = ["payroll"] }, false, false),
             (DefaultChannel with { Labels = [new("team", "hr")] }, true, false),
             (DefaultChannel with { Labels = [new("team", "hr"), new("dc", "eu")] }, false, false),
-            (DefaultChannel with { ExceptLabels = [new("team", "hr")] }, false, true),
+            (DefaultChannel with { ExcludedLabels = [new("team", "hr")] }, false, true),
             (DefaultChannel with { Owners = ["B@example.org"] }, true, false),
             (DefaultChannel with { Owners = ["Ops"] }, false, false),
             (DefaultChannel with { Kinds = [AlertKind.Lost] }, false, false),
@@ -58,9 +58,9 @@ public sealed class DeliveriesSpec
             Assert.Equal(
                 (row.Job, row.Job, row.Node),
                 (
-                    row.Channel.Accepts(failed),
-                    row.Channel.Accepts(RecoveryFrom(failed)),
-                    row.Channel.Accepts(new Alert(AlertKind.NodeGone, "n1", Now, ""))
+                    row.Channel.AcceptsAlert(failed),
+                    row.Channel.AcceptsAlert(RecoveryFrom(failed)),
+                    row.Channel.AcceptsAlert(new Alert(AlertKind.NodeGone, "n1", Now, ""))
                 )
             )
         );
@@ -69,7 +69,7 @@ public sealed class DeliveriesSpec
     [Fact]
     public void Notifies_each_owner_of_their_own_jobs()
     {
-        channel = DefaultChannel with { To = ["ops@example.org", "owner"] };
+        channel = DefaultChannel with { EmailRecipients = ["ops@example.org", "owner"] };
         Raise(
             Failed("a") with
             {
@@ -137,9 +137,9 @@ public sealed class DeliveriesSpec
     }
 
     [Fact]
-    public void Quiet_hours_hold_all_alerts_and_a_flapping_job_displaces_no_others()
+    public void Quiet_hours_delay_all_alerts_and_a_flapping_job_evicts_none_from_the_queue()
     {
-        channel = DefaultChannel with { Quiet = QuietHours.Parse("22:00-13:01", "Europe/Berlin") };
+        channel = DefaultChannel with { QuietHours = QuietHours.Parse("22:00-13:01", "Europe/Berlin") };
         Raise(Failed("first"));
         Raise([
             .. Enumerable.Range(0, 600).SelectMany(_ => new[] { Failed("flaps"), RecoveryFrom(Failed("flaps")) }),
@@ -150,7 +150,7 @@ public sealed class DeliveriesSpec
         RunUntilSecond(62);
 
         Assert.Equal(["60 3 jobs failed; flaps recovered; 1190 more"], Sent);
-        Assert.Equal(AlertState.AlertsKept, alertState.Alerts.Count);
+        Assert.Equal(AlertState.MaxRetainedAlerts, alertState.Alerts.Count);
     }
 
     [Fact]
@@ -179,7 +179,7 @@ public sealed class DeliveriesSpec
     }
 
     [Fact]
-    public void Pages_a_new_problem_within_a_minute_behind_300_failures_and_a_flapping_job()
+    public void Sends_a_new_alert_within_a_minute_despite_300_queued_alerts_and_a_flapping_job()
     {
         channel = DefaultChannel with { Type = "http", GroupsAlerts = false };
         Raise([.. Enumerable.Range(0, 300).Select(i => Failed($"job{i}"))]);
@@ -197,7 +197,7 @@ public sealed class DeliveriesSpec
     }
 
     [Fact]
-    public void Does_not_retry_a_recovery_that_is_no_longer_true()
+    public void Does_not_resend_a_recovery_after_the_job_has_failed_again()
     {
         receiptState = DeliveryState.Sending;
         Raise(RecoveryFrom(Failed("a")), Failed("b"));
@@ -212,7 +212,10 @@ public sealed class DeliveriesSpec
     [Theory]
     [InlineData(true, "5 a is late; 15 a failed; 35 a recovered")]
     [InlineData(false, "5 a is late; 25 a is starting on time again")]
-    public void Resolves_a_job_only_when_no_alert_routed_to_the_channel_is_firing(bool getsFailures, string expected)
+    public void Reports_a_job_as_recovered_only_when_none_of_its_alerts_on_the_channel_is_firing(
+        bool getsFailures,
+        string expected
+    )
     {
         channel = DefaultChannel with { Kinds = getsFailures ? [] : [AlertKind.Late] };
         var failed = Failed("a");
@@ -227,7 +230,7 @@ public sealed class DeliveriesSpec
         foreach (var (news, open) in steps)
         {
             alertState.Apply(
-                Routing.Route(
+                Routing.RouteAlerts(
                     alertState,
                     new AlertEntry { Alerts = [news], Watches = [new Watch("a", Now, open)] },
                     Policy,
@@ -254,9 +257,9 @@ public sealed class DeliveriesSpec
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Retries_only_the_deferred_recipient_unless_it_accepted_a_newer_update(bool recovers)
+    public void Retries_an_email_only_to_the_deferred_recipient_unless_a_newer_update_reached_them(bool recovers)
     {
-        channel = DefaultChannel with { To = ["ok@example.org", "slow@example.org"] };
+        channel = DefaultChannel with { EmailRecipients = ["ok@example.org", "slow@example.org"] };
         deferredRecipients = ["slow@example.org"];
         refusedRecipient = "slow@example.org";
         Raise(Failed("a"));
@@ -280,7 +283,7 @@ public sealed class DeliveriesSpec
     [Theory]
     [InlineData(1, "exit code 1: KeyError: 'CHF'")]
     [InlineData(0, "exit code 1")]
-    public void Names_the_error_as_the_cause_unless_output_is_off(int lines, string cause) =>
+    public void Takes_the_alert_cause_from_the_job_output_unless_output_lines_are_disabled(int lines, string cause) =>
         Assert.Equal(
             cause,
             AlertWords.WithOutput(Failed("a"), "KeyError: 'CHF'\nclosing the connection", lines, findsCause: true).Cause
@@ -289,7 +292,10 @@ public sealed class DeliveriesSpec
     [Fact]
     public void Sends_a_digest_on_schedule_and_only_one_for_all_missed_times()
     {
-        channel = DefaultChannel with { Digest = ScheduleParser.Parse("1 12 * * *", null, JobId.Of("letter")) };
+        channel = DefaultChannel with
+        {
+            DigestSchedule = ScheduleParser.Parse("1 12 * * *", null, JobId.Parse("letter")),
+        };
         Raise(Failed("a"));
         RunUntilSecond(70);
         second = 300_000;
@@ -317,9 +323,9 @@ public sealed class DeliveriesSpec
         foreach (var view in views)
         {
             alertState.Apply(
-                Routing.Route(
+                Routing.RouteAlerts(
                     alertState,
-                    incidents.EvaluateNodes(alertState.Watches, view, Policy.NodeGrace, Now),
+                    incidents.EvaluateNodes(alertState.StatesBySubject, view, Policy.NodeDownGracePeriod, Now),
                     Policy,
                     Now
                 )
@@ -337,8 +343,8 @@ public sealed class DeliveriesSpec
     [InlineData("\u241b[31mred\u241b[0m", 2, "red")]
     [InlineData("start\n10 %\r50 %\r90 %\r\nfailed\n", 3, "start\n90 %\nfailed")]
     [InlineData("a\nb", 0, "")]
-    public void Keeps_the_last_lines_as_plain_text(string output, int lines, string kept) =>
-        Assert.Equal(kept, AlertWords.LastLines(output, lines));
+    public void An_alert_includes_the_last_output_lines_as_plain_text(string output, int lines, string kept) =>
+        Assert.Equal(kept, AlertWords.GetLastLines(output, lines));
 
     private static Alert RecoveryFrom(Alert alert) => alert with { Kind = AlertKind.Recovered, Was = [alert.Kind] };
 
@@ -349,7 +355,7 @@ public sealed class DeliveriesSpec
     private AlertsShown ShowStatus() => AlertsShown.FromState(alertState, Policy, new ShowAlerts([], "", "", 10), Now);
 
     private void Raise(params Alert[] alerts) =>
-        alertState.Apply(Routing.Route(alertState, new AlertEntry { Alerts = [.. alerts] }, Policy, Now));
+        alertState.Apply(Routing.RouteAlerts(alertState, new AlertEntry { Alerts = [.. alerts] }, Policy, Now));
 
     // Simulates a failover every second, so only persisted state survives.
     private void RunUntilSecond(int last)
@@ -361,7 +367,9 @@ public sealed class DeliveriesSpec
             alertState = new AlertState("test");
             alertState.Apply(whole);
             alertState.Apply(Routing.EnqueueDueDigests(alertState, Policy, Now));
-            alertState.Apply(NotificationQueue.Revise(alertState, Policy, new HashSet<string>(), Now));
+            alertState.Apply(
+                NotificationQueue.ConsolidatePendingDeliveries(alertState, Policy, new HashSet<string>(), Now)
+            );
             foreach (
                 var tried in Dispatch.StartDueDeliveries(alertState, Policy, new HashSet<string>(), Now).Deliveries
             )
@@ -370,7 +378,7 @@ public sealed class DeliveriesSpec
                 var receipt = new Receipt(receiptState, "so it said")
                 {
                     RetryAfter = retryAfter,
-                    Deferred = tried.To.Length == 0 ? deferredRecipients : [],
+                    DeferredRecipients = tried.To.Length == 0 ? deferredRecipients : [],
                 };
                 alertState.Apply(
                     Dispatch.RecordResult(

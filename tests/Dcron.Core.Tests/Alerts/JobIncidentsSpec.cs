@@ -62,7 +62,7 @@ public sealed class JobIncidentsSpec
     [InlineData(-24, "failed")]
     [InlineData(0, "failed recovered")]
     [InlineData(1, "failed recovered")]
-    public void A_success_for_an_earlier_due_time_resolves_nothing(int hours, string kinds)
+    public void A_success_for_an_earlier_due_time_does_not_resolve_the_alert(int hours, string kinds)
     {
         var job = JobWithSla("@hourly", Expectations.None);
         LastOutcome failure = new(
@@ -83,19 +83,19 @@ public sealed class JobIncidentsSpec
             At = Noon.AddHours(2.5),
         };
 
-        Evaluate(job with { Last = [success, manual, failure] }, success.At);
+        Evaluate(job with { LastOutcomes = [success, manual, failure] }, success.At);
 
         Assert.Equal(kinds, RaisedKinds);
     }
 
     [Fact]
-    public void A_manual_run_of_one_branch_raises_no_alert_for_the_join_job()
+    public void A_manual_run_of_one_of_several_upstream_jobs_raises_no_alert_for_the_dependent_job()
     {
         var job = JobWithSla("@manually", Expectations.None);
         const string Reason = "after: 'top' has no part in this run, so 'j' did not run";
         LastOutcome skip = new(new ExecutionId(job.Name, Noon, "m1"), Outcome.Skipped, Reason, Noon.AddHours(1));
 
-        Evaluate(job with { Last = [skip] }, skip.At);
+        Evaluate(job with { LastOutcomes = [skip] }, skip.At);
 
         Assert.Empty(raised);
     }
@@ -115,7 +115,7 @@ public sealed class JobIncidentsSpec
         foreach (var job in chain.Jobs)
             Evaluate(ToAlertFacts(job, chain.Events), chain.Now);
 
-        Assert.Equal(["b failed", "c did not run"], raised.Select(alert => AlertWords.Headline(alert)).Order());
+        Assert.Equal(["b failed", "c did not run"], raised.Select(alert => AlertWords.FormatHeadline(alert)).Order());
         Assert.StartsWith("'b' failed", raised.Single(alert => alert.Subject == "c").Cause);
     }
 
@@ -123,7 +123,7 @@ public sealed class JobIncidentsSpec
     [InlineData("0 13 * * *", 3650, false, "no-node")]
     [InlineData("0 13 * * *", 5 * 3600, true, "skipped")]
     [InlineData("*/10 * * * *", 3300, true, "")]
-    public void Alerts_for_unplaced_or_missed_due_times_unless_one_catches_up(
+    public void Alerts_for_due_times_that_had_no_node_or_were_missed_unless_a_catch_up_runs(
         string schedule,
         int seconds,
         bool hasNode,
@@ -147,7 +147,7 @@ public sealed class JobIncidentsSpec
     [InlineData("usual", "usual", "100 90 900 110 100 190 250 100", "too-long recovered")]
     [InlineData("usual", "usual", "100 90 110 100 100 5 95", "too-short recovered")]
     [InlineData("usual", "usual", "2 2 2 2 2 20 0", "")]
-    public void Compares_run_durations_with_a_fixed_or_usual_limit(
+    public void Alerts_when_a_run_is_too_long_or_too_short_for_a_fixed_limit_or_its_usual_duration(
         string? most,
         string? least,
         string seconds,
@@ -158,14 +158,17 @@ public sealed class JobIncidentsSpec
         foreach (var (i, length) in seconds.Split(' ').Select(int.Parse).Index())
         {
             var now = Noon.AddHours(i + 1.5);
-            Evaluate(job = job with { Runs = job.Runs.Add(CreateRunTimes(job, i + 1, 0, length, now)) }, now);
+            Evaluate(
+                job = job with { RunTimings = job.RunTimings.Add(CreateRunTimes(job, i + 1, 0, length, now)) },
+                now
+            );
         }
 
         Assert.Equal(kinds, RaisedKinds);
 
         static RunLength? Bound(string? text) =>
             text is null ? null
-            : text == "usual" ? RunLength.Usual
+            : text == "usual" ? RunLength.HistoryBased
             : new RunLength(DurationText.Parse(text));
     }
 
@@ -188,7 +191,7 @@ public sealed class JobIncidentsSpec
         {
             var now = Noon.AddHours(step.Hour).AddSeconds(step.At);
             raised.Clear();
-            Evaluate(job with { Runs = [CreateRunTimes(job, step.Hour, step.Delay, step.Length, now)] }, now);
+            Evaluate(job with { RunTimings = [CreateRunTimes(job, step.Hour, step.Delay, step.Length, now)] }, now);
             Assert.Equal(step.Kinds, RaisedKinds);
         }
     }
@@ -204,7 +207,7 @@ public sealed class JobIncidentsSpec
         string kinds
     )
     {
-        var parent = new JobAlertFacts(Story.Definition(head) with { Name = JobId.Of("head") }, Noon, Noon, []);
+        var parent = new JobAlertFacts(Story.Definition(head) with { Name = JobId.Parse("head") }, Noon, Noon, []);
         var job = new JobAlertFacts(
             Story.DependentJob(AfterOn.Success, AfterJoin.All, "head") with
             {
@@ -217,7 +220,10 @@ public sealed class JobIncidentsSpec
         for (var now = Noon; now < Noon.AddDays(1); now = now.AddHours(1))
         {
             if (now == Noon.AddHours(doneAtHour))
-                job = job with { Last = [new(new(job.Name, Noon.AddHours(14), ""), Outcome.Succeeded, "", now)] };
+                job = job with
+                {
+                    LastOutcomes = [new(new(job.Name, Noon.AddHours(14), ""), Outcome.Succeeded, "", now)],
+                };
             var deadline = ExpectationRules.FindLastDeadline(job.Definition, now)!.Value;
             Evaluate(
                 job with
@@ -258,7 +264,11 @@ public sealed class JobIncidentsSpec
             Evaluate(
                 job = job with
                 {
-                    Last = [new(ExecutionId.Scheduled(job.Name, due), outcome, reason, due), .. job.Last.Take(4)],
+                    LastOutcomes =
+                    [
+                        new(ExecutionId.Scheduled(job.Name, due), outcome, reason, due),
+                        .. job.LastOutcomes.Take(4),
+                    ],
                 },
                 due
             );
@@ -280,7 +290,7 @@ public sealed class JobIncidentsSpec
             OpenDueTimes = outcome is null ? [due] : [],
         };
         if (outcome is { } ended)
-            job = job with { Last = [new(ExecutionId.Scheduled(job.Name, due), ended, "", due)] };
+            job = job with { LastOutcomes = [new(ExecutionId.Scheduled(job.Name, due), ended, "", due)] };
 
         Evaluate(
             job with
@@ -331,12 +341,12 @@ public sealed class JobIncidentsSpec
         );
         var head = BerlinJobWithSla("0 2 * * *", Expectations.None);
 
-        Assert.True(ExpectationRules.InheritsZone(step.Definition));
+        Assert.True(ExpectationRules.InheritsUpstreamTimeZone(step.Definition));
         Assert.Equal(
             "Europe/Berlin",
-            ExpectationRules.CommonZone([step, head, JobWithSla("@manually", Expectations.None)])
+            ExpectationRules.FindCommonTimeZone([step, head, JobWithSla("@manually", Expectations.None)])
         );
-        Assert.Null(ExpectationRules.CommonZone([head, JobWithSla("0 2 * * *", Expectations.None)]));
+        Assert.Null(ExpectationRules.FindCommonTimeZone([head, JobWithSla("0 2 * * *", Expectations.None)]));
     }
 
     [Fact]
@@ -362,7 +372,7 @@ public sealed class JobIncidentsSpec
             ("overdue recovered", true, "its SLA was removed"),
             (RaisedKinds, raised[1].IsClosed, raised[1].Cause)
         );
-        Assert.Empty(state.Watches["j"].Open);
+        Assert.Empty(state.StatesBySubject["j"].Open);
     }
 
     private static JobAlertFacts JobWithSla(string schedule, Expectations expect) =>
@@ -372,7 +382,7 @@ public sealed class JobIncidentsSpec
         new(
             Story.Definition(schedule) with
             {
-                Schedule = ScheduleParser.Parse(schedule, "Europe/Berlin", JobId.Of("j")),
+                Schedule = ScheduleParser.Parse(schedule, "Europe/Berlin", JobId.Parse("j")),
                 Expect = expect,
             },
             Noon,
@@ -408,11 +418,11 @@ public sealed class JobIncidentsSpec
 
     private void Evaluate(JobAlertFacts job, DateTimeOffset now)
     {
-        var found = JobIncidents.Evaluate(job, state.Watches.GetValueOrDefault(job.Name.Value), Noon, now);
+        var found = JobIncidents.Evaluate(job, state.StatesBySubject.GetValueOrDefault(job.Name.Value), Noon, now);
         raised.AddRange(found.Alerts);
         state.Apply(found with { Alerts = [] });
         Assert.True(
-            JobIncidents.Evaluate(job, state.Watches.GetValueOrDefault(job.Name.Value), Noon, now).IsEmpty,
+            JobIncidents.Evaluate(job, state.StatesBySubject.GetValueOrDefault(job.Name.Value), Noon, now).IsEmpty,
             "A new scheduler would tell it again."
         );
     }

@@ -38,13 +38,17 @@ public sealed class NotificationSimulationSpec
 
     [Theory]
     [MemberData(nameof(Scenarios))]
-    public void Notifies_every_lasting_failure_in_time_and_ends_with_the_true_state(string type, bool groups, int seed)
+    public void Every_lasting_failure_is_notified_in_time_and_the_last_message_matches_the_job_state(
+        string type,
+        bool groups,
+        int seed
+    )
     {
         var random = new Random(seed);
         var channel = new AlertChannel("c", type, 60)
         {
             GroupsAlerts = groups,
-            Repeat = TimeSpan.FromMinutes(seed % 3 == 0 ? 7 : 0),
+            ReminderInterval = TimeSpan.FromMinutes(seed % 3 == 0 ? 7 : 0),
         };
         var policy = new AlertPolicy([channel], TimeSpan.FromSeconds(5), TimeSpan.FromDays(1), TimeSpan.Zero, 0);
         var upAt = 0;
@@ -59,9 +63,9 @@ public sealed class NotificationSimulationSpec
                     upAt = second + random.Next(120);
             }
 
-            state.Apply(Routing.Route(state, Evaluate(now), policy, now));
-            state.Apply(Reminders.EnqueueDue(state, policy, now));
-            state.Apply(NotificationQueue.Revise(state, policy, NoneInFlight, now));
+            state.Apply(Routing.RouteAlerts(state, Evaluate(now), policy, now));
+            state.Apply(Reminders.EnqueueDueNotifications(state, policy, now));
+            state.Apply(NotificationQueue.ConsolidatePendingDeliveries(state, policy, NoneInFlight, now));
             var due = Dispatch.StartDueDeliveries(state, policy, NoneInFlight, now);
             state.Apply(due);
             foreach (var delivery in due.Deliveries)
@@ -95,7 +99,7 @@ public sealed class NotificationSimulationSpec
     {
         var now = Story.Noon.AddSeconds(second);
         var job = jobs.GetValueOrDefault(name)
-            ?? new JobAlertFacts(Story.Definition("* * * * * *") with { Name = JobId.Of(name) }, now, now, []);
+            ?? new JobAlertFacts(Story.Definition("* * * * * *") with { Name = JobId.Parse(name) }, now, now, []);
         if (toggles && !job.IsPaused)
         {
             var fails = failingSince.TryAdd(name, second) || !failingSince.Remove(name);
@@ -105,7 +109,7 @@ public sealed class NotificationSimulationSpec
                 "",
                 now
             );
-            job = job with { Last = [end, .. job.Last.Take(JobState.MaxLastOutcomes - 1)] };
+            job = job with { LastOutcomes = [end, .. job.LastOutcomes.Take(JobState.MaxLastOutcomes - 1)] };
         }
 
         jobs[name] = job;
@@ -143,10 +147,10 @@ public sealed class NotificationSimulationSpec
     private AlertEntry Evaluate(DateTimeOffset now) =>
         AlertEntry.Merge([
             .. jobs.Select(job =>
-                JobIncidents.Evaluate(job.Value, state.Watches.GetValueOrDefault(job.Key), Story.Noon, now)
+                JobIncidents.Evaluate(job.Value, state.StatesBySubject.GetValueOrDefault(job.Key), Story.Noon, now)
             ),
             .. state
-                .Watches.Values.Where(watch => !jobs.ContainsKey(watch.Key))
+                .StatesBySubject.Values.Where(watch => !jobs.ContainsKey(watch.Key))
                 .Select(watch => JobIncidents.CloseForDeletedJob(watch, now)),
         ]);
 

@@ -22,7 +22,7 @@ public sealed class RedeliverySpec
     private AlertPolicy Policy => new([pager], TimeSpan.Zero, TimeSpan.FromDays(1), TimeSpan.Zero, 0);
 
     [Fact]
-    public void Each_job_keeps_its_own_page_after_an_outage()
+    public void Each_job_gets_a_separate_pager_notification_after_an_outage()
     {
         respond = _ => DeliveryState.Sending;
         Fail("a", "b", "c", "d").Wait(300);
@@ -68,11 +68,11 @@ public sealed class RedeliverySpec
     }
 
     [Fact]
-    public void The_jobs_of_a_summary_are_paged_again_when_its_key_is_resolved()
+    public void Jobs_that_still_fail_are_notified_individually_when_their_summary_alert_is_resolved()
     {
-        pager = pager with { PerHour = 1 };
+        pager = pager with { MaxMessagesPerHour = 1 };
         Fail("a", "b", "c", "d").Wait(5);
-        pager = pager with { PerHour = 3600 };
+        pager = pager with { MaxMessagesPerHour = 3600 };
 
         Recover("c").Wait(60).Recover("a").Wait(60);
 
@@ -101,11 +101,11 @@ public sealed class RedeliverySpec
             }
         );
 
-    private RedeliverySpec Route(AlertEntry found) => Store(Routing.Route(state, found, Policy, now));
+    private RedeliverySpec Route(AlertEntry found) => Store(Routing.RouteAlerts(state, found, Policy, now));
 
     private RedeliverySpec SendTest() =>
         Store(
-            Routing.CreateTest(
+            Routing.CreateTestDeliveries(
                 state,
                 new TestAlert("", "", ImmutableSortedDictionary<string, string>.Empty, Owner.None),
                 Policy,
@@ -126,8 +126,8 @@ public sealed class RedeliverySpec
             var whole = state.Snapshot;
             state = new AlertState("test");
             Store(whole)
-                .Store(Reminders.EnqueueDue(state, Policy, now))
-                .Store(NotificationQueue.Revise(state, Policy, NoneInFlight, now));
+                .Store(Reminders.EnqueueDueNotifications(state, Policy, now))
+                .Store(NotificationQueue.ConsolidatePendingDeliveries(state, Policy, NoneInFlight, now));
             foreach (var tried in Dispatch.StartDueDeliveries(state, Policy, NoneInFlight, now).Deliveries)
             {
                 if (respond(tried) == DeliveryState.Delivered)

@@ -25,7 +25,9 @@ public sealed class SilencesSpec
     {
         var story = new AlertStory(Channel("c", repeat: 3)).Play(before);
         story.Store(
-            AlertControls.Decide(story.State, new AddSilence(CreateSilence(story, minutes: 4)), story.Now).Entry
+            AlertControls
+                .DecideAddSilence(story.State, new AddSilence(CreateSilence(story, minutes: 4)), story.Now)
+                .Entry
         );
 
         Assert.Equal(sent, story.Play(during).Sent);
@@ -36,7 +38,9 @@ public sealed class SilencesSpec
     {
         var story = new AlertStory(Channel("c"));
         story.Store(
-            AlertControls.Decide(story.State, new AddSilence(CreateSilence(story, minutes: 60)), story.Now).Entry
+            AlertControls
+                .DecideAddSilence(story.State, new AddSilence(CreateSilence(story, minutes: 60)), story.Now)
+                .Entry
         );
         var shown = AlertsShown.FromState(
             story.Play("F").State,
@@ -48,10 +52,10 @@ public sealed class SilencesSpec
 
         Assert.Empty(
             AlertControls
-                .Decide(story.State, new RemoveSilence([new JobLabel("team", "web")], "s"), story.Now)
+                .DecideRemoveSilence(story.State, new RemoveSilence([new JobLabel("team", "web")], "s"), story.Now)
                 .Answer.Silences
         );
-        story.Store(AlertControls.Decide(story.State, new RemoveSilence([], "s"), story.Now).Entry);
+        story.Store(AlertControls.DecideRemoveSilence(story.State, new RemoveSilence([], "s"), story.Now).Entry);
 
         Assert.Equal(["2 c: j failed"], story.Play("..").Sent);
     }
@@ -61,7 +65,9 @@ public sealed class SilencesSpec
     {
         var story = new AlertStory(Channel("c", repeat: 2)).Play("F");
         story.Store(
-            AlertControls.Decide(story.State, new AcknowledgeAlerts([], "j", IsNode: false, AdaAcknowledgement)).Entry
+            AlertControls
+                .DecideAcknowledgement(story.State, new AcknowledgeAlerts([], "j", IsNode: false, AdaAcknowledgement))
+                .Entry
         );
 
         Assert.Equal(
@@ -74,14 +80,16 @@ public sealed class SilencesSpec
     public void An_evaluation_that_began_before_an_acknowledgement_does_not_remove_it()
     {
         var story = new AlertStory(Channel("c")).Play("F");
-        var stale = new AlertEntry { Watches = [story.State.Watches["j"] with { Notices = null }] };
+        var stale = new AlertEntry { Watches = [story.State.StatesBySubject["j"] with { Notices = null }] };
         story.Store(
-            AlertControls.Decide(story.State, new AcknowledgeAlerts([], "j", IsNode: false, AdaAcknowledgement)).Entry
+            AlertControls
+                .DecideAcknowledgement(story.State, new AcknowledgeAlerts([], "j", IsNode: false, AdaAcknowledgement))
+                .Entry
         );
 
-        story.Store(Routing.Route(story.State, stale, story.Policy, story.Now));
+        story.Store(Routing.RouteAlerts(story.State, stale, story.Policy, story.Now));
 
-        Assert.Equal(AdaAcknowledgement, story.State.Watches["j"].Open[0].Acknowledged);
+        Assert.Equal(AdaAcknowledgement, story.State.StatesBySubject["j"].Open[0].Acknowledged);
         Assert.Single(story.Play(".").Sent);
     }
 
@@ -89,7 +97,11 @@ public sealed class SilencesSpec
     [InlineData("j", true, "")]
     [InlineData("j", false, "web")]
     [InlineData("k", false, "")]
-    public void An_acknowledgement_needs_the_right_subject_and_labels(string subject, bool isNode, string team)
+    public void An_acknowledgement_with_a_different_subject_or_labels_has_no_effect(
+        string subject,
+        bool isNode,
+        string team
+    )
     {
         var asked = new AcknowledgeAlerts(
             team.Length == 0 ? [] : [new JobLabel("team", team)],
@@ -98,7 +110,7 @@ public sealed class SilencesSpec
             AdaAcknowledgement
         );
 
-        Assert.True(AlertControls.Decide(new AlertStory().Play("F").State, asked).Entry.IsEmpty);
+        Assert.True(AlertControls.DecideAcknowledgement(new AlertStory().Play("F").State, asked).Entry.IsEmpty);
     }
 
     [Theory]
@@ -108,14 +120,21 @@ public sealed class SilencesSpec
     [InlineData(""" "jobs": ["a*"], "kinds": ["late"] """, false, false)]
     [InlineData(""" "nodes": ["a*"] """, false, true)]
     [InlineData(""" "kinds": ["failed", "node-gone"] """, true, true)]
-    public void Every_filter_must_match(string filters, bool coversJob, bool coversNode)
+    public void A_silence_applies_only_to_alerts_that_match_all_its_filters(
+        string filters,
+        bool coversJob,
+        bool coversNode
+    )
     {
         var (silence, problems) = Read(filters);
         var failed = new Alert(AlertKind.Failed, "app", Story.Noon, "");
 
         Assert.Empty(problems);
-        Assert.Equal(coversJob, silence.Covers(failed with { Labels = failed.Labels.Add("team", "web") }, Story.Noon));
-        Assert.Equal(coversNode, silence.Covers(failed with { Kind = AlertKind.NodeGone }, Story.Noon));
+        Assert.Equal(
+            coversJob,
+            silence.MutesAlert(failed with { Labels = failed.Labels.Add("team", "web") }, Story.Noon)
+        );
+        Assert.Equal(coversNode, silence.MutesAlert(failed with { Kind = AlertKind.NodeGone }, Story.Noon));
     }
 
     [Theory]
@@ -137,7 +156,7 @@ public sealed class SilencesSpec
                 Silences =
                 [
                     .. Enumerable
-                        .Range(0, Silence.MaxActive)
+                        .Range(0, Silence.MaxActiveSilences)
                         .Select(i => CreateSilence(story, minutes: 1) with { Id = $"{i}" }),
                 ],
             }
@@ -145,12 +164,12 @@ public sealed class SilencesSpec
 
         Assert.Empty(
             AlertControls
-                .Decide(story.State, new AddSilence(CreateSilence(story, minutes: 9)), story.Now)
+                .DecideAddSilence(story.State, new AddSilence(CreateSilence(story, minutes: 9)), story.Now)
                 .Answer.Silences
         );
         story.Store(
             AlertControls
-                .Decide(story.Play(".").State, new AddSilence(CreateSilence(story, minutes: 9)), story.Now)
+                .DecideAddSilence(story.Play(".").State, new AddSilence(CreateSilence(story, minutes: 9)), story.Now)
                 .Entry
         );
         Assert.Equal("s", Assert.Single(story.State.Snapshot.Silences).Id);
@@ -165,7 +184,7 @@ public sealed class SilencesSpec
 
         int Fill(string? team) =>
             Enumerable
-                .Range(0, Silence.MaxActive)
+                .Range(0, Silence.MaxActiveSilences)
                 .Count(i =>
                 {
                     // Each silence is created with a different token.
@@ -176,7 +195,7 @@ public sealed class SilencesSpec
                         Subject = $"{team}{i}",
                         Labels = scope,
                     };
-                    var (entry, answer) = AlertControls.Decide(
+                    var (entry, answer) = AlertControls.DecideAddSilence(
                         story.State,
                         new AddSilence(silence) { Scope = scope },
                         story.Now
@@ -190,25 +209,28 @@ public sealed class SilencesSpec
     [InlineData("backup", true)]
     [InlineData("backup-fz57zas674ka", true)]
     [InlineData("back", false)]
-    public void Silences_and_channels_match_a_watched_job_with_or_without_its_hash(string name, bool matches)
+    public void Silences_and_channels_match_a_watched_crontab_job_name_with_or_without_its_hash(
+        string name,
+        bool matches
+    )
     {
         var failed = new Alert(AlertKind.Failed, "backup-fz57zas674ka", Story.Noon, "") { ShortName = "backup" };
 
         Assert.Equal(
             matches,
-            (CreateSilence(new AlertStory(), minutes: 1) with { Jobs = [name] }).Covers(failed, Story.Noon)
+            (CreateSilence(new AlertStory(), minutes: 1) with { Jobs = [name] }).MutesAlert(failed, Story.Noon)
         );
-        Assert.Equal(matches, (Channel("c") with { Jobs = [name] }).Covers(failed));
+        Assert.Equal(matches, (Channel("c") with { JobNamePatterns = [name] }).MatchesJobFilters(failed));
     }
 
     [Theory]
     [InlineData("'j' failed", true)]
     [InlineData("'k' failed", false)]
-    public void A_silence_covers_the_skips_that_its_job_causes(string cause, bool covers)
+    public void A_silence_also_mutes_alerts_for_dependent_jobs_skipped_because_of_its_job(string cause, bool covers)
     {
         var skipped = new Alert(AlertKind.Skipped, "dependent", Story.Noon, cause) { Reason = MissReason.Upstream };
 
-        Assert.Equal(covers, CreateSilence(new AlertStory(), minutes: 1).Covers(skipped, Story.Noon));
+        Assert.Equal(covers, CreateSilence(new AlertStory(), minutes: 1).MutesAlert(skipped, Story.Noon));
     }
 
     private static Silence CreateSilence(AlertStory story, int minutes) =>

@@ -27,7 +27,7 @@ public sealed class CalendarDocumentSpec
         )
         select new CalendarDefinition
         {
-            Name = CalendarId.Of("c"),
+            Name = CalendarId.Parse("c"),
             Description = own ?? "",
             TimeZone = zone,
             Dates = [.. dates],
@@ -36,7 +36,7 @@ public sealed class CalendarDocumentSpec
             Windows =
             [
                 .. starts.Select(s => new CalendarWindow(
-                    ScheduleParser.Parse(s, own ?? zone, JobId.Of("c")),
+                    ScheduleParser.Parse(s, own ?? zone, JobId.Parse("c")),
                     TimeSpan.FromMinutes(minutes)
                 )),
             ],
@@ -140,10 +140,10 @@ public sealed class CalendarDocumentSpec
     [Fact]
     public void Takes_the_name_from_the_URL_and_rejects_a_different_one()
     {
-        Assert.True(CalendarDocument.TryRead(JsonElement.Parse("{}"), CalendarId.Of("c"), out var calendar, out _));
-        Assert.Equal(CalendarId.Of("c"), calendar.Name);
+        Assert.True(CalendarDocument.TryRead(JsonElement.Parse("{}"), CalendarId.Parse("c"), out var calendar, out _));
+        Assert.Equal(CalendarId.Parse("c"), calendar.Name);
         Assert.False(
-            CalendarDocument.TryRead(JsonElement.Parse("""{"name": "d"}"""), CalendarId.Of("c"), out _, out _)
+            CalendarDocument.TryRead(JsonElement.Parse("""{"name": "d"}"""), CalendarId.Parse("c"), out _, out _)
         );
     }
 

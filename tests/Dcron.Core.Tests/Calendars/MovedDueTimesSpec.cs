@@ -44,7 +44,7 @@ public sealed class MovedDueTimesSpec
             (dates, weekly, yearly) =>
                 new CalendarDefinition
                 {
-                    Name = CalendarId.Of("c"),
+                    Name = CalendarId.Parse("c"),
                     Dates = [.. dates],
                     Weekly = [.. weekly],
                     Yearly = [.. yearly.Select(y => new YearlyDate(y.Item1, y.Item2))],
@@ -120,7 +120,7 @@ public sealed class MovedDueTimesSpec
                 {
                     var calendar = new CalendarDefinition
                     {
-                        Name = CalendarId.Of("c"),
+                        Name = CalendarId.Parse("c"),
                         Dates = [new DateOnly(1999, 1, 1)],
                     };
                     var job = Sample.Job(text, zone) with { OnExcluded = OnExcluded.Next, Calendars = [calendar.Name] };
@@ -142,7 +142,7 @@ public sealed class MovedDueTimesSpec
     {
         var calendar = new CalendarDefinition
         {
-            Name = CalendarId.Of("never"),
+            Name = CalendarId.Parse("never"),
             Weekly = [.. Enum.GetValues<DayOfWeek>()],
         };
         var job = (
@@ -168,20 +168,20 @@ public sealed class MovedDueTimesSpec
         DateTimeOffset to
     )
     {
-        for (var due = schedule.Next(from); due is { } at && at <= to; due = schedule.Next(at))
+        for (var due = schedule.GetNextDueTime(from); due is { } at && at <= to; due = schedule.GetNextDueTime(at))
         {
             var local = TimeZoneInfo.ConvertTime(at, zone).DateTime;
             var day = DateOnly.FromDateTime(local);
-            if (calendar.WhyExcluded(day) is null)
+            if (calendar.GetExclusionReason(day) is null)
             {
                 yield return at;
                 continue;
             }
 
             var target = Enumerable
-                .Range(1, Exclusions.MaxMoveDays)
+                .Range(1, Exclusions.MaxPostponementDays)
                 .Select(n => day.AddDays(n))
-                .Where(d => calendar.WhyExcluded(d) is null)
+                .Where(d => calendar.GetExclusionReason(d) is null)
                 .Select(d => (DateOnly?)d)
                 .FirstOrDefault();
             yield return target is { } free

@@ -10,8 +10,8 @@ internal static class Sample
     public static JobDefinition Job(string schedule, string? zone = null) =>
         new()
         {
-            Name = JobId.Of("j"),
-            Schedule = ScheduleParser.Parse(schedule, zone, JobId.Of("j")),
+            Name = JobId.Parse("j"),
+            Schedule = ScheduleParser.Parse(schedule, zone, JobId.Parse("j")),
             Work = new ShellWork { Command = "true" },
         };
 }

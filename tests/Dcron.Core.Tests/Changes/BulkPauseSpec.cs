@@ -28,7 +28,7 @@ public sealed class BulkPauseSpec
         Assert.Equal((kept, kept), (proposal.Steps.IsEmpty, reply is JobReply.Refused));
         Assert.Equal(
             kept,
-            proposal.LeftOut is [{ Thing: "j" } remark]
+            proposal.SkippedJobs is [{ Thing: "j" } remark]
                 && remark.Text.Contains("destroys data", StringComparison.Ordinal)
         );
         Assert.Equal(
@@ -58,7 +58,7 @@ public sealed class BulkPauseSpec
             story.Send(new JobCommand.Pause(story.Job.Name, "") { Until = At(8), OnlyExtends = true })
         );
 
-        Assert.Equal(PauseRule.AllJobs, story.At(9).Plan().Job.Pause?.Rule);
+        Assert.Equal(PauseRule.AllJobsRuleId, story.At(9).Plan().Job.Pause?.Rule);
     }
 
     private static DateTimeOffset? At(int? seconds) => seconds is { } value ? Story.Noon.AddSeconds(value) : null;

@@ -16,7 +16,7 @@ public sealed class ChangeHistorySpec
     [Theory]
     [InlineData(2 * ChangeHistory.MaxChanges, 10)]
     [InlineData(40, 2 * 1024 * 1024)]
-    public void A_busy_caller_displaces_only_their_own_oldest_changes(int changes, int bytes)
+    public void A_caller_with_many_changes_evicts_only_their_own_oldest_changes(int changes, int bytes)
     {
         Apply(Update("quiet", Bob));
         for (var i = 0; i < changes; i++)
@@ -28,21 +28,21 @@ public sealed class ChangeHistorySpec
             kept
         );
         Assert.InRange(kept.Count, 2, Math.Min(changes - 1, ChangeHistory.MaxChanges));
-        Assert.InRange(history.Bytes, 1, ChangeHistory.MaxBytes);
+        Assert.InRange(history.TotalBytes, 1, ChangeHistory.MaxTotalBytes);
     }
 
     [Fact]
-    public void The_latest_change_is_the_newest_own_change_not_fully_undone()
+    public void Finding_the_latest_change_skips_other_callers_and_fully_undone_changes()
     {
         var first = Update("first", Ada);
         var second = Update("second", Ada, steps: 2);
         Apply(first, second, Update("theirs", Bob));
 
         Apply(new ChangeUpdate(second.Header) { Reverted = [second.Steps[0].Id] });
-        Assert.Equal("second", Find(FindChange.Latest)!.Header.Id);
+        Assert.Equal("second", Find(FindChange.LatestChangeId)!.Header.Id);
         Apply(new ChangeUpdate(second.Header) { Reverted = [second.Steps[1].Id] });
-        Assert.Equal("first", Find(FindChange.Latest)!.Header.Id);
-        Assert.All(history.Save().Changes[1].Steps, step => Assert.Empty(step.Data));
+        Assert.Equal("first", Find(FindChange.LatestChangeId)!.Header.Id);
+        Assert.All(history.CreateSnapshot().Changes[1].Steps, step => Assert.Empty(step.Data));
     }
 
     [Fact]
@@ -50,21 +50,21 @@ public sealed class ChangeHistorySpec
     {
         var update = Update("a", Ada, steps: 2);
         Apply(update, update);
-        Assert.Equal(("Delete 2 jobs", 2), (Find("a")!.Title, history.Save().Changes[0].Steps.Length));
+        Assert.Equal(("Delete 2 jobs", 2), (Find("a")!.Title, history.CreateSnapshot().Changes[0].Steps.Length));
 
         Apply(new ChangeUpdate(update.Header) { Withdrawn = [.. update.Steps.Select(step => step.Id)] });
         Assert.Empty(ListChangeIds(Ada));
     }
 
     [Fact]
-    public void An_oversized_change_remains_the_latest_but_loses_its_steps()
+    public void An_oversized_change_is_recorded_without_its_steps_and_cannot_be_undone()
     {
         Apply(Update("small", Ada));
         for (var i = 0; i < 10; i++)
             Apply(Update("large", Ada, bytes: 2 * 1024 * 1024));
 
-        Assert.True(Find(FindChange.Latest) is { Header.Id: "large", IsTooLarge: true, CanUndo: false });
-        Assert.InRange(history.Bytes, 1, 2000);
+        Assert.True(Find(FindChange.LatestChangeId) is { Header.Id: "large", IsTooLarge: true, CanUndo: false });
+        Assert.InRange(history.TotalBytes, 1, 2000);
     }
 
     [Fact]
@@ -72,14 +72,16 @@ public sealed class ChangeHistorySpec
     {
         var update = Update("a", Ada, steps: 5000, bytes: 500);
         Apply(update);
-        history = new ChangeHistory(history.Save());
+        history = new ChangeHistory(history.CreateSnapshot());
 
         var pages = new List<ChangeAnswer>();
         do pages.Add(history.Find(new FindChange(Ada, "a", WithSteps: true, pages.LastOrDefault()?.Next ?? 0), now));
         while (pages[^1].Next > 0);
 
         Assert.Equal(update.Steps, pages.SelectMany(page => page.Steps));
-        Assert.All(pages, page => Assert.InRange(page.Steps.Sum(step => step.Bytes), 1, ChangeHistory.PageBytes));
+        Assert.All(pages, page =>
+            Assert.InRange(page.Steps.Sum(step => step.EstimatedSizeBytes), 1, ChangeHistory.MaxPageBytes)
+        );
     }
 
     [Fact]
@@ -89,7 +91,7 @@ public sealed class ChangeHistorySpec
         Apply(update, Claim("one"), Claim("two"));
         Assert.Equal(("one", "undoing"), (Find("a")!.Undoing!.RunId, Find("a")!.State));
 
-        now += ChangeHistory.Lease;
+        now += ChangeHistory.ProgressReportTimeout;
         Assert.Equal("not undone", Find("a")!.State);
         Apply(Claim("two"), Claim("one", isOver: true));
         Assert.Equal(("two", "undoing"), (Find("a")!.Undoing!.RunId, Find("a")!.State));
@@ -135,7 +137,7 @@ public sealed class ChangeHistorySpec
     }
 
     [Fact]
-    public void A_log_gap_flags_only_earlier_changes_and_old_changes_expire()
+    public void Only_changes_before_a_gap_in_the_log_are_flagged_and_old_changes_expire()
     {
         history.Apply(new ChangeEntry(1, now, [Update("before", Ada)], HasGap: true));
         now += ChangeHistory.MaxAge;
@@ -145,7 +147,7 @@ public sealed class ChangeHistorySpec
         now += TimeSpan.FromSeconds(1);
         Assert.Equal(["after"], ListChangeIds(Ada));
         Apply();
-        Assert.Single(history.Save().Changes);
+        Assert.Single(history.CreateSnapshot().Changes);
     }
 
     private ChangeUpdate Update(string id, Caller caller, int steps = 1, int bytes = 10) =>

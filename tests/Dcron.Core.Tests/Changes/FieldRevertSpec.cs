@@ -106,8 +106,8 @@ public sealed class FieldRevertSpec
             JobDocument.ToJson(Job(expected)),
             JobDocument.ToJson((reversal.Step as ChangeStep.Job)?.After ?? Job(present))
         );
-        Assert.Equal(conflict is null, reversal.Conflict is null);
-        Assert.Contains(conflict ?? "", reversal.Conflict ?? "");
+        Assert.Equal(conflict is null, reversal.ConflictMessage is null);
+        Assert.Contains(conflict ?? "", reversal.ConflictMessage ?? "");
     }
 
     [Fact]
@@ -129,7 +129,7 @@ public sealed class FieldRevertSpec
                     var reversal = SingleChangedItem(Put(Job(before), Job(after))).Revert(Job(present));
 
                     Assert.Equal(Job(expected), (reversal.Step as ChangeStep.Job)?.After ?? Job(present));
-                    Assert.Equal(hasConflict, reversal.Conflict is not null);
+                    Assert.Equal(hasConflict, reversal.ConflictMessage is not null);
                 },
                 iter: 2000
             );
@@ -155,14 +155,14 @@ public sealed class FieldRevertSpec
 
                     var reversal = SingleChangedItem(steps).Revert(states[^1]);
 
-                    Assert.Null(reversal.Conflict);
+                    Assert.Null(reversal.ConflictMessage);
                     Assert.Equal(states[0], reversal.Step is ChangeStep.Job step ? step.After : states[^1]);
                 },
                 iter: 1000
             );
 
     [Fact]
-    public void Recorded_steps_and_conflicts_contain_no_unrelated_values()
+    public void Undo_data_and_conflict_messages_do_not_reveal_environment_values_needlessly()
     {
         var first = Secret("one");
         var second = Secret("two");
@@ -171,7 +171,7 @@ public sealed class FieldRevertSpec
         Assert.DoesNotContain("hush", Put(null, first)[0].Data + Put(first, first with { Priority = 1 })[0].Data);
         Assert.Equal(
             "a later edit of work.environment.KEY is kept",
-            SingleChangedItem(Put(first, second)).Revert(third).Conflict
+            SingleChangedItem(Put(first, second)).Revert(third).ConflictMessage
         );
 
         static JobDefinition Secret(string value) => Job(Shell + $"'a', 'environment': {{'KEY': 'hush {value}'}}}}");
@@ -228,7 +228,7 @@ public sealed class FieldRevertSpec
         RecordedStep.PredictSteps(new JobCommand.Put(after), View(before));
 
     private static IReadOnlyList<RecordedStep> Delete(JobDefinition? job) =>
-        RecordedStep.PredictSteps(new JobCommand.Delete(JobId.Of("j")), View(job));
+        RecordedStep.PredictSteps(new JobCommand.Delete(JobId.Parse("j")), View(job));
 
     private static JobView? View(JobDefinition? job) =>
         job is null
@@ -248,7 +248,7 @@ public sealed class FieldRevertSpec
         ];
         var document = ForecastSamples.Json(string.Join(", ", all.Where(member => member.Length > 0)));
         Assert.True(
-            JobDocument.TryRead(document, JobId.Of("j"), out var job, out var problems),
+            JobDocument.TryRead(document, JobId.Parse("j"), out var job, out var problems),
             string.Join('\n', problems)
         );
         return job;

@@ -22,7 +22,7 @@ internal static class ForecastSamples
             : $"'schedule': '{when}'";
         var document = Json($"{time}, 'work': {{'kind': 'noop'}}{(more.Length > 0 ? ", " : "")}{more}");
         Assert.True(
-            JobDocument.TryRead(document, JobId.Of(name), out var job, out var problems),
+            JobDocument.TryRead(document, JobId.Parse(name), out var job, out var problems),
             string.Join('\n', problems)
         );
         return new JobView(job, 1, Now, Now, null, Now, [], [], []);

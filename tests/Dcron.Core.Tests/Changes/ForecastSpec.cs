@@ -81,7 +81,7 @@ public sealed class ForecastSpec
         );
         var today = new CalendarDefinition
         {
-            Name = CalendarId.Of("freeze"),
+            Name = CalendarId.Parse("freeze"),
             Dates = [new(2026, 11, 24)],
             Blackout = Blackout.AllJobs,
         };
@@ -111,7 +111,7 @@ public sealed class ForecastSpec
     }
 
     [Fact]
-    public void Detects_a_join_broken_by_a_new_minute_and_handles_dependency_cycles()
+    public void Forecasts_dropped_dependent_runs_when_upstream_schedules_diverge_or_form_a_cycle()
     {
         var left = Job("left", "@daily");
         var present = ClusterWith(left, Job("right", "@daily"), Job("both", "after left right"));
@@ -143,6 +143,6 @@ public sealed class ForecastSpec
             ", ",
             Forecast
                 .Compute(present, proposal, Now, most)
-                .Select(impact => $"{impact.Kind} {impact.Runs}/{impact.Jobs}")
+                .Select(impact => $"{impact.Kind} {impact.RunCount}/{impact.JobCount}")
         );
 }

@@ -27,9 +27,14 @@ public sealed class SpreadSpec
 
         Assert.Equal(
             (12, 12, 0, 0),
-            (spread.PeakBefore, spread.Before[9], spread.Before[10], spread.JobsWithoutDuration)
+            (
+                spread.PeakLoadBefore,
+                spread.LoadPerMinuteBefore[9],
+                spread.LoadPerMinuteBefore[10],
+                spread.JobsWithoutDuration
+            )
         );
-        Assert.InRange(spread.PeakAfter, 2, peak);
+        Assert.InRange(spread.PeakLoadAfter, 2, peak);
         var moved = ClusterWith(jobs).WithStepsApplied(spread.Proposal.Steps).Jobs;
         Assert.All(moved.Values, job =>
             Assert.InRange(int.Parse(job.Definition.Schedule.Text.Replace("@hourly", "0").Split(' ')[0]), first, last)
@@ -38,12 +43,12 @@ public sealed class SpreadSpec
             [.. jobs.Select(job => job with { Definition = moved[job.Definition.Name].Definition })],
             TwoAm
         );
-        Assert.Equal(spread.After.ToList(), again.Before.ToList());
+        Assert.Equal(spread.LoadPerMinuteAfter.ToList(), again.LoadPerMinuteBefore.ToList());
         Assert.Empty(again.Proposal.Steps);
     }
 
     [Fact]
-    public void Plans_around_immovable_jobs_and_lists_them()
+    public void Accounts_for_jobs_that_cannot_be_rescheduled_and_lists_them()
     {
         var spread = PlanSpread(
             [
@@ -61,7 +66,7 @@ public sealed class SpreadSpec
 
         var step = Assert.IsType<ChangeStep.Job>(Assert.Single(spread.Proposal.Steps));
         Assert.Equal(("free", "20 2 * * *", 5), (step.Subject, step.After!.Schedule.Text, spread.JobsWithoutDuration));
-        Assert.Equal(["left", "root", "often", "jittered"], spread.Proposal.LeftOut.Select(remark => remark.Thing));
+        Assert.Equal(["left", "root", "often", "jittered"], spread.Proposal.SkippedJobs.Select(remark => remark.Thing));
     }
 
     [Fact]
@@ -79,7 +84,7 @@ public sealed class SpreadSpec
         var spread = PlanSpread([Job("a", "0 12 * * *"), Job("b", "0 12 * * *")], TwoAm.AddHours(10));
 
         Assert.Empty(spread.Proposal.Steps);
-        Assert.Contains("would run twice", spread.Proposal.LeftOut[0].Text, StringComparison.Ordinal);
+        Assert.Contains("would run twice", spread.Proposal.SkippedJobs[0].Text, StringComparison.Ordinal);
     }
 
     private static Spread PlanSpread(JobView[] jobs, DateTimeOffset hour) =>
@@ -88,7 +93,7 @@ public sealed class SpreadSpec
     private static JobView WithDuration(int minutes, JobView job) =>
         job with
         {
-            Last =
+            LastOutcomes =
             [
                 new LastOutcome(
                     ExecutionId.Scheduled(job.Definition.Name, Now.AddMinutes(-minutes)),

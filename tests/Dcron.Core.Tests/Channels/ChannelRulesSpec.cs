@@ -40,7 +40,12 @@ public sealed class ChannelRulesSpec
         var channel = EncryptedChannel(stored);
         var problems = new List<Problem>();
 
-        var values = ChannelRules.Merge(channel, ChannelKey.Open(channel, [Key]), Values(given), problems);
+        var values = ChannelRules.MergeWithStoredCredentials(
+            channel,
+            ChannelKey.DecryptCredentials(channel, [Key]),
+            Values(given),
+            problems
+        );
 
         Assert.Equal(refused, string.Join(' ', problems.Select(problem => problem.Field)));
         if (merged is not null)
@@ -54,8 +59,11 @@ public sealed class ChannelRulesSpec
         var flipped = Convert.FromBase64String(channel.Ciphertext);
         flipped[^1] ^= 1;
 
-        Assert.Equal(Values("smtp.user=U smtp.password=P"), ChannelKey.Open(channel, [ChannelKey.Create(), Key]));
-        Assert.Null(ChannelKey.Open(channel, [ChannelKey.Create()]));
+        Assert.Equal(
+            Values("smtp.user=U smtp.password=P"),
+            ChannelKey.DecryptCredentials(channel, [ChannelKey.Create(), Key])
+        );
+        Assert.Null(ChannelKey.DecryptCredentials(channel, [ChannelKey.Create()]));
         ManagedChannel[] changed =
         [
             channel with
@@ -79,7 +87,7 @@ public sealed class ChannelRulesSpec
                 Ciphertext = "",
             },
         ];
-        Assert.All(changed, one => Assert.Null(ChannelKey.Open(one, [Key])));
+        Assert.All(changed, one => Assert.Null(ChannelKey.DecryptCredentials(one, [Key])));
         Assert.DoesNotContain(Key.Text, $"{Key}");
     }
 
@@ -87,23 +95,25 @@ public sealed class ChannelRulesSpec
     public void A_change_that_is_based_on_an_earlier_revision_is_refused()
     {
         var channels = ChannelRules
-            .Decide([], new ChannelCommand.Put(EncryptedChannel(Hook), []), version: 5)
+            .EvaluateCommand([], new ChannelCommand.Put(EncryptedChannel(Hook), []), version: 5)
             .Entry.ApplyTo([]);
 
         Assert.Contains(
             "another request",
-            ChannelRules.Decide(channels, new ChannelCommand.Put(EncryptedChannel(Mail), []), 6).Refusal
+            ChannelRules.EvaluateCommand(channels, new ChannelCommand.Put(EncryptedChannel(Mail), []), 6).Refusal
         );
         Assert.Equal(
             6,
             ChannelRules
-                .Decide(channels, new ChannelCommand.Put(EncryptedChannel(Mail) with { Revision = 5 }, []), 6)
+                .EvaluateCommand(channels, new ChannelCommand.Put(EncryptedChannel(Mail) with { Revision = 5 }, []), 6)
                 .Entry.Saved[0]
                 .Revision
         );
-        Assert.True(ChannelRules.Decide(channels, new ChannelCommand.Put(channels[0], []), 6).Entry.IsEmpty);
+        Assert.True(ChannelRules.EvaluateCommand(channels, new ChannelCommand.Put(channels[0], []), 6).Entry.IsEmpty);
         Assert.True(
-            ChannelRules.Decide(channels, new ChannelCommand.Restore([EncryptedChannel(Mail)]), 6).Entry.IsEmpty
+            ChannelRules
+                .EvaluateCommand(channels, new ChannelCommand.Restore([EncryptedChannel(Mail)]), 6)
+                .Entry.IsEmpty
         );
     }
 
@@ -118,37 +128,37 @@ public sealed class ChannelRulesSpec
         ];
         var problems = new List<Problem>();
 
-        ChannelRules.Merge(
+        ChannelRules.MergeWithStoredCredentials(
             null,
-            ChannelField.NoValues,
-            Values("type=http body=" + new string('x', ChannelRules.MaxBytes)),
+            ChannelField.EmptyValues,
+            Values("type=http body=" + new string('x', ChannelRules.MaxBytesPerChannel)),
             problems
         );
 
         Assert.Contains("8192 bytes", Assert.Single(problems).Message);
         Assert.Contains(
             "at most 200",
-            ChannelRules.Decide(full, new ChannelCommand.Put(EncryptedChannel(Hook), []), 1).Refusal
+            ChannelRules.EvaluateCommand(full, new ChannelCommand.Put(EncryptedChannel(Hook), []), 1).Refusal
         );
         Assert.Equal(
             "",
             ChannelRules
-                .Decide(full, new ChannelCommand.Put(EncryptedChannel(Hook) with { Name = "c1" }, []), 1)
+                .EvaluateCommand(full, new ChannelCommand.Put(EncryptedChannel(Hook) with { Name = "c1" }, []), 1)
                 .Refusal
         );
     }
 
     [Fact]
-    public void The_audit_names_changed_credentials_without_their_values() =>
+    public void The_audit_log_lists_changed_credentials_without_their_values() =>
         Assert.Equal(
             "url entered; headers removed; jobs = x",
-            ChannelRules.Describe(Values(Hook), Values("type=http url=Z body=B jobs=x"))
+            ChannelRules.DescribeChanges(Values(Hook), Values("type=http url=Z body=B jobs=x"))
         );
 
     [Fact]
     public void A_document_with_every_field_round_trips()
     {
-        var values = ChannelField.NoValues.AddRange(
+        var values = ChannelField.EmptyValues.AddRange(
             ChannelField.All.Select(field =>
                 KeyValuePair.Create(
                     field.Name,
@@ -168,7 +178,7 @@ public sealed class ChannelRulesSpec
     }
 
     private static ImmutableSortedDictionary<string, string> Values(string pairs) =>
-        ChannelField.NoValues.AddRange(
+        ChannelField.EmptyValues.AddRange(
             pairs.Split(' ').Select(pair => pair.Split('=')).Select(pair => KeyValuePair.Create(pair[0], pair[1]))
         );
 
@@ -176,6 +186,6 @@ public sealed class ChannelRulesSpec
     {
         var settings = Values(pairs)
             .RemoveRange(ChannelField.All.Where(field => field.IsCredential).Select(field => field.Name));
-        return Key.Seal(new ManagedChannel("a", settings), Values(pairs).RemoveRange(settings.Keys));
+        return Key.EncryptCredentials(new ManagedChannel("a", settings), Values(pairs).RemoveRange(settings.Keys));
     }
 }

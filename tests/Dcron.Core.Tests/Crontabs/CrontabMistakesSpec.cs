@@ -20,9 +20,9 @@ public sealed class CrontabMistakesSpec
         text += "\n";
         var spool = new EditedCrontab().Read(text);
         var container = new EditedCrontab(EditedCrontab.Standalone).Read(text);
-        var imported = CrontabReader.Read(text, new CrontabOptions(System: false));
+        var imported = CrontabReader.Read(text, new CrontabOptions(IsSystemFormat: false));
 
-        var note = Assert.Single(CrontabReader.Check(Encoding.UTF8.GetBytes(text), isRoots: false));
+        var note = Assert.Single(CrontabReader.Validate(Encoding.UTF8.GetBytes(text), isRoots: false));
 
         Assert.Contains(warning, note.Message, StringComparison.Ordinal);
         Assert.DoesNotContain("hunter2", note.Message, StringComparison.Ordinal);
@@ -48,9 +48,11 @@ public sealed class CrontabMistakesSpec
     [InlineData("0 3 * * * root /opt/hunter2", "the command starts with a user name", "remove it")]
     [InlineData("TZ=Asia/Tokyo\n0 3 * * * hunter2", "as in cron, TZ applies only to the commands", "CRON_TZ")]
     [InlineData("MAILFROM=Ada <hunter2@example.org>\n@daily a", "MAILFROM must be a plain address", "from root")]
-    public void The_check_names_the_cause_and_the_fix(string text, string cause, string advice)
+    public void Crontab_check_reports_the_cause_of_a_mistake_and_its_fix(string text, string cause, string advice)
     {
-        var message = Assert.Single(CrontabReader.Check(Encoding.UTF8.GetBytes(text + "\n"), isRoots: false)).Message;
+        var message = Assert
+            .Single(CrontabReader.Validate(Encoding.UTF8.GetBytes(text + "\n"), isRoots: false))
+            .Message;
 
         Assert.StartsWith(cause, message, StringComparison.Ordinal);
         Assert.Contains(advice, message, StringComparison.Ordinal);
@@ -66,5 +68,5 @@ public sealed class CrontabMistakesSpec
     [InlineData("TZ=Asia/Tokyo\nCRON_TZ=Asia/Tokyo\n@daily a")]
     [InlineData("0 3 * * * 7z a backup.7z *")]
     public void A_correct_line_gets_no_warning(string text) =>
-        Assert.Empty(CrontabReader.Check(Encoding.UTF8.GetBytes(text + "\n"), isRoots: false));
+        Assert.Empty(CrontabReader.Validate(Encoding.UTF8.GetBytes(text + "\n"), isRoots: false));
 }

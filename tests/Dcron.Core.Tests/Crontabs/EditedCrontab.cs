@@ -19,7 +19,7 @@ internal sealed class EditedCrontab(WatchedFile? file = null)
     public WatchedParseResult Read(byte[] content)
     {
         var reading = CrontabReader.ReadWatched(content, file ?? AliceFile, memory, user => user is "root" or "alice");
-        memory = reading.Memory;
+        memory = reading.NextFileState;
         return reading;
     }
 

@@ -28,7 +28,10 @@ public sealed class ImportedLinesSpec
     [InlineData(@"@daily tar cf $(date +\%F).tar .%input")]
     [InlineData(@"@daily find . -name '*\\.log' -exec rm {} \\;")]
     public void A_watched_line_and_its_import_have_the_same_key(string text) =>
-        Assert.Equal(ImportedLines.KeyOf(Import(text, user: null)), ImportedLines.KeyOf(new EditedCrontab().Job(text)));
+        Assert.Equal(
+            ImportedLines.GetMatchKey(Import(text, user: null)),
+            ImportedLines.GetMatchKey(new EditedCrontab().Job(text))
+        );
 
     [Theory]
     [InlineData("@daily", null, "web1:/tmp/saved", true, false, Duplication.Certain)]
@@ -41,8 +44,8 @@ public sealed class ImportedLinesSpec
     [InlineData("@daily", null, AlicesFile, true, true, Duplication.Certain)]
     [InlineData("@daily", null, AlicesFile + " prefix=x", true, true, Duplication.Certain)]
     [InlineData("@reboot", "alice", AlicesFile, true, false, Duplication.Certain)]
-    [InlineData("@reboot", "alice", AlicesFile, false, false, Duplication.OtherBoot)]
-    public void An_import_replaces_only_the_line_of_the_same_machine_and_account(
+    [InlineData("@reboot", "alice", AlicesFile, false, false, Duplication.DifferentRebootTrigger)]
+    public void An_imported_job_replaces_only_the_watched_line_of_the_same_machine_and_account(
         string schedule,
         string? user,
         string source,
@@ -64,7 +67,7 @@ public sealed class ImportedLinesSpec
         };
         var site = new LineSite(Node, "web1", isOnlyNode, hasOtherAccounts);
 
-        Assert.Equal(expected, ImportedLines.Compare(new EditedCrontab().Job(text), imported, site, default));
+        Assert.Equal(expected, ImportedLines.DetectDuplication(new EditedCrontab().Job(text), imported, site, default));
     }
 
     [Theory]
@@ -72,7 +75,10 @@ public sealed class ImportedLinesSpec
     [InlineData(-30, Duplication.Certain)]
     [InlineData(3599, Duplication.Certain)]
     [InlineData(3600, Duplication.None)]
-    public void An_import_replaces_a_line_only_in_its_active_period(int seconds, Duplication expected)
+    public void An_imported_job_replaces_a_watched_line_only_between_startsAt_and_expiresAt(
+        int seconds,
+        Duplication expected
+    )
     {
         const string text = "@daily ./backup.sh";
         var start = DateTimeOffset.UnixEpoch;
@@ -86,14 +92,16 @@ public sealed class ImportedLinesSpec
             UpdatedAt = default,
             Cursor = default,
         };
-        var site = new LineSite(Node, "web1", IsOnlyNode: true, HasOtherAccounts: false);
+        var site = new LineSite(Node, "web1", IsOnlyNode: true, OtherAccountHasSameLine: false);
 
         Assert.Equal(
             expected,
-            ImportedLines.Compare(new EditedCrontab().Job(text), imported, site, start.AddSeconds(seconds))
+            ImportedLines.DetectDuplication(new EditedCrontab().Job(text), imported, site, start.AddSeconds(seconds))
         );
     }
 
     private static JobDefinition Import(string text, string? user) =>
-        Assert.Single(CrontabReader.Read(text, new CrontabOptions { User = user, System = false }).Jobs).Definition;
+        Assert
+            .Single(CrontabReader.Read(text, new CrontabOptions { RunAsUser = user, IsSystemFormat = false }).Jobs)
+            .Definition;
 }

@@ -31,7 +31,7 @@ public sealed class WatchedIdentitySpec
     [InlineData("#Ansible: Nightly DB backup", "nightly-db-backup")]
     [InlineData("#Ansible: None", "a")]
     [InlineData("# dcron: name=mine\n#Ansible: other", "mine")]
-    public void Prefers_the_name_in_a_comment(string comment, string slug) =>
+    public void A_name_given_in_a_comment_overrides_the_generated_job_name(string comment, string slug) =>
         Assert.Equal(slug, crontab.Names($"{comment}\n@daily a")[0][..^13]);
 
     [Fact]
@@ -53,7 +53,7 @@ public sealed class WatchedIdentitySpec
     [InlineData("#Ansible: x\n@daily a", "@daily a\n#Ansible: x\n@hourly b", new[] { -1, 0 })]
     [InlineData(Once + "@daily a 1", Once + "@daily a 2", new[] { -1 })]
     [InlineData(Once + "@daily a", Once + "@hourly a", new[] { 0 })]
-    public void Recognizes_lines_after_an_edit(string before, string after, int[] origins)
+    public void Lines_keep_their_job_identity_when_the_crontab_is_edited(string before, string after, int[] origins)
     {
         var names = crontab.Names(before);
         Assert.Equal(origins, crontab.Names(after).Select(name => Array.IndexOf(names, name)));
@@ -68,7 +68,7 @@ public sealed class WatchedIdentitySpec
 
         Assert.Equal(
             name,
-            Assert.Single(crontab.Read("@dayly a 2\n").Memory.Lines).GetJobName(EditedCrontab.AliceFile).Value
+            Assert.Single(crontab.Read("@dayly a 2\n").NextFileState.Lines).GetJobName(EditedCrontab.AliceFile).Value
         );
         Assert.Equal([name], crontab.Names("@hourly a 2"));
     }
@@ -83,7 +83,10 @@ public sealed class WatchedIdentitySpec
         var there = other.Job($"A=1\n{Once}H\t0~23 * * *  a%two");
 
         Assert.Equal((here.Name, here.Crontab!.Digest), (there.Name, there.Crontab!.Digest));
-        Assert.Equal(here.Schedule.Next(DateTimeOffset.UnixEpoch), there.Schedule.Next(DateTimeOffset.UnixEpoch));
+        Assert.Equal(
+            here.Schedule.GetNextDueTime(DateTimeOffset.UnixEpoch),
+            there.Schedule.GetNextDueTime(DateTimeOffset.UnixEpoch)
+        );
     }
 
     [Fact]
@@ -95,7 +98,7 @@ public sealed class WatchedIdentitySpec
             file,
             file with
             {
-                Group = "staging",
+                OnceGroupName = "staging",
             },
             file with
             {

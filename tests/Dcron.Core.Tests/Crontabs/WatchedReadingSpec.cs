@@ -14,7 +14,12 @@ public sealed class WatchedReadingSpec
     [Fact]
     public void A_line_gets_the_variables_above_it_without_sending_them_to_the_cluster()
     {
-        var file = EditedCrontab.SystemFile with { TimeZone = "Europe/Berlin", Pam = true, Sendmail = "/sendmail" };
+        var file = EditedCrontab.SystemFile with
+        {
+            TimeZone = "Europe/Berlin",
+            UsesPam = true,
+            SendmailPath = "/sendmail",
+        };
         var reading = new EditedCrontab(file).Read(
             "MAILTO=\"\"\nTZ=Asia/Tokyo\nSHELL=/bin/bash\nHOME=/srv\n0 3 * * * alice -ns -q cat%hunter2\nLATE=1\n"
         );
@@ -47,18 +52,27 @@ public sealed class WatchedReadingSpec
                 }
         );
         Assert.True(
-            line.Launch
-                is { Sendmail: "/sendmail", MailsOnlyFailures: true, MayUseSecrets: true, InheritsEnvironment: false }
+            line.LaunchOptions
+                is {
+                    SendmailProgram: "/sendmail",
+                    MailsOnlyFailures: true,
+                    MayUseSecrets: true,
+                    InheritsEnvironment: false
+                }
         );
-        Assert.DoesNotMatch("hunter2|Tokyo", JobDocument.ToJson(line.DeclaredJob));
+        Assert.DoesNotMatch("hunter2|Tokyo", JobDocument.ToJson(line.SanitizedJob));
     }
 
     [Fact]
     public void Like_cronie_opens_no_PAM_session_for_root_in_a_system_crontab()
     {
-        var reading = new EditedCrontab(EditedCrontab.SystemFile with { Pam = true, Flavor = CronFlavor.Cronie }).Read(
-            "@daily root a\n@daily alice b\n"
-        );
+        var reading = new EditedCrontab(
+            EditedCrontab.SystemFile with
+            {
+                UsesPam = true,
+                Flavor = CronFlavor.Cronie,
+            }
+        ).Read("@daily root a\n@daily alice b\n");
 
         Assert.Equal([false, true], reading.Lines.Select(line => ((ShellWork)line.Job.Work).Pam));
     }
@@ -94,10 +108,13 @@ public sealed class WatchedReadingSpec
     [InlineData("MAILTO=\n", "bad minute")]
     [InlineData("\r\n", "bad minute")]
     [InlineData("@daily hunter2", "missing newline before EOF")]
-    public void An_error_disables_a_new_file_but_not_a_previously_valid_one(string broken, string words)
+    public void A_syntax_error_disables_a_new_crontab_but_a_previously_valid_one_keeps_its_good_lines(
+        string broken,
+        string words
+    )
     {
         var text = $"@hourly good\n{broken}";
-        Assert.True(crontab.Read(text) is { IsIgnored: true, Lines: [] });
+        Assert.True(crontab.Read(text) is { IsFileIgnored: true, Lines: [] });
         var good = crontab.Job("@hourly good");
 
         var reading = crontab.Read(text);
@@ -106,14 +123,14 @@ public sealed class WatchedReadingSpec
         var note = Assert.Single(reading.Notes);
         Assert.Equal((2, CrontabSeverity.Error, words), (note.Line, note.Severity, note.Message.Split(':')[0]));
         Assert.DoesNotContain("hunter2", note.Message + note.Text, StringComparison.Ordinal);
-        Assert.Equal(note, Assert.Single(CrontabReader.Check(Encoding.UTF8.GetBytes(text), isRoots: false)));
+        Assert.Equal(note, Assert.Single(CrontabReader.Validate(Encoding.UTF8.GetBytes(text), isRoots: false)));
     }
 
     [Theory]
     [InlineData(998, false)]
     [InlineData(999, true)]
     public void Enforces_the_command_length_limit_of_cron(int bytes, bool isIgnored) =>
-        Assert.Equal(isIgnored, crontab.Read($"@daily {new string('x', bytes)}\n").IsIgnored);
+        Assert.Equal(isIgnored, crontab.Read($"@daily {new string('x', bytes)}\n").IsFileIgnored);
 
     [Fact]
     public void Accepts_comments_in_any_encoding_and_never_runs_a_garbled_command()
@@ -125,7 +142,7 @@ public sealed class WatchedReadingSpec
     [Fact]
     public void A_standalone_file_accepts_Windows_line_endings_and_logs_its_output()
     {
-        var file = EditedCrontab.Standalone with { Pam = true, Sendmail = "/sendmail" };
+        var file = EditedCrontab.Standalone with { UsesPam = true, SendmailPath = "/sendmail" };
         var reading = new EditedCrontab(file).Read("\uFEFFA=\r\n\r\nbroken\r\n0 0 L * * a");
 
         var line = Assert.Single(reading.Lines);
@@ -134,7 +151,7 @@ public sealed class WatchedReadingSpec
             line.Job
                 is { Schedule.Text: "0 0 L * *", Work: ShellWork { Pam: false }, CopyOutput: [{ To: OutputPlace.Log }] }
         );
-        Assert.True(line.Launch is { Sendmail: null, InheritsEnvironment: true });
+        Assert.True(line.LaunchOptions is { SendmailProgram: null, InheritsEnvironment: true });
     }
 
     [Fact]
@@ -163,9 +180,9 @@ public sealed class WatchedReadingSpec
         }
 
         var plain = CrontabReader.Read("# dcron: name=report\n@daily root a", new CrontabOptions()).Jobs[0];
-        var edited = CrontabMerge.Apply(imported[0], CrontabMerge.Apply(plain, null));
+        var edited = CrontabMerge.MergeImportedLine(imported[0], CrontabMerge.MergeImportedLine(plain, null));
         Assert.True(edited is { Timeout.TotalMinutes: 10, Retry.Attempts: 3 });
-        Assert.True(CrontabMerge.Apply(plain, edited) is { Timeout: null, Retry.Attempts: 1 });
+        Assert.True(CrontabMerge.MergeImportedLine(plain, edited) is { Timeout: null, Retry.Attempts: 1 });
     }
 
     [Theory]
@@ -245,7 +262,7 @@ public sealed class WatchedReadingSpec
         );
 
     [Fact]
-    public void Any_edit_gives_distinct_valid_names_and_jobs_that_round_trip_as_documents()
+    public void Random_crontabs_yield_unique_valid_job_names_and_jobs_that_round_trip_as_documents()
     {
         string[] samples =
         [
@@ -267,7 +284,7 @@ public sealed class WatchedReadingSpec
         EditedCrontab[] files =
         [
             crontab,
-            new(EditedCrontab.SystemFile with { Pam = true }),
+            new(EditedCrontab.SystemFile with { UsesPam = true }),
             new(EditedCrontab.Standalone),
         ];
         for (var round = 0; round < 1000; round++)
@@ -279,9 +296,9 @@ public sealed class WatchedReadingSpec
 
             Assert.Distinct(lines.Select(line => line.Job.Name));
             Assert.Equal(lines.AsEnumerable(), files[round % 3].Read(new string(text)).Lines);
-            foreach (var job in lines.Select(line => line.DeclaredJob))
+            foreach (var job in lines.Select(line => line.SanitizedJob))
             {
-                Assert.True(WatchedNames.IsValid(job));
+                Assert.True(WatchedNames.HasValidNameSuffix(job));
                 Assert.True(JobDocument.TryRead(JsonElement.Parse(JobDocument.ToJson(job)), null, out var read, out _));
                 Assert.Equal(job, read);
                 jobs++;
@@ -294,7 +311,7 @@ public sealed class WatchedReadingSpec
     [Theory]
     [InlineData(10)]
     [InlineData(990)]
-    public void Large_crontabs_do_not_displace_root_or_small_crontabs(int commandLength)
+    public void The_job_quota_cuts_large_crontabs_and_keeps_all_lines_of_root_and_small_crontabs(int commandLength)
     {
         (string Account, int Count)[] sizes = [("a", 1001), ("b", 1000), ("small", 5), ("root", 800)];
         var files = sizes
@@ -318,7 +335,7 @@ public sealed class WatchedReadingSpec
         var problems = new List<string>();
 
         var counts = WatchedQuota
-            .Admit(files, problems)
+            .SelectLinesWithinQuota(files, problems)
             .CountBy(line => ((ShellWork)line.Job.Work).User!)
             .ToDictionary();
 
@@ -330,7 +347,7 @@ public sealed class WatchedReadingSpec
         Assert.InRange(
             counts.Values.Sum(),
             1000,
-            Math.Min(WatchedCrontabs.MaxLines, WatchedCrontabs.MaxBytes / commandLength)
+            Math.Min(WatchedCrontabs.MaxLinesPerNode, WatchedCrontabs.MaxBytesPerNode / commandLength)
         );
     }
 }

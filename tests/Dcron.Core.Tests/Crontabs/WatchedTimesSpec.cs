@@ -55,7 +55,11 @@ public sealed class WatchedTimesSpec
         {
             var start = new DateTimeOffset(2027, month, day, 0, 0, 0, TimeSpan.Zero);
             var times = new List<string>();
-            for (var due = schedule.Next(start.AddSeconds(-1)); due < start.AddHours(3); due = schedule.Next(due.Value))
+            for (
+                var due = schedule.GetNextDueTime(start.AddSeconds(-1));
+                due < start.AddHours(3);
+                due = schedule.GetNextDueTime(due.Value)
+            )
                 times.Add(due.Value.ToString("HH:mm", CultureInfo.InvariantCulture));
             return string.Join(' ', times);
         }
@@ -86,7 +90,7 @@ public sealed class WatchedTimesSpec
                 from m in minute.Values
                 select (DateTimeOffset?)date.AddHours(h).AddMinutes(m);
 
-            var next = new EditedCrontab().Job($"{text} a").Schedule.Next(after);
+            var next = new EditedCrontab().Job($"{text} a").Schedule.GetNextDueTime(after);
 
             Assert.Equal(
                 (text, matches.FirstOrDefault(due => due > after)),

@@ -10,7 +10,7 @@ namespace Dcron.Core.Tests.Definitions;
 
 public sealed class ExclusionsSpec
 {
-    private static readonly CalendarId Name = CalendarId.Of("c");
+    private static readonly CalendarId Name = CalendarId.Parse("c");
 
     [Theory]
     [InlineData("2026-12-25T11:00:00Z", "calendar 'c': 2026-12-25")]
@@ -75,7 +75,7 @@ public sealed class ExclusionsSpec
     }
 
     [Fact]
-    public void An_exclusion_stays_the_same_until_its_reported_end()
+    public void Every_instant_before_the_reported_end_of_an_exclusion_has_the_same_exclusion_reason()
     {
         var zones = Gen.OneOf<string?>(null, "Europe/Berlin", "America/New_York", "Australia/Lord_Howe");
         var day = Gen.Int[0, 500].Select(n => new DateOnly(2025, 10, 1).AddDays(n));
@@ -138,7 +138,7 @@ public sealed class ExclusionsSpec
     }
 
     [Fact]
-    public void Bound_calendars_do_not_affect_the_equality_of_definitions()
+    public void Binding_calendars_to_a_job_definition_does_not_affect_its_equality()
     {
         var job = Sample.Job("0 * * * *") with { Calendars = [Name] };
         var bound = job.BindCalendars(
@@ -161,7 +161,7 @@ public sealed class ExclusionsSpec
         );
 
     private static CalendarWindow Window(string start, string duration, string? zone = null) =>
-        new(ScheduleParser.Parse(start, zone, JobId.Of("c")), DurationText.Parse(duration));
+        new(ScheduleParser.Parse(start, zone, JobId.Parse("c")), DurationText.Parse(duration));
 
     private static DateTimeOffset At(string text) =>
         DateTimeOffset.Parse(text, System.Globalization.CultureInfo.InvariantCulture);

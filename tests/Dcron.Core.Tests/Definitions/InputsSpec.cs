@@ -114,8 +114,8 @@ public sealed class InputsSpec
     [InlineData("""{"inputs": {"path": "x"}}""", Right.Operate)]
     [InlineData("""{"inputs": {"a": "x"}, "environment": {"PATH": "x"}}""", Right.Edit)]
     [InlineData("""{"inputs": {"a": "x"}, "arguments": ["x"]}""", Right.Edit)]
-    public void Inputs_need_the_operate_right_and_other_overrides_the_edit_right(string body, Right right) =>
-        Assert.Equal(right, RequiredRights.For(ParseRunCommand(body)));
+    public void Setting_inputs_needs_the_operate_permission_and_other_overrides_need_edit(string body, Right right) =>
+        Assert.Equal(right, RequiredRights.ForCommand(ParseRunCommand(body)));
 
     [Fact]
     public void Accepts_JSON_booleans_and_numbers_as_inputs_but_not_as_variables()

@@ -40,5 +40,5 @@ public sealed class RetryPolicySpec
     }
 
     private static AttemptId Attempt(int second, int number) =>
-        new(ExecutionId.Scheduled(JobId.Of("j"), Story.Noon.AddSeconds(second)), "a", number);
+        new(ExecutionId.Scheduled(JobId.Parse("j"), Story.Noon.AddSeconds(second)), "a", number);
 }

@@ -14,21 +14,24 @@ public sealed class ScheduleFormatsSpec
     [InlineData("H H(0-7) * * *", "a schedule with 'H(a-b)'")]
     [InlineData("@daily | 0,h(30-59)/10 * * * *", "a schedule with 'H(a-b)'")]
     [InlineData("@every 2w | H H/2 * * THU | 0 12 * * ? *", null)]
-    public void Syntax_that_release_0_2_0_cannot_parse_needs_format_3(string text, string? feature)
+    public void Syntax_that_release_0_2_0_cannot_parse_needs_storage_format_3(string text, string? feature)
     {
-        var schedule = ScheduleParser.Parse(text, null, JobId.Of("a"));
+        var schedule = ScheduleParser.Parse(text, null, JobId.Parse("a"));
         var job = new JobDefinition
         {
-            Name = JobId.Of("a"),
+            Name = JobId.Parse("a"),
             Schedule = schedule,
             Work = new ShellWork(),
         };
         var calendar = new CalendarDefinition
         {
-            Name = CalendarId.Of("a"),
+            Name = CalendarId.Parse("a"),
             Windows = [new CalendarWindow(schedule, TimeSpan.FromHours(1))],
         };
 
-        Assert.Equal((feature, feature), (JobFormats.FindFormat3Feature(job), JobFormats.FindFormat3Feature(calendar)));
+        Assert.Equal(
+            (feature, feature),
+            (JobFormats.FindFeatureRequiringFormat3(job), JobFormats.FindFeatureRequiringFormat3(calendar))
+        );
     }
 }

@@ -15,7 +15,7 @@ public sealed class SecretInputSpec
     private static readonly JobInput Note = new("note", InputKind.Text) { Default = "" };
     private static readonly JobDefinition First = Story.Definition("@manually") with
     {
-        Name = JobId.Of("first"),
+        Name = JobId.Parse("first"),
         Inputs = [Note, Pin],
     };
     private static readonly RunOverrides GivenValues = new(
@@ -26,7 +26,7 @@ public sealed class SecretInputSpec
     private readonly Chain chain = new();
 
     [Fact]
-    public void A_secret_input_round_trips_and_needs_format_3()
+    public void A_secret_input_round_trips_and_needs_storage_format_3()
     {
         var job = JobDocumentSpec.Read(
             """
@@ -39,12 +39,12 @@ public sealed class SecretInputSpec
             Assert.Single(JobDocumentSpec.Read(JobDocument.ToJson(job)).Inputs)
         );
         Assert.Equal("must not be empty", job.Inputs[0].WhyInvalid(""));
-        Assert.Equal("a secret input", JobFormats.FindFormat3Feature(job));
-        Assert.Null(JobFormats.FindFormat3Feature(job with { Inputs = [Note] }));
+        Assert.Equal("a secret input", JobFormats.FindFeatureRequiringFormat3(job));
+        Assert.Null(JobFormats.FindFeatureRequiringFormat3(job with { Inputs = [Note] }));
     }
 
     [Fact]
-    public void The_value_reaches_the_work_and_stays_masked_after_an_edit()
+    public void A_secret_input_is_passed_to_the_command_and_stays_masked_after_the_job_is_edited()
     {
         Start();
 
@@ -63,7 +63,7 @@ public sealed class SecretInputSpec
         Start(
             Story.DependentJob(AfterOn.Success, AfterJoin.All, "first") with
             {
-                Name = JobId.Of("next"),
+                Name = JobId.Parse("next"),
                 Inputs = [Pin with { Kind = declared }],
             }
         );

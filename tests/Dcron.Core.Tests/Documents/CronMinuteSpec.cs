@@ -14,6 +14,8 @@ public sealed class CronMinuteSpec
     [InlineData("H(0-7) 2 * * *", null)]
     [InlineData("0 H(0-7) 2 * * *", null)]
     [InlineData("@every 1d from 2027-01-08", null)]
-    public void A_bulk_edit_may_move_a_single_minute_but_not_one_from_a_hash_range(string schedule, string? minute) =>
-        Assert.Equal(minute, CronMinute.FromSchedule(ScheduleParser.Parse(schedule, null, JobId.Of("job"))));
+    public void Extracts_the_minute_of_a_schedule_unless_it_has_several_or_uses_an_H_range(
+        string schedule,
+        string? minute
+    ) => Assert.Equal(minute, CronMinute.FromSchedule(ScheduleParser.Parse(schedule, null, JobId.Parse("job"))));
 }

@@ -12,11 +12,14 @@ public sealed class JobDocumentAlertsSpec
     [InlineData("""{"alerts":{"afterFailures":1000}}""", "alerts.afterFailures")]
     [InlineData("""{"alerts":{"keepFiringFor":"24h"}}""", "alerts.keepFiringFor")]
     [InlineData("""{"alerts":{"keepFiringFor":"0s"}}""", "alerts.keepFiringFor")]
-    public void Alert_fields_need_format_3_and_revoke_no_armed_attempts(string members, string field)
+    public void Alert_fields_need_storage_format_3_and_editing_them_revokes_no_armed_attempts(
+        string members,
+        string field
+    )
     {
         Assert.True(JobDocument.TryRead(Document(members), null, out var job, out _));
 
-        Assert.Equal(field, JobFormats.FindFormat3Feature(job));
+        Assert.Equal(field, JobFormats.FindFeatureRequiringFormat3(job));
         Assert.True(job.HasSameLaunches(job with { Runbook = "", Alerts = AlertOptions.None }));
     }
 
@@ -59,7 +62,7 @@ public sealed class JobDocumentAlertsSpec
             )
         );
 
-        Assert.Equal("pauseAfterFailures", JobFormats.FindFormat3Feature(job));
+        Assert.Equal("pauseAfterFailures", JobFormats.FindFeatureRequiringFormat3(job));
     }
 
     [Fact]

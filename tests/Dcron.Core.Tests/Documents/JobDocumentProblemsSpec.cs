@@ -129,7 +129,7 @@ public sealed class JobDocumentProblemsSpec
         ];
         using var json = JsonDocument.Parse(bytes);
 
-        Assert.False(JobDocument.TryRead(json.RootElement, JobId.Of("a"), out _, out var problems));
+        Assert.False(JobDocument.TryRead(json.RootElement, JobId.Parse("a"), out _, out var problems));
         Assert.Contains(problems, p => p.Field == "description");
         Assert.Contains(problems, p => p.Field == "");
     }

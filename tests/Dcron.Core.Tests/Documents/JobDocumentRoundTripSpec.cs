@@ -132,7 +132,7 @@ public sealed class JobDocumentRoundTripSpec
         from excluded in Gen.Select(Gen.Enum<OnExcluded>(), Gen.Bool, Gen.OneOf(Gen.Const(0), Gen.Int[2, 86_400]))
         select new JobDefinition
         {
-            Name = JobId.Of(name),
+            Name = JobId.Parse(name),
             Schedule = Schedule(text, zone, name),
             Work = work,
             Description = description,
@@ -155,7 +155,7 @@ public sealed class JobDocumentRoundTripSpec
                 {
                     DoneBy = new TimeOnly(6, 5),
                     TimeZone = "Asia/Tokyo",
-                    RunsAtLeast = RunLength.Usual,
+                    RunsAtLeast = RunLength.HistoryBased,
                     RunsAtMost = new RunLength(timeout),
                 }
                 : new Expectations { StartsWithin = timeout },
@@ -180,7 +180,7 @@ public sealed class JobDocumentRoundTripSpec
                 ),
             ],
             Foreign = foreign,
-            Calendars = [.. calendars.Distinct().Select(Dcron.Core.Calendars.CalendarId.Of)],
+            Calendars = [.. calendars.Distinct().Select(Dcron.Core.Calendars.CalendarId.Parse)],
             OnExcluded = excluded.Item1,
             IgnoreBlackouts = excluded.Item2,
             Jitter = TimeSpan.FromSeconds(excluded.Item3),
@@ -251,7 +251,7 @@ public sealed class JobDocumentRoundTripSpec
 
     private static Schedule Schedule(string text, string? zone, string name)
     {
-        Assert.True(ScheduleParser.TryParse(text, zone, JobId.Of(name), out var schedule, out _));
+        Assert.True(ScheduleParser.TryParse(text, zone, JobId.Parse(name), out var schedule, out _));
         return schedule!;
     }
 }

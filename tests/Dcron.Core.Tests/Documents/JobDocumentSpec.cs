@@ -98,7 +98,7 @@ public sealed class JobDocumentSpec
     {
         using var json = JsonDocument.Parse("""{"schedule":"@daily","work":{"kind":"noop"}}""");
 
-        Assert.True(JobDocument.TryRead(json.RootElement, JobId.Of("from-url"), out var job, out _));
+        Assert.True(JobDocument.TryRead(json.RootElement, JobId.Parse("from-url"), out var job, out _));
         Assert.Equal("from-url", job.Name.Value);
     }
 
@@ -107,7 +107,7 @@ public sealed class JobDocumentSpec
     {
         using var json = JsonDocument.Parse(Minimal);
 
-        Assert.False(JobDocument.TryRead(json.RootElement, JobId.Of("b"), out _, out var problems));
+        Assert.False(JobDocument.TryRead(json.RootElement, JobId.Parse("b"), out _, out var problems));
         Assert.Equal("name", Assert.Single(problems).Field);
     }
 

@@ -44,7 +44,7 @@ public sealed class JobEditSpec
         var proposal = Proposal.Edit([Job("j", before)], Edit("'minute': 15"));
 
         Assert.Equal(after, proposal.Steps.Cast<ChangeStep.Job>().SingleOrDefault()?.After!.Schedule.Text);
-        Assert.Equal(after is null ? 1 : 0, proposal.LeftOut.Length);
+        Assert.Equal(after is null ? 1 : 0, proposal.SkippedJobs.Length);
     }
 
     [Fact]

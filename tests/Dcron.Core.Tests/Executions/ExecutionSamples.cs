@@ -12,7 +12,7 @@ namespace Dcron.Core.Tests.Executions;
 internal static class ExecutionSamples
 {
     public static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
-    public static readonly JobId Backup = JobId.Of("backup");
+    public static readonly JobId Backup = JobId.Parse("backup");
 
     public static JobView Job(
         string schedule = "* * * * *",
@@ -33,9 +33,9 @@ internal static class ExecutionSamples
             UpdatedAt: updatedAt ?? Noon.AddDays(-1),
             pause,
             cursor ?? Noon.AddDays(99),
-            Next: [],
+            NextDueTimes: [],
             [.. open],
-            Last: []
+            LastOutcomes: []
         );
 
     public static ExecutionId Id(int minute, string suffix = "") => new(Backup, Noon.AddMinutes(minute), suffix);

@@ -40,7 +40,7 @@ public sealed class ExecutionViewsSpec
     }
 
     [Fact]
-    public void An_initial_skip_is_hidden_once_an_attempt_has_run()
+    public void An_execution_hides_its_earlier_skip_record_once_an_attempt_has_run()
     {
         Assert.Equal(
             Outcome.Skipped,
@@ -132,7 +132,7 @@ public sealed class ExecutionViewsSpec
             ["n1/1 Ended output", "n1/2 Running ", "n2/1 Ended "],
             view.Attempts.Select(a => $"{a.Id.Node}/{a.Id.Number} {a.State} {a.Output}")
         );
-        Assert.Equal((Noon, "n1 Failed"), (view.Attempts[0].StartAt!.Value, view.Attempts[0].Reason));
+        Assert.Equal((Noon, "n1 Failed"), (view.Attempts[0].PlannedStartAt!.Value, view.Attempts[0].Reason));
         Assert.Equal((ended, "exit code 3"), (view.Attempts[2].Result, view.Attempts[2].Reason));
     }
 
@@ -156,7 +156,7 @@ public sealed class ExecutionViewsSpec
     }
 
     [Fact]
-    public void A_cursor_precedes_older_executions_and_breaks_ties_by_suffix()
+    public void A_paging_cursor_continues_with_older_executions_and_breaks_ties_by_ID_suffix()
     {
         var cursor = ExecutionCursor.After(Id(1, "m1"));
         Assert.Equal(

@@ -5,7 +5,7 @@ namespace Dcron.Core.Tests.Executions;
 public sealed class RecordedOutputSpec
 {
     [Fact]
-    public void Untruncated_output_is_one_part() =>
+    public void Untruncated_output_is_returned_as_a_single_part() =>
         Assert.Equal([new OutputPart(0, "zwölf\n", 7, 0)], RecordedOutput.Read("zwölf\n", 0, 0));
 
     [Fact]

@@ -22,7 +22,7 @@ public sealed class BacklogSpec
     public void Runs_only_the_latest_due_time_after_a_long_hang_and_skips_the_others(CatchUp policy)
     {
         var latest = AccumulateBacklog(600, policy);
-        Assert.Equal(61, story.Ledger.AwaitingSlot);
+        Assert.Equal(61, story.Ledger.AwaitingSlotCount);
 
         story.FinishRunning(_ => true);
 
@@ -38,7 +38,11 @@ public sealed class BacklogSpec
     [InlineData(CatchUp.Latest, 50, 50)]
     [InlineData(CatchUp.All, 600, 600)]
     [InlineData(CatchUp.All, 1500, MisfirePolicy.MaxCatchUp)]
-    public void Starts_the_attempts_that_the_policy_keeps_in_order_and_throttled(CatchUp policy, int seconds, int kept)
+    public void Starts_the_backlog_that_the_misfire_policy_keeps_in_order_at_a_limited_rate(
+        CatchUp policy,
+        int seconds,
+        int kept
+    )
     {
         AccumulateBacklog(seconds, policy);
 
@@ -53,11 +57,11 @@ public sealed class BacklogSpec
             story.Started.Select(s => s.Attempt.StartAt).Order(),
             story.Started.Select(s => s.Attempt.StartAt)
         );
-        Assert.Equal(4, story.Started.CountBy(s => s.At.ToUnixTimeSeconds()).Max(second => second.Value));
+        Assert.Equal(4, story.Started.CountBy(s => s.StartedAt.ToUnixTimeSeconds()).Max(second => second.Value));
     }
 
     [Fact]
-    public void Keeps_a_long_overdue_attempt_open_while_the_job_is_blocked()
+    public void Keeps_the_two_latest_overdue_attempts_waiting_while_no_slot_is_free()
     {
         for (var minute = 0; minute < 10; minute++)
         {
@@ -66,8 +70,8 @@ public sealed class BacklogSpec
         }
 
         var waiting = story
-            .Ledger.GetUnfinished(story.Now, JobId.Of("report"))
-            .Select(a => (story.Now - a.Since).TotalSeconds);
+            .Ledger.GetUnfinishedAttempts(story.Now, JobId.Parse("report"))
+            .Select(a => (story.Now - a.ActualOrPlannedStart).TotalSeconds);
         Assert.Equal([120.0, 60.0], waiting);
     }
 
@@ -93,7 +97,7 @@ public sealed class BacklogSpec
 
         story.Advance(2 * 3600);
 
-        Assert.Equal((skipped, 1200 - skipped), (story.Skipped.Count, story.Ledger.AwaitingSlot));
+        Assert.Equal((skipped, 1200 - skipped), (story.Skipped.Count, story.Ledger.AwaitingSlotCount));
     }
 
     private ArmedAttempt AccumulateBacklog(int seconds, CatchUp policy)

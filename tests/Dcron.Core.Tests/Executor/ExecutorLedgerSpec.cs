@@ -31,23 +31,26 @@ public sealed class ExecutorLedgerSpec
         RunToCompletion(AttemptAt(5));
         ledger.RecordSchedulerAck(AttemptAt(5).Id);
         Assert.False(ledger.Arm(AttemptAt(5)));
-        Assert.Empty(ledger.GetUnacknowledged(DateTimeOffset.MaxValue));
+        Assert.Empty(ledger.GetUnacknowledgedResults(DateTimeOffset.MaxValue));
         Assert.False(ledger.IsIdle);
 
         ledger.RecordHistoryAck(AttemptAt(5).Id);
-        Assert.Empty(ledger.Entries());
+        Assert.Empty(ledger.GetEntries());
         Assert.True(ledger.IsIdle);
     }
 
     [Theory]
     [InlineData(true, 1)]
     [InlineData(false, 0)]
-    public void Only_a_supervised_attempt_is_reported_as_adopted_and_holds_a_slot(bool supervised, int slots)
+    public void An_attempt_counts_as_adopted_and_holds_a_slot_only_if_its_command_is_supervised(
+        bool supervised,
+        int slots
+    )
     {
         ledger.Adopt(AttemptAt(5) with { Work = new ShellWork { Command = "backup" } }, Noon, supervised);
 
-        Assert.Equal((supervised, slots), (Assert.Single(ledger.Entries()).Adopted, ledger.SlotsInUse));
-        ledger.Finish(AttemptAt(5).Id, new AttemptResult(Outcome.Succeeded, 0, "", Noon, Noon));
+        Assert.Equal((supervised, slots), (Assert.Single(ledger.GetEntries()).Adopted, ledger.SlotsInUse));
+        ledger.RecordResult(AttemptAt(5).Id, new AttemptResult(Outcome.Succeeded, 0, "", Noon, Noon));
         Assert.Equal(0, ledger.SlotsInUse);
     }
 
@@ -57,7 +60,7 @@ public sealed class ExecutorLedgerSpec
         RunToCompletion(AttemptAt(5));
         ledger.RecordHistoryAck(AttemptAt(5).Id);
 
-        Assert.Equal(AttemptAt(5).Id, Assert.Single(ledger.GetUnacknowledged(DateTimeOffset.MaxValue)).Attempt);
+        Assert.Equal(AttemptAt(5).Id, Assert.Single(ledger.GetUnacknowledgedResults(DateTimeOffset.MaxValue)).Attempt);
     }
 
     [Fact]
@@ -78,7 +81,7 @@ public sealed class ExecutorLedgerSpec
             ledger.Arm(AttemptAt(seconds));
         ledger.Arm(AttemptAt(5, "k"));
 
-        Assert.Equal(Noon.AddSeconds(5), ledger.NextStart);
+        Assert.Equal(Noon.AddSeconds(5), ledger.NextStartAt);
         var started = new List<string>();
         while (ledger.StartNextDue(Noon.AddSeconds(8))?.Attempt is { } attempt)
             started.Add(attempt.Id.ToString());
@@ -86,7 +89,7 @@ public sealed class ExecutorLedgerSpec
             [AttemptAt(5).Id.ToString(), AttemptAt(5, "k").Id.ToString(), AttemptAt(7).Id.ToString()],
             started
         );
-        Assert.Equal(Noon.AddSeconds(9), ledger.NextStart);
+        Assert.Equal(Noon.AddSeconds(9), ledger.NextStartAt);
     }
 
     [Fact]
@@ -157,7 +160,7 @@ public sealed class ExecutorLedgerSpec
                 (AttemptAt(6).Id, LedgerPhase.Running),
                 (AttemptAt(9).Id, LedgerPhase.Armed),
             ],
-            ledger.Entries().OrderBy(e => e.Id.Execution.Due).Select(e => (e.Id, e.Phase))
+            ledger.GetEntries().OrderBy(e => e.Id.Execution.Due).Select(e => (e.Id, e.Phase))
         );
         Assert.Equal(1, ledger.CountWaiting(Noon.AddSeconds(10)));
     }
@@ -166,12 +169,12 @@ public sealed class ExecutorLedgerSpec
     {
         ledger.Arm(attempt);
         ledger.StartNextDue(attempt.StartAt);
-        ledger.Finish(attempt.Id, new AttemptResult(Outcome.Succeeded, 0, "", attempt.StartAt, attempt.StartAt));
+        ledger.RecordResult(attempt.Id, new AttemptResult(Outcome.Succeeded, 0, "", attempt.StartAt, attempt.StartAt));
     }
 
     private static ArmedAttempt AttemptAt(int seconds, string job = "j") =>
         new(
-            new AttemptId(ExecutionId.Scheduled(JobId.Of(job), Noon.AddSeconds(seconds)), "a", 1),
+            new AttemptId(ExecutionId.Scheduled(JobId.Parse(job), Noon.AddSeconds(seconds)), "a", 1),
             Noon.AddSeconds(seconds),
             Trigger.Schedule,
             1,

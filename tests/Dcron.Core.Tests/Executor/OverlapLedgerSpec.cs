@@ -20,7 +20,7 @@ public sealed class OverlapLedgerSpec
         Arm(AttemptAt(5, OverlapPolicy.Skip), AttemptAt(10, OverlapPolicy.Skip));
         Assert.Equal([5], StartDueAttempts(5));
 
-        var skipped = Assert.Single(ledger.DecideOverlaps(Second(10)));
+        var skipped = Assert.Single(ledger.ApplyOverlapPolicies(Second(10)));
         Assert.Equal(
             (AttemptAt(10).Id, Outcome.Skipped, "overlap: j.20260302T120005Z was still open"),
             (skipped.Attempt.Id, skipped.Outcome, skipped.Reason)
@@ -35,21 +35,21 @@ public sealed class OverlapLedgerSpec
         StartDueAttempts(5);
         Finish(5, Outcome.Succeeded);
 
-        Assert.Equal(Second(10), ledger.NextOverlapDecision);
+        Assert.Equal(Second(10), ledger.NextOverlapDecisionAt);
         Assert.Equal([10], StartDueAttempts(10));
     }
 
     [Fact]
-    public void The_lateness_of_a_queued_attempt_counts_from_its_release()
+    public void The_lateness_of_a_queued_attempt_is_measured_from_when_it_leaves_the_queue()
     {
         Arm(AttemptAt(5, OverlapPolicy.Queue), AttemptAt(10, OverlapPolicy.Queue));
         StartDueAttempts(5);
         StartDueAttempts(12);
         Finish(5, Outcome.Succeeded);
-        ledger.DecideOverlaps(Second(20));
+        ledger.ApplyOverlapPolicies(Second(20));
 
         var second = ledger.StartNextDue(Second(21))!.Value;
-        Assert.Equal((Second(10), Second(20)), (second.Attempt.StartAt, second.Attempt.ToStartAt));
+        Assert.Equal((Second(10), Second(20)), (second.Attempt.StartAt, second.Attempt.ExpectedStartAt));
     }
 
     [Fact]
@@ -58,13 +58,13 @@ public sealed class OverlapLedgerSpec
         Arm(AttemptAt(15, OverlapPolicy.Queue), AttemptAt(5, OverlapPolicy.Queue), AttemptAt(10, OverlapPolicy.Queue));
         Assert.Equal([5], StartDueAttempts(5));
         Assert.Empty(StartDueAttempts(16));
-        Assert.Equal((2, 2), (ledger.AwaitingOverlap, ledger.CountWaiting(Second(16))));
+        Assert.Equal((2, 2), (ledger.BlockedByOverlapCount, ledger.CountWaiting(Second(16))));
 
         Finish(5, Outcome.Succeeded);
         Assert.Equal([10], StartDueAttempts(16));
         Finish(10, Outcome.Cancelled);
         Assert.Equal([15], StartDueAttempts(16));
-        Assert.Equal(0, ledger.AwaitingOverlap);
+        Assert.Equal(0, ledger.BlockedByOverlapCount);
     }
 
     [Fact]
@@ -73,7 +73,7 @@ public sealed class OverlapLedgerSpec
         Arm(AttemptAt(5, OverlapPolicy.Replace), AttemptAt(10, OverlapPolicy.Replace));
         StartDueAttempts(5);
 
-        var replaced = Assert.Single(ledger.DecideOverlaps(Second(10)));
+        var replaced = Assert.Single(ledger.ApplyOverlapPolicies(Second(10)));
         Assert.Equal(
             (AttemptAt(5).Id, Outcome.Cancelled, "replaced by j.20260302T120010Z"),
             (replaced.Attempt.Id, replaced.Outcome, replaced.Reason)
@@ -93,9 +93,9 @@ public sealed class OverlapLedgerSpec
             AttemptAt(15, OverlapPolicy.Replace)
         );
         StartDueAttempts(5);
-        ledger.DecideOverlaps(Second(10));
+        ledger.ApplyOverlapPolicies(Second(10));
 
-        Assert.Equal(AttemptAt(10).Id, Assert.Single(ledger.DecideOverlaps(Second(15))).Attempt.Id);
+        Assert.Equal(AttemptAt(10).Id, Assert.Single(ledger.ApplyOverlapPolicies(Second(15))).Attempt.Id);
         Finish(10, Outcome.Cancelled);
         Finish(5, Outcome.Cancelled);
         Assert.Equal([15], StartDueAttempts(16));
@@ -126,7 +126,7 @@ public sealed class OverlapLedgerSpec
 
         Assert.Empty(StartDueAttempts(15));
         Assert.Equal([5], StartDueAttempts(20));
-        ledger.Finish(Retry(5, 20).Id, Result(Outcome.Succeeded));
+        ledger.RecordResult(Retry(5, 20).Id, Result(Outcome.Succeeded));
         Assert.Equal([10], StartDueAttempts(21));
     }
 
@@ -139,7 +139,10 @@ public sealed class OverlapLedgerSpec
         Arm(Retry(5, 20, OverlapPolicy.Skip), AttemptAt(10, OverlapPolicy.Skip), AttemptAt(19, OverlapPolicy.Skip));
         ledger.RecordSchedulerAck(AttemptAt(5).Id);
 
-        Assert.Equal([AttemptAt(10).Id, AttemptAt(19).Id], ledger.DecideOverlaps(Second(20)).Select(o => o.Attempt.Id));
+        Assert.Equal(
+            [AttemptAt(10).Id, AttemptAt(19).Id],
+            ledger.ApplyOverlapPolicies(Second(20)).Select(o => o.Attempt.Id)
+        );
         Assert.Equal([5], StartDueAttempts(20));
     }
 
@@ -149,12 +152,12 @@ public sealed class OverlapLedgerSpec
         Arm(AttemptAt(5, OverlapPolicy.Replace) with { RetryPossible = true }, AttemptAt(10, OverlapPolicy.Replace));
         StartDueAttempts(5);
         Finish(5, Outcome.Failed);
-        Assert.Empty(ledger.DecideOverlaps(Second(10)));
+        Assert.Empty(ledger.ApplyOverlapPolicies(Second(10)));
         Arm(Retry(5, 20, OverlapPolicy.Replace));
         ledger.RecordSchedulerAck(AttemptAt(5).Id);
 
-        Assert.Equal(Retry(5, 20).Id, Assert.Single(ledger.DecideOverlaps(Second(11))).Attempt.Id);
-        ledger.Finish(Retry(5, 20).Id, Result(Outcome.Cancelled));
+        Assert.Equal(Retry(5, 20).Id, Assert.Single(ledger.ApplyOverlapPolicies(Second(11))).Attempt.Id);
+        ledger.RecordResult(Retry(5, 20).Id, Result(Outcome.Cancelled));
         Assert.Equal([10], StartDueAttempts(11));
     }
 
@@ -163,8 +166,8 @@ public sealed class OverlapLedgerSpec
     {
         Arm(AttemptAt(5, OverlapPolicy.Skip), AttemptAt(10, OverlapPolicy.Skip));
 
-        Assert.Equal(AttemptAt(10).Id, Assert.Single(ledger.DecideOverlaps(Second(10))).Attempt.Id);
-        ledger.Finish(AttemptAt(10).Id, Result(Outcome.Skipped));
+        Assert.Equal(AttemptAt(10).Id, Assert.Single(ledger.ApplyOverlapPolicies(Second(10))).Attempt.Id);
+        ledger.RecordResult(AttemptAt(10).Id, Result(Outcome.Skipped));
         Assert.Equal([5], StartDueAttempts(10));
     }
 
@@ -178,7 +181,7 @@ public sealed class OverlapLedgerSpec
 
         Assert.Equal(
             "overlap: j.20260302T120007Z was still open",
-            Assert.Single(ledger.DecideOverlaps(Second(10))).Reason
+            Assert.Single(ledger.ApplyOverlapPolicies(Second(10))).Reason
         );
     }
 
@@ -187,7 +190,7 @@ public sealed class OverlapLedgerSpec
     {
         Arm(AttemptAt(5, OverlapPolicy.Queue), AttemptAt(10, OverlapPolicy.Queue), AttemptAt(15, OverlapPolicy.Queue));
         StartDueAttempts(5);
-        ledger.DecideOverlaps(Second(15));
+        ledger.ApplyOverlapPolicies(Second(15));
         ledger.Disarm(AttemptAt(10).Id, 1);
         Finish(5, Outcome.Succeeded);
 
@@ -204,13 +207,13 @@ public sealed class OverlapLedgerSpec
         );
         StartDueAttempts(5);
 
-        Assert.Empty(ledger.DecideOverlaps(Second(10)));
+        Assert.Empty(ledger.ApplyOverlapPolicies(Second(10)));
         Assert.Equal([10, 10], StartDueAttempts(10));
     }
 
     /// <summary>For any attempts and order of events, executions never overlap and all of them finish.</summary>
     [Fact]
-    public void Never_runs_two_at_once_and_never_gets_stuck() =>
+    public void Executions_never_overlap_and_all_finish_in_any_order_of_events() =>
         Gen.Select(
                 Gen.Int[1, 3],
                 Gen.Select(Gen.Int[0, 20], Gen.Bool).Array[1, 12],
@@ -227,14 +230,14 @@ public sealed class OverlapLedgerSpec
 
     private int[] StartDueAttempts(int seconds)
     {
-        ledger.DecideOverlaps(Second(seconds));
+        ledger.ApplyOverlapPolicies(Second(seconds));
         var started = new List<int>();
         while (ledger.StartNextDue(Second(seconds))?.Attempt is { } attempt)
             started.Add((int)(attempt.Id.Execution.Due - Noon).TotalSeconds);
         return [.. started];
     }
 
-    private void Finish(int seconds, Outcome outcome) => ledger.Finish(AttemptAt(seconds).Id, Result(outcome));
+    private void Finish(int seconds, Outcome outcome) => ledger.RecordResult(AttemptAt(seconds).Id, Result(outcome));
 
     private static AttemptResult Result(Outcome outcome) => new(outcome, null, "", Noon, Noon);
 
@@ -242,7 +245,7 @@ public sealed class OverlapLedgerSpec
 
     private static ArmedAttempt AttemptAt(int seconds, OverlapPolicy overlap = OverlapPolicy.Allow, string job = "j") =>
         new(
-            new AttemptId(ExecutionId.Scheduled(JobId.Of(job), Second(seconds)), "a", 1),
+            new AttemptId(ExecutionId.Scheduled(JobId.Parse(job), Second(seconds)), "a", 1),
             Second(seconds),
             Trigger.Schedule,
             1,
@@ -313,13 +316,13 @@ public sealed class OverlapLedgerSpec
                     AcknowledgeFailure(failed[0], retry: false);
             }
 
-            Assert.Equal((0, 0, 0), (ledger.ArmedCount, ledger.RunningCount, ledger.AwaitingOverlap));
+            Assert.Equal((0, 0, 0), (ledger.ArmedCount, ledger.RunningCount, ledger.BlockedByOverlapCount));
         }
 
         private void ProcessDueAttempts()
         {
-            while (ledger.NextOverlapDecision is { } at && at <= Second(now))
-                foreach (var overlapped in ledger.DecideOverlaps(Second(now)))
+            while (ledger.NextOverlapDecisionAt is { } at && at <= Second(now))
+                foreach (var overlapped in ledger.ApplyOverlapPolicies(Second(now)))
                     Stop(overlapped);
             while (ledger.StartNextDue(Second(now))?.Attempt is { } attempt)
             {
@@ -334,13 +337,13 @@ public sealed class OverlapLedgerSpec
             if (ledger.IsRunning(overlapped.Attempt.Id))
                 Finish(overlapped.Attempt, overlapped.Outcome);
             else
-                ledger.Finish(overlapped.Attempt.Id, Result(overlapped.Outcome));
+                ledger.RecordResult(overlapped.Attempt.Id, Result(overlapped.Outcome));
         }
 
         private void Finish(ArmedAttempt attempt, Outcome outcome)
         {
             running.RemoveAll(r => r.Id == attempt.Id);
-            ledger.Finish(attempt.Id, Result(outcome));
+            ledger.RecordResult(attempt.Id, Result(outcome));
             if (outcome == Outcome.Failed)
                 failed.Add(attempt);
             else

@@ -27,19 +27,19 @@ public sealed class RequestSlotsSpec
 
         var steps = story
             .Started.Where(start => start.Attempt.Work is HttpWork)
-            .CountBy(start => (start.At - began).TotalMilliseconds);
+            .CountBy(start => (start.StartedAt - began).TotalMilliseconds);
         Assert.Equal(
             [(0, 200), (100, 200), (200, 200), (300, 200), (400, 200)],
             steps.Select(step => ((int)step.Key, step.Value))
         );
         Assert.Equal(
             (1200, 1000, 100),
-            (story.Ledger.SlotsInUse, story.Ledger.RequestSlotsInUse, story.Ledger.AwaitingSlot)
+            (story.Ledger.SlotsInUse, story.Ledger.RequestSlotsInUse, story.Ledger.AwaitingSlotCount)
         );
     }
 
     [Fact]
-    public void Runs_fast_calls_200_at_a_time_without_a_pause()
+    public void Runs_a_burst_of_fast_HTTP_requests_200_at_a_time_without_delay()
     {
         StartBurst(story, "call", 3000, Api);
 
@@ -71,7 +71,7 @@ public sealed class RequestSlotsSpec
     }
 
     [Fact]
-    public void Starts_a_call_to_another_host_before_the_rest_of_a_burst()
+    public void Starts_a_request_to_another_host_before_the_rest_of_a_burst()
     {
         StartBurst(story, "call", 1000, Api);
         story.ArmAndStart("healthy", 1, "http://other/");
@@ -91,7 +91,7 @@ public sealed class RequestSlotsSpec
             story.Advance();
         }
 
-        Assert.Equal((39, 61), (story.Skipped.Count, story.Ledger.AwaitingSlot));
+        Assert.Equal((39, 61), (story.Skipped.Count, story.Ledger.AwaitingSlotCount));
     }
 
     [Fact]
@@ -113,7 +113,7 @@ public sealed class RequestSlotsSpec
         StartBurst(configured, "call", 1000, Api);
 
         Assert.Equal((limit, 0), (configured.Running.Count, configured.Ledger.RequestSlotsInUse));
-        Assert.Null(configured.Ledger.NextStart);
+        Assert.Null(configured.Ledger.NextStartAt);
     }
 
     [Theory]
@@ -127,19 +127,23 @@ public sealed class RequestSlotsSpec
     [InlineData(1024, 114, 85)]
     [InlineData(4096, 200, 1492)]
     [InlineData(8192, 200, 2000)]
-    public void Divides_scarce_file_descriptors_between_the_pools(long limit, int commands, int requests)
+    public void Divides_a_low_open_file_limit_between_command_slots_and_request_slots(
+        long limit,
+        int commands,
+        int requests
+    )
     {
         var capacity = ExecutorCapacity.Create(
             200,
             isConfigured: false,
             reserved: null,
-            new OpenFiles(limit, Open: 383)
+            new OpenFiles(limit, OpenCount: 383)
         );
 
-        Assert.Equal((commands, requests), (capacity.Limit, capacity.Requests!.Limit));
+        Assert.Equal((commands, requests), (capacity.SlotLimit, capacity.RequestPoolCapacity!.SlotLimit));
         Assert.Equal(
             (commands < 200, requests < 2000),
-            (capacity.OpenFileLimit == limit, capacity.Requests.OpenFileLimit == limit)
+            (capacity.OpenFileLimit == limit, capacity.RequestPoolCapacity.OpenFileLimit == limit)
         );
     }
 
@@ -148,7 +152,13 @@ public sealed class RequestSlotsSpec
     [InlineData(2000, 0, 50, "50 of 200", 25)]
     [InlineData(2000, 1500, 1503, "3 of 200 command slots and 1500 of 2000 request slots", 75)]
     [InlineData(2000, 1500, 20, "0 of 200 command slots and 20 of 2000 request slots", 1)]
-    public void Describes_the_use_of_both_pools(int maxRequests, int requests, int running, string usage, int percent)
+    public void Describes_the_usage_of_command_slots_and_request_slots(
+        int maxRequests,
+        int requests,
+        int running,
+        string usage,
+        int percent
+    )
     {
         var node = new NodeView(
             "n1",
@@ -167,7 +177,7 @@ public sealed class RequestSlotsSpec
             RunningRequests = requests,
         };
 
-        Assert.Equal((usage, percent), (node.SlotUsage(running), node.SlotPercent(running)));
+        Assert.Equal((usage, percent), (node.FormatSlotUsage(running), node.GetSlotUsagePercent(running)));
     }
 
     private static void StartBurst(SlotsStory story, string prefix, int jobs, string? url)
@@ -177,5 +187,5 @@ public sealed class RequestSlotsSpec
         story.StartDueAttempts();
     }
 
-    private string? WaitReason(string job) => story.Ledger.GetWaitReason(JobId.Of(job), "n1");
+    private string? WaitReason(string job) => story.Ledger.GetWaitReason(JobId.Parse(job), "n1");
 }

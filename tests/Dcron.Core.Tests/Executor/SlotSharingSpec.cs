@@ -32,7 +32,7 @@ public sealed class SlotSharingSpec
             story.Advance();
         }
 
-        Assert.InRange(story.Ledger.AwaitingSlot, 1, hung * 62);
+        Assert.InRange(story.Ledger.AwaitingSlotCount, 1, hung * 62);
     }
 
     [Fact]
@@ -45,7 +45,7 @@ public sealed class SlotSharingSpec
         StartLine("healthy", "alice");
 
         Assert.Equal("healthy", JobOf(story.Running[^1]));
-        Assert.Contains("crontab lines of mallory hold 160", story.Ledger.GetWaitReason(JobId.Of("hung-999"), "n1"));
+        Assert.Contains("crontab lines of mallory hold 160", story.Ledger.GetWaitReason(JobId.Parse("hung-999"), "n1"));
 
         void StartLine(string job, string user)
         {
@@ -129,9 +129,9 @@ public sealed class SlotSharingSpec
             "160 of 200 in use; requests to api.example:8443 hold 160, and the rest is reserved for other work",
             Reason(host)
         );
-        Assert.Null(full.Ledger.GetWaitReason(JobId.Of("j0"), "n1"));
+        Assert.Null(full.Ledger.GetWaitReason(JobId.Parse("j0"), "n1"));
 
-        static string? Reason(SlotsStory story) => story.Ledger.GetWaitReason(JobId.Of("j200"), "n1");
+        static string? Reason(SlotsStory story) => story.Ledger.GetWaitReason(JobId.Parse("j200"), "n1");
     }
 
     [Theory]
@@ -152,11 +152,14 @@ public sealed class SlotSharingSpec
             new OpenFiles(limit, open)
         );
 
-        Assert.Equal((expected, expected < maxRunning ? limit : (long?)null), (capacity.Limit, capacity.OpenFileLimit));
+        Assert.Equal(
+            (expected, expected < maxRunning ? limit : (long?)null),
+            (capacity.SlotLimit, capacity.OpenFileLimit)
+        );
     }
 
     [Fact]
-    public void Starts_no_ops_without_allocating_even_while_a_job_hangs()
+    public void Starts_noop_attempts_without_allocating_memory_even_while_a_job_hangs()
     {
         var story = new SlotsStory(Default);
         story.ArmAndStart("hung", 200);
@@ -229,18 +232,19 @@ public sealed class SlotSharingSpec
             var capacity = story.Ledger.Capacity;
             var requests = isConfigured ? 0 : story.Running.Count(a => a.Work is HttpWork);
             Assert.True(
-                story.Running.Count - requests <= Math.Max(before, capacity.Limit),
+                story.Running.Count - requests <= Math.Max(before, capacity.SlotLimit),
                 $"seed {seed}: over the limit"
             );
             Assert.True(
-                requests <= Math.Max(requestsBefore, capacity.Requests?.Limit ?? 0),
+                requests <= Math.Max(requestsBefore, capacity.RequestPoolCapacity?.SlotLimit ?? 0),
                 $"seed {seed}: over the limit of requests"
             );
             Assert.True(
-                story.Running.Count == story.Ledger.SlotsInUse && story.Ledger.ArmedCount == story.Ledger.AwaitingSlot,
+                story.Running.Count == story.Ledger.SlotsInUse
+                    && story.Ledger.ArmedCount == story.Ledger.AwaitingSlotCount,
                 $"seed {seed}: wrong count"
             );
-            var reason = story.Ledger.GetWaitReason(JobId.Of(job), "n1") ?? "";
+            var reason = story.Ledger.GetWaitReason(JobId.Parse(job), "n1") ?? "";
             Assert.False(reason.Contains("this job holds 0", StringComparison.Ordinal), $"seed {seed}: {reason}");
         }
 
@@ -267,7 +271,7 @@ public sealed class SlotSharingSpec
         ExecutorCapacity Capacity() =>
             Pool() with
             {
-                Requests = isConfigured ? null : Pool() with { RecentLimit = random.Next(1, 10) },
+                RequestPoolCapacity = isConfigured ? null : Pool() with { MaxRecentStarts = random.Next(1, 10) },
             };
 
         ExecutorCapacity Pool() =>

@@ -12,13 +12,13 @@ namespace Dcron.Core.Tests.Executor;
 internal sealed class SlotsStory(ExecutorCapacity capacity)
 {
     public static readonly ExecutorCapacity Default = ExecutorCapacity.Create(
-        ExecutorCapacity.DefaultLimit,
+        ExecutorCapacity.DefaultSlotLimit,
         isConfigured: false,
         reserved: null
     );
 
     /// <summary>One pool for all work, with the default size and reserve.</summary>
-    public static readonly ExecutorCapacity Shared = Default with { Requests = null };
+    public static readonly ExecutorCapacity Shared = Default with { RequestPoolCapacity = null };
 
     private int serial;
 
@@ -42,21 +42,21 @@ internal sealed class SlotsStory(ExecutorCapacity capacity)
     {
         var attempt = CreateAttempt(job, Trigger.Schedule, url) with
         {
-            Id = new AttemptId(ExecutionId.Scheduled(JobId.Of(job), Now), "n1", 1),
+            Id = new AttemptId(ExecutionId.Scheduled(JobId.Parse(job), Now), "n1", 1),
         };
         var definition = new JobDefinition
         {
-            Name = JobId.Of(job),
-            Schedule = ScheduleParser.Parse(schedule, null, JobId.Of(job)),
+            Name = JobId.Parse(job),
+            Schedule = ScheduleParser.Parse(schedule, null, JobId.Parse(job)),
             Work = attempt.Work,
             Misfire = MisfirePolicy.Default with { Policy = policy },
         };
-        return Arm(attempt with { StartBy = Misfires.LatestStart(definition, Now) });
+        return Arm(attempt with { StartBy = Misfires.GetLatestAllowedStart(definition, Now) });
     }
 
     public ArmedAttempt CreateAttempt(string job, Trigger trigger, string? url = null) =>
         new(
-            new AttemptId(new ExecutionId(JobId.Of(job), Now, $"r{++serial}"), "n1", 1),
+            new AttemptId(new ExecutionId(JobId.Parse(job), Now, $"r{++serial}"), "n1", 1),
             Now,
             trigger,
             1,
@@ -108,7 +108,7 @@ internal sealed class SlotsStory(ExecutorCapacity capacity)
     public void Advance(int seconds = 1)
     {
         var until = Now.AddSeconds(seconds);
-        while (Ledger.NextStart is { } next && next < until)
+        while (Ledger.NextStartAt is { } next && next < until)
         {
             Now = Instants.Later(Now, next);
             StartDueAttempts();
@@ -121,7 +121,7 @@ internal sealed class SlotsStory(ExecutorCapacity capacity)
 
     private void ConcludeSkipped()
     {
-        foreach (var skip in Ledger.TakeSkipped())
+        foreach (var skip in Ledger.TakeSkippedAttempts())
         {
             Skipped.Add(skip);
             Finish(skip.Attempt, Outcome.Skipped);
@@ -130,7 +130,7 @@ internal sealed class SlotsStory(ExecutorCapacity capacity)
 
     private void Finish(ArmedAttempt attempt, Outcome outcome)
     {
-        Ledger.Finish(attempt.Id, new AttemptResult(outcome, null, "", null, Now));
+        Ledger.RecordResult(attempt.Id, new AttemptResult(outcome, null, "", null, Now));
         Ledger.RecordSchedulerAck(attempt.Id);
         Ledger.RecordHistoryAck(attempt.Id);
     }

@@ -18,7 +18,7 @@ public sealed class OutcomeCheckSpec
     [InlineData(240, AttemptPhase.Armed, true, MissReason.NotStarted)]
     [InlineData(239, AttemptPhase.Unplaced, false, null)]
     [InlineData(240, AttemptPhase.Unplaced, false, MissReason.LimitFull)]
-    public void A_queue_or_limit_wait_becomes_a_problem_after_three_due_times(
+    public void Reports_a_run_that_has_waited_in_a_queue_or_for_a_slot_for_three_due_times(
         int now,
         AttemptPhase phase,
         bool isInQueue,
@@ -29,7 +29,7 @@ public sealed class OutcomeCheckSpec
         var open = Assert.Single(job.Open);
         job = job with { Open = [open with { Attempts = [open.Attempts[0] with { Phase = phase }] }] };
 
-        var problem = OutcomeCheck.Find(
+        var problem = OutcomeCheck.FindProblem(
             job,
             new Context(Story.Noon.AddSeconds(now), isInQueue),
             late: TimeSpan.FromSeconds(15)
@@ -40,23 +40,23 @@ public sealed class OutcomeCheckSpec
 
     private sealed record Context(DateTimeOffset Now, bool IsQueued) : IOutcomeContext
     {
-        public DateTimeOffset Horizon => Now;
+        public DateTimeOffset PlanningHorizon => Now;
 
-        public DateTimeOffset? FirstUnsettled(JobState job) => null;
+        public DateTimeOffset? GetFirstDueTimeAfterCursor(JobState job) => null;
 
         public DateTimeOffset? FindStartTime(AttemptId attempt) => null;
 
-        public bool IsWorking(string node) => true;
+        public bool IsNodeActive(string node) => true;
 
-        public bool IsInQueue(string node, SlotPool pool, DateTimeOffset ready) => IsQueued;
+        public bool IsWaitingInMovingSlotQueue(string node, SlotPool pool, DateTimeOffset ready) => IsQueued;
 
         public bool HasConcurrencyLimit(JobDefinition job) => true;
 
-        public TimeSpan NodeGrace(JobState job) => TimeSpan.Zero;
+        public TimeSpan GetMaxWaitForEligibleNode(JobState job) => TimeSpan.Zero;
 
-        public string? WhyInactive(JobState job) => null;
+        public string? WhyCrontabLineInactive(JobState job) => null;
 
-        public DateTimeOffset? SuspendedUntil(string node) => null;
+        public DateTimeOffset? GetClockSuspensionEnd(string node) => null;
 
         public string WhyWaiting(JobState job, OpenExecution open, OpenAttempt attempt) => "";
     }

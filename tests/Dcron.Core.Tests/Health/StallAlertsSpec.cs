@@ -12,7 +12,7 @@ public sealed class StallAlertsSpec
         StallCauses.SlotsFull,
         Story.Noon,
         "2 of 2 in use",
-        [JobId.Of("hung")]
+        [JobId.Parse("hung")]
     );
     private static readonly AlertPolicy Policy = new([], TimeSpan.Zero, TimeSpan.FromDays(1), TimeSpan.Zero, 0);
 
@@ -22,22 +22,25 @@ public sealed class StallAlertsSpec
     public void A_stall_alerts_once_through_a_failover_and_resolves_once()
     {
         var alert = Assert.Single(Evaluate(isSettled: true, SlotsFull));
-        Assert.Equal(("Node n1 is stalled", false), (AlertWords.Headline(alert), alert.IsAboutJob));
+        Assert.Equal(("Node n1 is stalled", false), (AlertWords.FormatHeadline(alert), alert.IsAboutJob));
         Assert.Contains("2 of 2 in use. Jobs: hung. Kill", alert.Cause, StringComparison.Ordinal);
 
         Assert.Empty(Evaluate(isSettled: false));
         Assert.Empty(Evaluate(isSettled: true, SlotsFull));
 
-        Assert.Equal("Node n1 is no longer stalled", AlertWords.Headline(Assert.Single(Evaluate(isSettled: true))));
+        Assert.Equal(
+            "Node n1 is no longer stalled",
+            AlertWords.FormatHeadline(Assert.Single(Evaluate(isSettled: true)))
+        );
         Assert.Empty(Evaluate(isSettled: true));
-        Assert.Empty(state.Watches);
+        Assert.Empty(state.StatesBySubject);
     }
 
     private List<Alert> Evaluate(bool isSettled, params Stall[] stalls)
     {
-        var entry = Routing.Route(
+        var entry = Routing.RouteAlerts(
             state,
-            ClusterIncidents.EvaluateStalls(state.Watches, new StallReport([.. stalls], isSettled), Story.Noon),
+            ClusterIncidents.EvaluateStalls(state.StatesBySubject, new StallReport([.. stalls], isSettled), Story.Noon),
             Policy,
             Story.Noon
         );

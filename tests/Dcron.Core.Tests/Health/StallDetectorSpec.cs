@@ -13,7 +13,7 @@ public sealed class StallDetectorSpec
     private static readonly StallTimes Times = new(TimeSpan.FromSeconds(30));
     private static readonly DateTimeOffset LongAgo = Story.Noon.AddHours(-1);
 
-    private readonly StallDetector detector = new(Times, "s", partitions: 2, Story.Noon);
+    private readonly StallDetector detector = new(Times, "s", partitionCount: 2, Story.Noon);
     private DateTimeOffset now = Story.Noon;
 
     /// <param name="items">State and job of each attempt on n1.</param>
@@ -58,7 +58,7 @@ public sealed class StallDetectorSpec
     [InlineData(SlotPool.Commands, null)]
     [InlineData(SlotPool.Requests, null)]
     [InlineData(SlotPool.Commands, 0)]
-    public void A_moving_queue_is_not_a_stall(SlotPool moving, int? requests) =>
+    public void A_queue_that_makes_progress_is_not_a_stall(SlotPool moving, int? requests) =>
         Assert.Empty(
             RunFor(
                 600,
@@ -69,7 +69,11 @@ public sealed class StallDetectorSpec
     [Theory]
     [InlineData(SlotPool.Commands, SlotPool.Requests, "waiting for a free slot, 4 of 4 in use")]
     [InlineData(SlotPool.Requests, SlotPool.Commands, "waiting for a free request slot, 40 of 40 in use")]
-    public void A_full_pool_is_a_stall_while_the_other_one_moves(SlotPool full, SlotPool moving, string expected) =>
+    public void A_blocked_slot_pool_is_a_stall_even_if_the_other_pool_makes_progress(
+        SlotPool full,
+        SlotPool moving,
+        string expected
+    ) =>
         Assert.Equal(
             $"Node n1 is stalled (slots-full): 1 attempt overdue and {expected}. Jobs: a",
             Assert
@@ -154,7 +158,7 @@ public sealed class StallDetectorSpec
     public void A_quarantined_job_is_a_stall_of_the_scheduler() =>
         Assert.Equal(
             "job-quarantined q",
-            Summarize(RunFor(30, new ClusterState("", "0 0") { Quarantined = [JobId.Of("q")] }))
+            Summarize(RunFor(30, new ClusterState("", "0 0") { Quarantined = [JobId.Parse("q")] }))
         );
 
     [Theory]
@@ -171,16 +175,16 @@ public sealed class StallDetectorSpec
     }
 
     [Fact]
-    public void The_report_is_settled_only_after_a_full_detection_period()
+    public void The_stall_report_is_provisional_until_a_full_detection_period_has_passed()
     {
-        Assert.False(RunFor(55, new ClusterState("", "0 0")).IsSettled);
-        Assert.True(RunFor(5, new ClusterState("", "0 0")).IsSettled);
+        Assert.False(RunFor(55, new ClusterState("", "0 0")).IsDetectorWarmedUp);
+        Assert.True(RunFor(5, new ClusterState("", "0 0")).IsDetectorWarmedUp);
     }
 
     [Fact]
     public void Probes_many_busy_executors_in_turn()
     {
-        var names = Enumerable.Range(0, 3 * StallDetector.MaxProbes).Select(index => $"n{index}").ToList();
+        var names = Enumerable.Range(0, 3 * StallDetector.MaxProbesPerInterval).Select(index => $"n{index}").ToList();
         List<string> probed = [];
         for (var round = 0; round < 3; round++)
         {
@@ -189,7 +193,7 @@ public sealed class StallDetectorSpec
                 0,
                 new WorkSample(now)
                 {
-                    Items = [.. names.Select(name => new WorkItem(name, JobId.Of("a"), WorkState.Running, LongAgo))],
+                    Items = [.. names.Select(name => new WorkItem(name, JobId.Parse("a"), WorkState.Running, LongAgo))],
                 }
             );
             detector.RecordSample(1, new WorkSample(now));
@@ -207,7 +211,7 @@ public sealed class StallDetectorSpec
 
     private StallReport RunFor(int seconds, ClusterState world)
     {
-        var report = new StallReport([], IsSettled: false);
+        var report = new StallReport([], IsDetectorWarmedUp: false);
         for (var end = now.AddSeconds(seconds); now < end; )
         {
             detector.RecordNodes([world.Node]);
@@ -268,19 +272,24 @@ public sealed class StallDetectorSpec
                     .. Items
                         .Split(' ', StringSplitOptions.RemoveEmptyEntries)
                         .Select(item => item.Split(':'))
-                        .Select(item => new WorkItem("n1", JobId.Of(item[1]), Enum.Parse<WorkState>(item[0]), LongAgo)
+                        .Select(item => new WorkItem(
+                            "n1",
+                            JobId.Parse(item[1]),
+                            Enum.Parse<WorkState>(item[0]),
+                            LongAgo
+                        )
                         {
                             Pool = Pool,
                         }),
                 ],
-                Quarantined = Quarantined,
+                QuarantinedJobs = Quarantined,
             };
 
         public WorkSample SampleSecondPartition(DateTimeOffset at) =>
             new(at)
             {
                 AcceptingNodes = AcceptsWork ? ["n1"] : [],
-                MovingQueues = MovingPool is { } pool ? [("n1", pool)] : [],
+                ProgressingQueues = MovingPool is { } pool ? [("n1", pool)] : [],
                 LastProcessStarts = ImmutableDictionary<string, DateTimeOffset>.Empty.Add("n1", LastProcess),
             };
     }

@@ -28,7 +28,7 @@ public sealed class WorkSamplerSpec
     [InlineData(80, 70, false, "")]
     [InlineData(85, 70, false, "Waiting")]
     [InlineData(85, 0, true, "")]
-    public void Lateness_counts_from_the_due_time_or_failover_unless_in_doubt(
+    public void Lateness_is_measured_from_the_due_time_or_failover_unless_the_attempt_may_have_started(
         int now,
         int failover,
         bool inDoubt,
@@ -131,7 +131,7 @@ public sealed class WorkSamplerSpec
 
         Assert.Equal(expected, Assert.Single(Sample(story.At(75)).Items).Pool);
         sampler.RecordReport(Process, new Report.Started(story.FirstAttempt(60), story.Now), story.Now);
-        Assert.Equal(("a", expected), Assert.Single(Sample(story).MovingQueues));
+        Assert.Equal(("a", expected), Assert.Single(Sample(story).ProgressingQueues));
     }
 
     [Theory]
@@ -152,8 +152,11 @@ public sealed class WorkSamplerSpec
                 );
         sampler.RecordReport(Process, report, story.Now);
 
-        Assert.Equal(moves, Sample(story.At(now + 15)).MovingQueues.Contains(("a", SlotPools.ForWork(Minutely.Work))));
-        Assert.Empty(Sample(story.At(now + 16)).MovingQueues);
+        Assert.Equal(
+            moves,
+            Sample(story.At(now + 15)).ProgressingQueues.Contains(("a", SlotPools.ForWork(Minutely.Work)))
+        );
+        Assert.Empty(Sample(story.At(now + 16)).ProgressingQueues);
     }
 
     [Theory]
@@ -200,7 +203,7 @@ public sealed class WorkSamplerSpec
     }
 
     private WorkSample Sample(Story story, int failover = 0, bool inDoubt = false) =>
-        sampler.Sample(
+        sampler.TakeSample(
             [story.Job],
             new SampleContext(
                 story.Now,

@@ -84,10 +84,10 @@ public sealed class AccountingSpec
         );
 
     [Fact]
-    public void Expands_a_skip_into_the_due_times_after_calendar_moves()
+    public void A_skipped_range_lists_its_due_times_as_moved_by_the_calendar()
     {
         // The calendar excludes Monday, so Monday's due time moves to today, a Tuesday.
-        var calendar = new CalendarDefinition { Name = CalendarId.Of("c"), Weekly = [DayOfWeek.Monday] };
+        var calendar = new CalendarDefinition { Name = CalendarId.Parse("c"), Weekly = [DayOfWeek.Monday] };
         var job = Job("3 12 * * 1 | 5 12 * * 2");
         var moved = job with
         {
@@ -132,7 +132,7 @@ public sealed class AccountingSpec
         );
 
     [Fact]
-    public void Distinguishes_dependents_of_manual_runs_from_scheduled_ones_by_suffix()
+    public void Uses_the_ID_suffix_to_tell_whether_a_dependent_run_follows_a_manual_or_scheduled_run()
     {
         var recorded = Range(
             [
@@ -175,7 +175,7 @@ public sealed class AccountingSpec
         );
 
     [Fact]
-    public void An_open_execution_overrides_its_record_which_overrides_a_skip() =>
+    public void An_unfinished_execution_takes_precedence_over_a_history_record_and_a_record_over_a_skip() =>
         Assert.Equal(
             ["12:01 Open n1 armed", "12:02 Failed n1 n1 Failed"],
             Format(
@@ -194,11 +194,13 @@ public sealed class AccountingSpec
     [InlineData("n2", "n1/1 Succeeded", "n2/1 Failed")]
     [InlineData("n2", "n1/1 Skipped", "n2/1 Succeeded")]
     [InlineData("n2", "n3/1 TimedOut", "n2/1 TimedOut")]
-    public void Names_all_nodes_for_a_success_and_otherwise_the_deciding_node(string nodes, params string[] attempts) =>
-        Assert.Equal(nodes, Assert.Single(GetEntries(Job(), Range([Recorded(1, attempts)]), 0, 1, 9)).Node);
+    public void Lists_all_nodes_for_a_success_and_otherwise_the_node_that_determined_the_outcome(
+        string nodes,
+        params string[] attempts
+    ) => Assert.Equal(nodes, Assert.Single(GetEntries(Job(), Range([Recorded(1, attempts)]), 0, 1, 9)).Node);
 
     [Fact]
-    public void A_past_due_time_beyond_the_cursor_is_pending() =>
+    public void A_past_due_time_that_the_scheduler_has_not_planned_yet_is_pending() =>
         Assert.Equal(
             ["12:01 Unknown - no record", "12:02 Pending - waiting for a node or for the scheduler"],
             Format(GetEntries(Job(cursor: Noon.AddMinutes(1)), Range(), 0, 2, 9))

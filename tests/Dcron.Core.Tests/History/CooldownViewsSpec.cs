@@ -44,11 +44,14 @@ public sealed class CooldownViewsSpec
     }
 
     [Fact]
-    public void A_cooldown_needs_format_3_and_excludes_the_fast_path_and_crontab_export()
+    public void A_cooldown_needs_storage_format_3_and_excludes_the_fast_path_and_crontab_export()
     {
         Assert.Equal(
             ("cooldown", "cooldown"),
-            (JobFormats.FindFormat3Feature(JobWithCooldown), JobFields.OffFastPath.FindFirstSetField(JobWithCooldown))
+            (
+                JobFormats.FindFeatureRequiringFormat3(JobWithCooldown),
+                JobFields.UnsupportedByFastPath.FindFirstSetField(JobWithCooldown)
+            )
         );
         Assert.Contains(
             "a crontab cannot express overlap, cooldown",
@@ -58,12 +61,12 @@ public sealed class CooldownViewsSpec
     }
 
     [Fact]
-    public void Why_names_a_cooldown_until_it_ends()
+    public void The_why_command_reports_a_cooldown_until_it_ends()
     {
         var job = Job() with
         {
             Definition = JobWithCooldown,
-            Next = [Noon.AddHours(1)],
+            NextDueTimes = [Noon.AddHours(1)],
             CooldownUntil = Noon.AddHours(1),
         };
 
@@ -88,7 +91,7 @@ public sealed class CooldownViewsSpec
         );
         Assert.Equal(
             [Noon.AddMinutes(3)],
-            BackfillPlan.Create(Job(), recorded, Noon.AddMinutes(1), Noon.AddMinutes(3), now).Missing.ToList()
+            BackfillPlan.Create(Job(), recorded, Noon.AddMinutes(1), Noon.AddMinutes(3), now).MissingDueTimes.ToList()
         );
     }
 
@@ -129,6 +132,6 @@ public sealed class CooldownViewsSpec
         };
 
         Assert.Equal(owed, (int?)(facts.RequiredDueTime - Noon)?.TotalMinutes);
-        Assert.Equal(overdue, ExpectationRules.WhyOverdue(facts) is not null);
+        Assert.Equal(overdue, ExpectationRules.GetOverdueReason(facts) is not null);
     }
 }

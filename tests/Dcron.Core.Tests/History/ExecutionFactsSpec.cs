@@ -9,7 +9,7 @@ namespace Dcron.Core.Tests.History;
 public sealed class ExecutionFactsSpec
 {
     private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
-    private static readonly ExecutionId Id = ExecutionId.Scheduled(JobId.Of("a"), Noon);
+    private static readonly ExecutionId Id = ExecutionId.Scheduled(JobId.Parse("a"), Noon);
 
     // Columns: the history's records, the scheduler's view, and the expected result.
     [Theory]

@@ -13,7 +13,7 @@ namespace Dcron.Core.Tests.History;
 public sealed class LatenessSpec
 {
     private static readonly DateTimeOffset Noon = Story.Noon;
-    private static readonly ExecutionId Execution = ExecutionId.Scheduled(JobId.Of("j"), Noon);
+    private static readonly ExecutionId Execution = ExecutionId.Scheduled(JobId.Parse("j"), Noon);
 
     [Fact]
     public void Lateness_is_that_of_the_first_attempt_that_started() =>
@@ -71,7 +71,7 @@ public sealed class LatenessSpec
             HistoryPolicy.Default
         )
         {
-            ToStartAt = At(toStart),
+            ExpectedStartAt = At(toStart),
         };
 
     private static DateTimeOffset? At(int? second) => second is { } s ? Noon.AddSeconds(s) : null;

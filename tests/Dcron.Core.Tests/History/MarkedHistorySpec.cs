@@ -32,7 +32,7 @@ public sealed class MarkedHistorySpec
     [InlineData(Outcome.Skipped, 20, 20, Fate.Marked)]
     [InlineData(Outcome.Failed, 20, 21, Fate.Failed)]
     [InlineData(Outcome.Succeeded, 20, 21, Fate.Ran)]
-    public void Only_a_rerun_that_began_after_the_mark_overrides_it(
+    public void Only_a_rerun_started_after_marking_as_succeeded_overrides_the_marked_outcome(
         Outcome outcome,
         int planned,
         int finished,
@@ -60,7 +60,7 @@ public sealed class MarkedHistorySpec
     }
 
     [Fact]
-    public void A_backfill_skips_a_marked_due_time()
+    public void A_backfill_skips_a_due_time_marked_as_succeeded()
     {
         var plan = BackfillPlan.Create(
             Job,
@@ -70,20 +70,27 @@ public sealed class MarkedHistorySpec
             Now
         );
 
-        Assert.Equal((0, 1), (plan.Missing.Length, plan.Executed));
+        Assert.Equal((0, 1), (plan.MissingDueTimes.Length, plan.ExecutedCount));
     }
 
     [Fact]
-    public void The_reason_is_shown_verbatim_and_a_failure_is_never_a_mark()
+    public void The_marking_reason_is_shown_verbatim_and_a_failure_never_counts_as_marked_succeeded()
     {
-        var reason = StoredReason.Mark("", "overlap: 'a' was still open");
+        var reason = StoredReason.FormatMarkedSucceeded("", "overlap: 'a' was still open");
 
-        Assert.Equal("marked as succeeded: overlap: 'a' was still open", StoredReason.Display(reason));
-        Assert.False(StoredReason.IsMark(Outcome.Failed, reason));
+        Assert.Equal("marked as succeeded: overlap: 'a' was still open", StoredReason.ToDisplayText(reason));
+        Assert.False(StoredReason.IsMarkedSucceeded(Outcome.Failed, reason));
     }
 
     private static RecordedExecution Mark(string place) =>
-        CreateExecution("s1", place, Outcome.Skipped, 10, 10, StoredReason.Mark("ada", "loaded manually"));
+        CreateExecution(
+            "s1",
+            place,
+            Outcome.Skipped,
+            10,
+            10,
+            StoredReason.FormatMarkedSucceeded("ada", "loaded manually")
+        );
 
     private static RecordedExecution CreateExecution(
         string suffix,

@@ -20,7 +20,7 @@ public sealed class WatchedViewsSpec
     private static readonly ImmutableArray<NodeView> Nodes = ClusterWith().Nodes;
 
     [Fact]
-    public void Past_due_times_beyond_the_cursor_are_unreported_and_cannot_be_rerun()
+    public void Past_due_times_not_yet_reported_by_the_node_show_as_unreported_and_cannot_be_rerun()
     {
         var fates = GetFates(WatchedJob("a"));
 
@@ -34,7 +34,7 @@ public sealed class WatchedViewsSpec
     [Fact]
     public void A_due_time_without_a_node_record_is_unknown_rather_than_skipped()
     {
-        var job = WatchedJob("a") with { Cursor = Later };
+        var job = WatchedJob("a") with { ScheduleCursor = Later };
         var gap = new SkipRecord(
             job.Definition.Name,
             Now,
@@ -52,7 +52,7 @@ public sealed class WatchedViewsSpec
     }
 
     [Fact]
-    public void The_run_report_names_each_silent_node()
+    public void The_run_report_names_each_node_that_has_not_reported_results()
     {
         JobView[] jobs = [WatchedJob("web1"), WatchedJob("web2")];
         var chains = new JobChains(name => Array.Find(jobs, job => job.Definition.Name == name));
@@ -88,16 +88,16 @@ public sealed class WatchedViewsSpec
 
         Assert.Equal(
             expected,
-            health.Failing.Select(job => $"{job.StatusText}: {job.Finding.Cause}").SingleOrDefault()
+            health.FailingJobs.Select(job => $"{job.StatusText}: {job.Finding.Cause}").SingleOrDefault()
         );
     }
 
     [Theory]
     [InlineData(false, "Results are not reported yet by node c: runs due since 2026-11-24T13:00:00Z.")]
     [InlineData(true, "No node can run the job: c: it was not connected.")]
-    public void Why_names_the_missing_node(bool once, string expected)
+    public void The_why_command_names_the_missing_node(bool once, string expected)
     {
-        var job = WatchedJob("c", once) with { Next = [Later.AddMinutes(59)] };
+        var job = WatchedJob("c", once) with { NextDueTimes = [Later.AddMinutes(59)] };
         var roster = Roster.None.Add([new RosterChange(Now, "a", NodeStanding.Able, Nodes[0].Tags)]);
 
         Assert.StartsWith(
@@ -123,7 +123,7 @@ public sealed class WatchedViewsSpec
         );
 
         Assert.Equal(ImpactKind.LosesNode, impact.Kind);
-        Assert.Equal([JobId.Of("php-b")], PinnedJobs.FindPinnedTo(Nodes[1], Nodes, jobs));
+        Assert.Equal([JobId.Parse("php-b")], PinnedJobs.FindJobsPinnedTo(Nodes[1], Nodes, jobs));
     }
 
     [Fact]
@@ -135,7 +135,7 @@ public sealed class WatchedViewsSpec
         Assert.All([Proposal.Edit(jobs, Edit("'timeout': '1m'")), Proposal.Delete(jobs), spread.Proposal], proposal =>
         {
             Assert.Empty(proposal.Steps);
-            Assert.Contains("/etc/cron.d/php:3 on a", Assert.Single(proposal.LeftOut).Text);
+            Assert.Contains("/etc/cron.d/php:3 on a", Assert.Single(proposal.SkippedJobs).Text);
         });
         Assert.Single(Proposal.Pause(jobs, "", "", until: null).Steps);
     }
@@ -160,8 +160,8 @@ public sealed class WatchedViewsSpec
             var at = Now.AddHours(i + 1);
             job = job with
             {
-                Last = [new(new(job.Name, at, ""), Enum.Parse<Outcome>(outcome), "", at), .. job.Last],
-                FirstUnreported = at.AddHours(1),
+                LastOutcomes = [new(new(job.Name, at, ""), Enum.Parse<Outcome>(outcome), "", at), .. job.LastOutcomes],
+                FirstUnreportedDueTime = at.AddHours(1),
             };
             var now = isUpload ? reconnected : at;
             var found = JobIncidents.Evaluate(job, watch, now.AddHours(-1), now);
@@ -187,7 +187,7 @@ public sealed class WatchedViewsSpec
                 JobIncidents.Evaluate(new JobAlertFacts(job, Now, Now, [failure]), null, Now, Later).Alerts
             );
 
-        Assert.Equal("2 jobs failed", AlertWords.Title(Assert.Single(AlertWords.GroupByReason(alerts)), 0));
+        Assert.Equal("2 jobs failed", AlertWords.FormatTitle(Assert.Single(AlertWords.GroupByReason(alerts)), 0));
     }
 
     private static List<DueFate> GetFates(JobView job) =>

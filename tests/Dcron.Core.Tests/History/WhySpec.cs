@@ -55,15 +55,18 @@ public sealed class WhySpec
     [Fact]
     public void Does_not_call_a_job_without_a_schedule_blocked()
     {
-        var after = new AfterSchedule([JobId.Of("load")], AfterOn.Success, AfterJoin.All);
+        var after = new AfterSchedule([JobId.Parse("load")], AfterOn.Success, AfterJoin.All);
 
         Assert.Empty(GetBlockers(Job("@manually")));
-        Assert.Empty(GetBlockers(JobWith(d => d with { Schedule = after }) with { Next = [] }));
+        Assert.Empty(GetBlockers(JobWith(d => d with { Schedule = after }) with { NextDueTimes = [] }));
     }
 
     [Fact]
     public void Reports_a_quarantined_job() =>
-        Assert.StartsWith("The job is quarantined: bad", GetBlockers(RunnableJob() with { Fault = "bad" })[0]);
+        Assert.StartsWith(
+            "The job is quarantined: bad",
+            GetBlockers(RunnableJob() with { QuarantineReason = "bad" })[0]
+        );
 
     [Fact]
     public void Explains_why_no_node_matches_the_tags()
@@ -86,7 +89,7 @@ public sealed class WhySpec
         var said = WhyExplainer.ExplainBlockers(
             RunnableJob() with
             {
-                Open = [waiting],
+                OpenExecutions = [waiting],
             },
             CreateCandidateHistory(RunnableJob()),
             id => id == waiting.Id ? 3 : null,
@@ -103,7 +106,9 @@ public sealed class WhySpec
     public void Reports_a_running_execution_as_a_blocker_under_overlap_skip() =>
         Assert.Contains(
             "has been running on n1",
-            Assert.Single(GetBlockers(JobWith(d => d with { Overlap = OverlapPolicy.Skip }) with { Open = [Open(1)] }))
+            Assert.Single(
+                GetBlockers(JobWith(d => d with { Overlap = OverlapPolicy.Skip }) with { OpenExecutions = [Open(1)] })
+            )
         );
 
     [Theory]
@@ -120,36 +125,36 @@ public sealed class WhySpec
         var open = Open(1, state);
         var awaited = open with
         {
-            Attempts = [open.Attempts[0] with { Reason = "node n1 is away", AwaitedUntil = Now.AddMinutes(1) }],
+            Attempts = [open.Attempts[0] with { Reason = "node n1 is away", NodeRestartDeadline = Now.AddMinutes(1) }],
         };
 
         Assert.Equal(
             "backup.20261124T120100Z may still be running on n1, which is away. It is awaited until 2026-11-24T12:31:00Z, and then recorded as lost."
                 + $"{meanwhile} Run 'dcron cluster down n1' only if the machine is dead, because commands may still be running on it.",
-            Assert.Single(GetBlockers(JobWith(d => d with { Overlap = overlap }) with { Open = [awaited] }))
+            Assert.Single(GetBlockers(JobWith(d => d with { Overlap = overlap }) with { OpenExecutions = [awaited] }))
         );
     }
 
     [Fact]
-    public void Says_that_the_kill_of_an_awaited_attempt_is_pending()
+    public void Reports_a_pending_kill_for_an_attempt_that_waits_for_its_node_to_restart()
     {
         var open = Open(1);
         var killed = open with
         {
             Reason = "killed by ada",
-            Attempts = [open.Attempts[0] with { AwaitedUntil = Now.AddMinutes(1) }],
+            Attempts = [open.Attempts[0] with { NodeRestartDeadline = Now.AddMinutes(1) }],
         };
 
         Assert.Contains(
             "Its kill takes effect when the node returns.",
-            Assert.Single(GetBlockers(RunnableJob() with { Open = [killed] }))
+            Assert.Single(GetBlockers(RunnableJob() with { OpenExecutions = [killed] }))
         );
     }
 
     [Fact]
     public void Reports_a_missing_upstream_job()
     {
-        var after = new AfterSchedule([JobId.Of("load"), JobId.Of("check")], AfterOn.Success, AfterJoin.All);
+        var after = new AfterSchedule([JobId.Parse("load"), JobId.Parse("check")], AfterOn.Success, AfterJoin.All);
 
         Assert.Contains(
             "The upstream job 'load' does not exist, so this job does not run",
@@ -166,7 +171,7 @@ public sealed class WhySpec
                 CreateCandidateHistory(RunnableJob()),
                 _ => null,
                 Now,
-                JobId.Of(parent)
+                JobId.Parse(parent)
             )[^1];
     }
 
@@ -174,7 +179,7 @@ public sealed class WhySpec
     [InlineData("2026-11-01T00:00:00Z", "The job did not exist yet: it was created at 2026-11-15T12:00:00Z.")]
     [InlineData("2026-11-20T00:00:00Z", "The job was last changed at 2026-11-23T12:00:00Z.")]
     [InlineData("2026-11-24T12:00:30Z", "The schedule '* * * * *' (UTC) is not due at 2026-11-24T12:00:30Z.")]
-    public void Says_why_nothing_was_due(string at, string expected) =>
+    public void Explains_why_the_job_was_not_due_at_the_requested_time(string at, string expected) =>
         Assert.StartsWith(
             expected,
             Assert.Single(WhyExplainer.ExplainNothingDue(RunnableJob(), [], DateTimeOffset.Parse(at)))
@@ -212,7 +217,7 @@ public sealed class WhySpec
         );
 
     [Fact]
-    public void Finds_the_due_time_itself_or_those_on_either_side()
+    public void Finds_the_due_time_at_an_instant_or_else_the_nearest_before_and_after_it()
     {
         ImmutableArray<AccountingEntry> entries =
         [
@@ -263,7 +268,7 @@ public sealed class WhySpec
     [Fact]
     public void Does_not_evaluate_the_schedule_of_a_quarantined_job()
     {
-        var job = RunnableJob() with { Fault = "bad" };
+        var job = RunnableJob() with { QuarantineReason = "bad" };
 
         Assert.Equal((Now.AddDays(-1), Now), WhyExplainer.GetQueryRange(job, new WhyQuestion(null, null, null), Now));
         Assert.Empty(Accounting.BuildEntries(job, Range(), Noon, Now, Now));
@@ -334,7 +339,7 @@ public sealed class WhySpec
         Assert.Null(entry.Candidates);
     }
 
-    private static JobView RunnableJob() => Job() with { Next = [Noon.AddMinutes(31)] };
+    private static JobView RunnableJob() => Job() with { NextDueTimes = [Noon.AddMinutes(31)] };
 
     private static JobView JobWith(Func<JobDefinition, JobDefinition> change) =>
         RunnableJob() with

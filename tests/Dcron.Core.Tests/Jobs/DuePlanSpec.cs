@@ -13,7 +13,7 @@ public sealed class DuePlanSpec
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
 
     [Fact]
-    public void Counts_the_due_times_of_each_step() =>
+    public void Counts_the_upcoming_due_times_in_each_time_bucket() =>
         AssertPlan(
             [4, 5, 4],
             [Job("a", "*/15 * * * *"), Job("b", "30 13 * * *"), Job("c", "@manually")],
@@ -37,7 +37,7 @@ public sealed class DuePlanSpec
     [Fact]
     public void Omits_excluded_and_expired_due_times()
     {
-        var lunch = new CalendarDefinition { Name = CalendarId.Of("lunch"), Dates = [new DateOnly(2026, 11, 24)] };
+        var lunch = new CalendarDefinition { Name = CalendarId.Parse("lunch"), Dates = [new DateOnly(2026, 11, 24)] };
         var excluded = Job("a", "* * * * *").Job with { Calendars = [lunch.Name] };
 
         AssertPlan([0, 0, 0], [(excluded.BindCalendars(CalendarCatalogue.Create(1, [lunch])), null)], Noon);
@@ -54,7 +54,7 @@ public sealed class DuePlanSpec
 
         var plan = DuePlan.Compute(jobs, Noon, TimeSpan.FromMinutes(1), 180, Noon);
 
-        Assert.Equal(expected, plan.Counts);
+        Assert.Equal(expected, plan.CountsPerStep);
     }
 
     [Fact]
@@ -68,8 +68,8 @@ public sealed class DuePlanSpec
 
         var plan = DuePlan.Compute(jobs, Noon, Hour, 1, Noon, maxDueTimes: 60);
 
-        Assert.Equal(59_000, plan.Counts[0]);
-        Assert.Equal(2, plan.JobsLeftOut);
+        Assert.Equal(59_000, plan.CountsPerStep[0]);
+        Assert.Equal(2, plan.OmittedJobCount);
     }
 
     [Fact]
@@ -84,7 +84,7 @@ public sealed class DuePlanSpec
             maxDueTimes: 1_000
         );
 
-        Assert.Equal((0, 1), (plan.Counts.Sum(), plan.JobsLeftOut));
+        Assert.Equal((0, 1), (plan.CountsPerStep.Sum(), plan.OmittedJobCount));
     }
 
     [Fact]
@@ -92,7 +92,7 @@ public sealed class DuePlanSpec
     {
         var always = new CalendarDefinition
         {
-            Name = CalendarId.Of("always"),
+            Name = CalendarId.Parse("always"),
             Weekly = [.. Enum.GetValues<DayOfWeek>()],
         };
         var never = Job("a", "* * * * *").Job with { Calendars = [always.Name] };
@@ -105,7 +105,7 @@ public sealed class DuePlanSpec
             Noon
         );
 
-        Assert.Equal(0, plan.Counts.Sum());
+        Assert.Equal(0, plan.CountsPerStep.Sum());
     }
 
     [Fact]
@@ -127,16 +127,16 @@ public sealed class DuePlanSpec
     private static void AssertPlan(int[] counts, (JobDefinition, Pause?)[] jobs, DateTimeOffset now)
     {
         var plan = DuePlan.Compute(jobs, Noon, Hour, counts.Length, now);
-        Assert.Equal(counts, plan.Counts);
-        Assert.Equal(0, plan.JobsLeftOut);
+        Assert.Equal(counts, plan.CountsPerStep);
+        Assert.Equal(0, plan.OmittedJobCount);
     }
 
     private static (JobDefinition Job, Pause? Pause) Job(string name, string schedule, Pause? pause = null) =>
         (
             new JobDefinition
             {
-                Name = JobId.Of(name),
-                Schedule = ScheduleParser.Parse(schedule, null, JobId.Of(name)),
+                Name = JobId.Parse(name),
+                Schedule = ScheduleParser.Parse(schedule, null, JobId.Parse(name)),
                 Work = new ShellWork { Command = "true" },
             },
             pause

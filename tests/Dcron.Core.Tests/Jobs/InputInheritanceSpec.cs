@@ -29,7 +29,7 @@ public sealed class InputInheritanceSpec
 
         Assert.Equal(
             (Values(expected), null),
-            InputInheritance.ForRerun(job, replaced is null ? null : Values(replaced), Values(requested))
+            InputInheritance.ResolveRerunValues(job, replaced is null ? null : Values(replaced), Values(requested))
         );
     }
 
@@ -40,13 +40,15 @@ public sealed class InputInheritanceSpec
 
         Assert.Contains(
             "specify input 'db_password' again",
-            InputInheritance.ForRerun(job, Values("db_password=***"), RunOverrides.None).Refusal
+            InputInheritance.ResolveRerunValues(job, Values("db_password=***"), RunOverrides.None).Refusal
         );
         Assert.Contains(
             "specify input 'dry_run' explicitly",
-            InputInheritance.ForRerun(job, null, Values("db_password=x")).Refusal
+            InputInheritance.ResolveRerunValues(job, null, Values("db_password=x")).Refusal
         );
-        Assert.NotNull(InputInheritance.ForRerun(job, RunOverrides.Omitted, RunOverrides.None).Refusal);
+        Assert.NotNull(
+            InputInheritance.ResolveRerunValues(job, RunOverrides.TooLargePlaceholder, RunOverrides.None).Refusal
+        );
     }
 
     [Fact]
@@ -83,17 +85,17 @@ public sealed class InputInheritanceSpec
             new JobCommand.Put(
                 Story.DependentJob(AfterOn.Done, AfterJoin.All, "middle") with
                 {
-                    Name = JobId.Of("last"),
+                    Name = JobId.Parse("last"),
                     Inputs = [DryRun],
                     Misfire = chain.Find("last").Definition.Misfire with { Policy = CatchUp.All },
                 }
             )
         );
-        chain.At(1).Ask(new JobCommand.Pause(JobId.Of("last"), ""));
-        chain.Ask(new JobCommand.Run(JobId.Of("first"), "m2") { Overrides = Values("dry_run=true"), Force = true });
+        chain.At(1).Ask(new JobCommand.Pause(JobId.Parse("last"), ""));
+        chain.Ask(new JobCommand.Run(JobId.Parse("first"), "m2") { Overrides = Values("dry_run=true"), Force = true });
 
         chain.Finish(chain.Find("first").Open[^1], Outcome.Failed);
-        chain.Ask(new JobCommand.Resume(JobId.Of("last")));
+        chain.Ask(new JobCommand.Resume(JobId.Parse("last")));
 
         Assert.Equal(Values("dry_run=true"), Assert.Single(chain.Find("last").Open).Overrides);
     }
@@ -126,7 +128,7 @@ public sealed class InputInheritanceSpec
             new JobCommand.Put(
                 Story.Definition("@manually") with
                 {
-                    Name = JobId.Of("first"),
+                    Name = JobId.Parse("first"),
                     Inputs = [DryRun, Note, Password],
                 }
             )
@@ -136,13 +138,13 @@ public sealed class InputInheritanceSpec
             new JobCommand.Put(
                 Story.DependentJob(AfterOn.Success, AfterJoin.All, "middle") with
                 {
-                    Name = JobId.Of("last"),
+                    Name = JobId.Parse("last"),
                     Inputs = [lastJobInput],
                 }
             )
         );
         Assert.IsType<JobReply.RunAccepted>(
-            chain.Ask(new JobCommand.Run(JobId.Of("first"), "first") { Overrides = Values(given) })
+            chain.Ask(new JobCommand.Run(JobId.Parse("first"), "first") { Overrides = Values(given) })
         );
         return chain;
     }

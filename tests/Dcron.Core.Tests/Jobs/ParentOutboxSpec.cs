@@ -10,7 +10,7 @@ public sealed class ParentOutboxSpec
     [Fact]
     public void Keeps_each_result_until_every_dependent_job_acknowledges_it()
     {
-        var story = new Story { Dependents = [JobId.Of("x"), JobId.Of("y")] };
+        var story = new Story { Dependents = [JobId.Parse("x"), JobId.Parse("y")] };
         story.Put(Story.Definition("@every 60s"));
         story.At(60).Plan();
         story.Finish(story.FirstAttempt(60), Outcome.Failed);
@@ -23,13 +23,13 @@ public sealed class ParentOutboxSpec
         );
         story.AcknowledgeDelivery("x", 2);
         story.AcknowledgeDelivery("y", 1);
-        Assert.Equal([JobId.Of("y")], Assert.Single(story.Job.ParentOutbox.Undelivered).Dependents);
+        Assert.Equal([JobId.Parse("y")], Assert.Single(story.Job.ParentOutbox.Undelivered).Dependents);
     }
 
     [Fact]
     public void Keeps_at_most_1000_results_for_an_unresponsive_dependent_job()
     {
-        var story = new Story { Dependents = [JobId.Of("x")] };
+        var story = new Story { Dependents = [JobId.Parse("x")] };
         story.Put(Story.Definition("@every 1s"));
         for (var t = 1; t <= ParentOutbox.MaxUndelivered + 2; t++)
         {
@@ -47,7 +47,7 @@ public sealed class ParentOutboxSpec
     [Fact]
     public void A_deleted_job_is_kept_until_its_results_are_acknowledged()
     {
-        var story = new Story { Dependents = [JobId.Of("x")] };
+        var story = new Story { Dependents = [JobId.Parse("x")] };
         story.Put(Story.Definition("@every 60s"));
         story.At(60).Plan();
         story.Finish(story.FirstAttempt(60), Outcome.Succeeded);
@@ -55,7 +55,9 @@ public sealed class ParentOutboxSpec
         story.At(61).Delete();
         story.DisarmAll();
         Assert.NotNull(story.State);
-        Assert.Null(Planning.GetWakeTime(story.Job, null, new PlanningContext(story.Now, default, default, [])));
+        Assert.Null(
+            Planning.GetNextPlanningTime(story.Job, null, new PlanningContext(story.Now, default, default, []))
+        );
         story.AcknowledgeDelivery("x", 1);
 
         Assert.Null(story.State);

@@ -14,14 +14,14 @@ public sealed class RecentOutcomesSpec
             .Seeded()
             .Sample(all =>
             {
-                var recent = all.Aggregate(RecentOutcomes.None, (known, outcome) => known.With(outcome));
+                var recent = all.Aggregate(RecentOutcomes.None, (known, outcome) => known.Prepend(outcome));
 
                 Assert.Equal(all.Reverse().Take(20), recent);
                 Assert.Equal(recent, RecentOutcomes.FromOutcomes(all.Reverse()));
             });
 
     [Fact]
-    public void Tracks_more_outcomes_than_the_detailed_list_of_last_runs()
+    public void Keeps_more_recent_outcomes_than_detailed_run_results()
     {
         var story = new Story();
         story.Put(Story.Definition("@every 60s"));

@@ -49,7 +49,7 @@ public sealed class CallRulesSpec
                     Address = new string('x', ExecutorRegistry.MaxBytes),
                 }
                 : Web;
-        var known = ExecutorRegistry.Empty.With(
+        var known = ExecutorRegistry.Empty.WithChange(
             new RegistryChange(
                 0,
                 1,
@@ -73,7 +73,10 @@ public sealed class CallRulesSpec
     // A scheduler node left behind in a partition cannot confirm a lease alone, even after the connection to the new
     // term's gateway has broken.
     [InlineData("a 1 ab, x 2 x, x, a 1 ab", "xab")]
-    public void A_lease_needs_confirmation_from_every_scheduler_node_that_gateways_see(string story, string needed)
+    public void A_lease_needs_confirmation_from_every_scheduler_node_that_any_gateway_reports(
+        string story,
+        string needed
+    )
     {
         var views = new GatewayViews();
         foreach (var step in story.Split(", "))
@@ -100,7 +103,7 @@ public sealed class CallRulesSpec
     [InlineData(false, 0, true)]
     [InlineData(false, 1, false)]
     [InlineData(true, 0, false)]
-    public void An_executor_may_follow_old_schedulers_that_survived_the_cluster_being_reformed(
+    public void An_executor_may_hold_a_lease_from_the_old_cluster_unless_all_its_schedulers_were_dead(
         bool allWereDead,
         long admittedUnder,
         bool may

@@ -72,7 +72,7 @@ public sealed class ExecutorRegistrationSpec
     }
 
     [Fact]
-    public void Waits_for_the_lease_of_the_executor_if_it_is_longer()
+    public void Waits_longer_before_removing_an_executor_with_a_longer_lease()
     {
         Admit(Web with { Lease = TimeSpan.FromSeconds(20) });
         Advance("MMM", 27);
@@ -84,11 +84,14 @@ public sealed class ExecutorRegistrationSpec
     [Theory]
     [InlineData("MMM", true)]
     [InlineData("MMH", false)]
-    public void A_new_process_takes_a_name_only_if_the_old_one_is_unreachable(string hubs, bool isReplaced)
+    public void A_new_process_takes_over_a_node_name_only_if_the_old_process_is_unreachable(
+        string hubs,
+        bool isReplaced
+    )
     {
         Admit(Web);
         Advance(hubs, 1, new LinkCall(Successor, 0, 0));
-        Assert.Equal((isReplaced ? Successor : Web).Process, registration.Registry.Admitted["web"].Process);
+        Assert.Equal((isReplaced ? Successor : Web).Process, registration.Registry.AdmittedByName["web"].Process);
         Assert.Equal(isReplaced, Standing == "barred");
     }
 
@@ -100,23 +103,23 @@ public sealed class ExecutorRegistrationSpec
     }
 
     [Fact]
-    public void Bars_a_removed_executor_that_returns_and_never_reuses_a_ticket()
+    public void Rejects_a_removed_executor_that_reconnects_and_never_reuses_its_registration_ticket()
     {
         Admit(Web);
         var admitted = registration.Registry.Nodes[Web.Process];
         Advance("MMM", 11);
         FailOver();
         Advance("MMM", 1, new LinkCall(admitted, 1, 0));
-        Assert.Equal("the cluster continued without it", registration.Registry.Barred[Web.Process]);
+        Assert.Equal("the cluster continued without it", registration.Registry.BarReasonsByProcess[Web.Process]);
         Assert.NotEqual(admitted.Ticket, registration.Registry.Nodes[Web.Process].Ticket);
     }
 
     [Fact]
-    public void Bars_an_executor_that_has_seen_a_later_term_than_the_store()
+    public void Rejects_an_executor_that_has_seen_a_later_term_than_the_store()
     {
         Admit(Web);
         Advance("MMM", 1, new LinkCall(Web with { Ticket = 1 }, Term: 8, 0));
-        Assert.Contains("restore", registration.Registry.Barred[Web.Process]);
+        Assert.Contains("restore", registration.Registry.BarReasonsByProcess[Web.Process]);
     }
 
     private string Standing
@@ -125,7 +128,7 @@ public sealed class ExecutorRegistrationSpec
         {
             if (removals is [var end])
                 return end.StoppedBy is null ? "gone" : "stopped";
-            if (registration.Registry.Barred.ContainsKey(Web.Process))
+            if (registration.Registry.BarReasonsByProcess.ContainsKey(Web.Process))
                 return "barred";
 
             return route is { } hub ? $"by {hub}" : "unheard";
@@ -133,7 +136,12 @@ public sealed class ExecutorRegistrationSpec
     }
 
     private static ExecutorRegistration CreateRegistration() =>
-        new(new Incarnation(0), term: 7, TimeSpan.FromSeconds(3), new LinkTimeouts(Silent: 4, Absent: 5));
+        new(
+            new Incarnation(0),
+            term: 7,
+            TimeSpan.FromSeconds(3),
+            new LinkTimeouts(UnavailableAfterSeconds: 4, DownAfterSeconds: 5)
+        );
 
     private void Admit(LinkedNode node) => Advance("HHH", 2, new LinkCall(node, 0, 0));
 

@@ -4,7 +4,7 @@ namespace Dcron.Core.Tests.Links;
 
 public sealed class NameClashesSpec
 {
-    private static readonly LinkTimeouts Timeouts = new(Silent: 4, Absent: 5);
+    private static readonly LinkTimeouts Timeouts = new(UnavailableAfterSeconds: 4, DownAfterSeconds: 5);
 
     private readonly NameClashes clashes = new(Timeouts);
 
@@ -19,9 +19,9 @@ public sealed class NameClashesSpec
     }
 
     [Fact]
-    public void Ignores_the_successor_of_a_crashed_process()
+    public void A_restart_after_a_crash_is_not_reported_as_a_duplicate_node_name()
     {
-        Advance(Timeouts.Broken, isCalling: true);
+        Advance(Timeouts.CloseAfterSeconds, isCalling: true);
         Advance(5, isCalling: false);
 
         Assert.Empty(clashes.Problems);

@@ -22,7 +22,7 @@ public sealed class EvictionRuleSpec
     [InlineData("s1:unreachable", "+s2 -s3", false, EvictionVerdict.Stranded)]
     [InlineData("s1:unreachable s2:down", "+s2", false, EvictionVerdict.Stranded)] // a new process has the address of s2
     [InlineData("", "+s2", false, EvictionVerdict.Stranded)]
-    public void Derives_the_verdict_from_the_answers_of_scheduler_nodes(
+    public void Decides_whether_the_node_is_still_a_member_from_the_answers_of_scheduler_nodes(
         string known,
         string answered,
         bool isQuarantined,

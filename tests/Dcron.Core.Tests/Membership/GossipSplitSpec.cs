@@ -10,7 +10,7 @@ public sealed class GossipSplitSpec
         B = Node("b");
 
     [Fact]
-    public void The_first_node_downs_a_node_missing_from_gossip_without_releasing_its_work()
+    public void The_first_listed_member_downs_a_node_missing_from_gossip_without_reassigning_its_work()
     {
         var story = new MembershipStory(A) { Table = TableWith(A, B), Gossip = GossipWith(A) }.SetHeartbeat(
             B,
@@ -19,14 +19,14 @@ public sealed class GossipSplitSpec
 
         Assert.Null(story.RunUntilStep(10));
 
-        var list = Assert.IsType<MembershipStep.Write>(story.RunUntilStep(2)?.Step).Next;
+        var list = Assert.IsType<MembershipStep.Write>(story.RunUntilStep(2)?.Step).NextTable;
         Assert.Equal([A], list.Members);
-        Assert.Equal(ListChange.LostContactReason, list.FindDowning(B.Process)?.Why);
+        Assert.Equal(ListChange.LostContactReason, list.FindDowningChange(B.Process)?.Why);
         Assert.False(list.CanReassignWork(B.Process));
     }
 
     [Fact]
-    public void A_node_stops_if_its_gossip_lacks_the_first_node()
+    public void A_node_stops_if_the_first_listed_member_is_missing_from_its_gossip()
     {
         var story = new MembershipStory(A) { Table = TableWith(B, A), Gossip = GossipWith(A) }.SetHeartbeat(
             B,
@@ -37,7 +37,7 @@ public sealed class GossipSplitSpec
 
         Assert.StartsWith(
             "the cluster has split",
-            Assert.IsType<MembershipStep.StopProcess>(story.RunUntilStep(2)?.Step).Why,
+            Assert.IsType<MembershipStep.StopProcess>(story.RunUntilStep(2)?.Step).Reason,
             StringComparison.Ordinal
         );
     }
@@ -65,7 +65,7 @@ public sealed class GossipSplitSpec
 
         Assert.StartsWith(
             "it is still joining",
-            Assert.IsType<MembershipStep.StopProcess>(story.RunUntilStep(2)?.Step).Why,
+            Assert.IsType<MembershipStep.StopProcess>(story.RunUntilStep(2)?.Step).Reason,
             StringComparison.Ordinal
         );
     }
@@ -75,7 +75,7 @@ public sealed class GossipSplitSpec
     {
         var story = JoiningBesideAnExecutor();
 
-        story.Gossip = story.Gossip with { Silent = null };
+        story.Gossip = story.Gossip with { PersistentlyUnreachable = null };
 
         Assert.Null(story.RunUntilStep(60));
     }

@@ -49,7 +49,7 @@ public sealed class ListKeeperSpec
     [Fact]
     public void Does_not_join_a_downed_node_that_still_sends_heartbeats()
     {
-        var list = TableWith(B, C).With(new ListChange("out", ListChangeKind.TakenOut, B.Name, "", default, [C]));
+        var list = TableWith(B, C).WithChange(new ListChange("out", ListChangeKind.TakenOut, B.Name, "", default, [C]));
         var story = new MembershipStory(A) { Table = list }
             .SetHeartbeat(B, moves: true)
             .SetHeartbeat(C, moves: true);
@@ -69,7 +69,7 @@ public sealed class ListKeeperSpec
         story.RunUntilStep(1);
         Assert.Null(story.GetLeaseVerdict(B).ObservationAge);
 
-        story.Table = story.Table.With(new ListChange("in", ListChangeKind.Joined, B.Name, "", default, [A]));
+        story.Table = story.Table.WithChange(new ListChange("in", ListChangeKind.Joined, B.Name, "", default, [A]));
         story.RunUntilStep(1);
 
         Assert.NotNull(story.GetLeaseVerdict(B).ObservationAge);
@@ -84,7 +84,7 @@ public sealed class ListKeeperSpec
         story.RunUntilStep(1);
 
         story.SimulateStoreOutage(10);
-        story.Gossip = story.Gossip with { Silent = [B.Process] };
+        story.Gossip = story.Gossip with { PersistentlyUnreachable = [B.Process] };
         var executor = new SeenNode(Node("e"), IsScheduler: false, UsesMembershipTable: false, SeenStatus.Joining);
         if (executorJoinsAfterTheCut)
             story.Gossip = story.Gossip with { Nodes = [.. story.Gossip.Nodes, executor] };
@@ -105,7 +105,7 @@ public sealed class ListKeeperSpec
         story.RunUntilStep(1);
 
         story.SimulateStoreOutage(8);
-        story.Gossip = story.Gossip with { Silent = [executor.Node.Process] };
+        story.Gossip = story.Gossip with { PersistentlyUnreachable = [executor.Node.Process] };
         story.RefuseConnections(B, isCertain: true);
 
         Assert.Equal([B], ExpectWrite(story, within: 1, notBefore: 0).Nodes);
@@ -139,7 +139,7 @@ public sealed class ListKeeperSpec
         );
         Assert.Null(story.RunUntilStep(2.5));
 
-        story.Table = story.Table!.With(
+        story.Table = story.Table!.WithChange(
             new ListChange("x", ListChangeKind.Founded, "b", "none of its scheduler nodes was left", default, [other])
         );
         Assert.Null(story.RunUntilStep(2));
@@ -157,7 +157,10 @@ public sealed class ListKeeperSpec
         var next = story.RunUntilStep(30);
         while (next?.Step is MembershipStep.Join)
             next = story.RunUntilStep(30);
-        Assert.Equal(ListChangeKind.Founded, Assert.IsType<MembershipStep.Write>(next?.Step).Next.Changes[^1].Kind);
+        Assert.Equal(
+            ListChangeKind.Founded,
+            Assert.IsType<MembershipStep.Write>(next?.Step).NextTable.Changes[^1].Kind
+        );
     }
 
     [Fact]
@@ -211,7 +214,10 @@ public sealed class ListKeeperSpec
             .SetHeartbeat(C, othersReachTheStore);
         Assert.Null(story.RunUntilStep(5));
 
-        story.Gossip = story.Gossip with { Silent = self == "a" ? [C.Process] : [A.Process, B.Process] };
+        story.Gossip = story.Gossip with
+        {
+            PersistentlyUnreachable = self == "a" ? [C.Process] : [A.Process, B.Process],
+        };
 
         var change = ExpectWrite(story, within: after + 0.5, notBefore: after);
         Assert.Equal("it lost contact with other nodes", change.Why);
@@ -221,7 +227,7 @@ public sealed class ListKeeperSpec
     public void Downs_no_node_while_it_is_itself_unreachable()
     {
         var story = CreateMember(A, B, C);
-        story.Gossip = story.Gossip with { Silent = null };
+        story.Gossip = story.Gossip with { PersistentlyUnreachable = null };
 
         Assert.Null(story.RunUntilStep(30));
     }
@@ -247,13 +253,13 @@ public sealed class ListKeeperSpec
         var story = CreateMember(A, B);
         story.RunUntilStep(1);
 
-        story.Table = story.Table!.With(
+        story.Table = story.Table!.WithChange(
             new ListChange("x", ListChangeKind.TakenOut, "b", "it has crashed", default, [A])
         );
 
         Assert.Equal(
             "node b removed it from the cluster: it has crashed",
-            Assert.IsType<MembershipStep.StopProcess>(story.RunUntilStep(0)?.Step).Why
+            Assert.IsType<MembershipStep.StopProcess>(story.RunUntilStep(0)?.Step).Reason
         );
     }
 
@@ -262,7 +268,7 @@ public sealed class ListKeeperSpec
     {
         var story = CreateMember(A, B);
         var older = story.Table;
-        story.Table = older!.With(new ListChange("x", ListChangeKind.Joined, "b", "", default, [C]));
+        story.Table = older!.WithChange(new ListChange("x", ListChangeKind.Joined, "b", "", default, [C]));
         story.Gossip = GossipWith(A, B, C);
         Assert.Null(story.RunUntilStep(1));
 
@@ -270,7 +276,7 @@ public sealed class ListKeeperSpec
 
         Assert.StartsWith(
             "the store has reverted to an older state",
-            Assert.IsType<MembershipStep.StopProcess>(story.RunUntilStep(0)?.Step).Why,
+            Assert.IsType<MembershipStep.StopProcess>(story.RunUntilStep(0)?.Step).Reason,
             StringComparison.Ordinal
         );
     }
@@ -293,7 +299,7 @@ public sealed class ListKeeperSpec
     {
         var story = new MembershipStory(A) { Table = TableWith(B) with { Name = "reports" } };
 
-        var why = Assert.IsType<MembershipStep.StopProcess>(story.RunUntilStep(0)?.Step).Why;
+        var why = Assert.IsType<MembershipStep.StopProcess>(story.RunUntilStep(0)?.Step).Reason;
 
         Assert.Contains(
             "belongs to cluster 'reports', but this node belongs to 'payroll'",
@@ -307,7 +313,7 @@ public sealed class ListKeeperSpec
     public void Removes_itself_from_the_table_after_leaving()
     {
         var story = CreateMember(A);
-        story.Coordinator.Leave();
+        story.Coordinator.BeginLeaving();
         Assert.Null(story.RunUntilStep(3));
 
         story.Gossip = GossipView.None;
@@ -329,6 +335,6 @@ public sealed class ListKeeperSpec
     {
         var (seconds, step) = Assert.NotNull(story.RunUntilStep(within));
         Assert.InRange(seconds, notBefore, within);
-        return Assert.IsType<MembershipStep.Write>(step).Next.Changes[^1];
+        return Assert.IsType<MembershipStep.Write>(step).NextTable.Changes[^1];
     }
 }

@@ -57,7 +57,7 @@ internal sealed class MembershipStory
     }
 
     public void RefuseConnections(ListedNode node, bool isCertain = false) =>
-        Coordinator.RecordRefusal(node.Process, isCertain, now);
+        Coordinator.RecordConnectionRefusal(node.Process, isCertain, now);
 
     /// <summary>Advances the clock without polling the store.</summary>
     public void SimulateStoreOutage(double seconds) => now += TimeSpan.FromSeconds(seconds);
@@ -100,10 +100,10 @@ internal sealed class MembershipStory
                 ++OwnHeartbeatCount
             )
         );
-        var steps = Coordinator.Decide(now, Noon + (now - startTime));
+        var steps = Coordinator.DecideNextSteps(now, Noon + (now - startTime));
         foreach (var write in steps.OfType<MembershipStep.Write>())
         {
-            Table = write.Next;
+            Table = write.NextTable;
             Coordinator.RecordWriteResult(true);
         }
 

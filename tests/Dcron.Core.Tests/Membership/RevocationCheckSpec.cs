@@ -12,10 +12,10 @@ public sealed class RevocationCheckSpec
         ChecksRevocations = true,
     };
     private readonly MemberList abandoned = TableWith(Node("b"))
-        .With(new ListChange("left", ListChangeKind.Left, "b", "", At, [Node("b")]));
+        .WithChange(new ListChange("left", ListChangeKind.Left, "b", "", At, [Node("b")]));
 
     [Fact]
-    public void A_revocation_after_the_first_read_still_prevents_founding()
+    public void A_node_does_not_form_a_cluster_if_its_certificate_is_revoked_after_the_first_check()
     {
         Assert.IsType<MembershipStep.ReadRevocations>(DecideAt(0));
         coordinator.RecordRevocations(RevokedNodes.None, TimeSpan.Zero);
@@ -27,7 +27,7 @@ public sealed class RevocationCheckSpec
     }
 
     [Fact]
-    public void Nothing_is_founded_until_a_read_succeeds()
+    public void A_node_does_not_form_a_cluster_until_it_has_read_the_revocation_list()
     {
         for (var second = 0; second < 60; second += 2)
         {
@@ -49,6 +49,6 @@ public sealed class RevocationCheckSpec
     {
         var now = TimeSpan.FromSeconds(seconds);
         coordinator.RecordObservation(new MembershipObservation(abandoned, [], now, TimeSpan.Zero, StoreIsNew: false));
-        return coordinator.Decide(now, At + now).SingleOrDefault();
+        return coordinator.DecideNextSteps(now, At + now).SingleOrDefault();
     }
 }

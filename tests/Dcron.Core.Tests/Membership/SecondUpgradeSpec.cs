@@ -21,7 +21,7 @@ public sealed class SecondUpgradeSpec
         Assert.Equal([LegacyNode.Address], Assert.IsType<MembershipStep.Join>(story.RunUntilStep(1)?.Step).Addresses);
         story.Gossip = GossipWithLegacyNode(Restarted);
 
-        Assert.Equal([Restarted], Assert.IsType<MembershipStep.Write>(story.RunUntilStep(1)?.Step).Next.Members);
+        Assert.Equal([Restarted], Assert.IsType<MembershipStep.Write>(story.RunUntilStep(1)?.Step).NextTable.Members);
     }
 
     [Fact]
@@ -41,11 +41,11 @@ public sealed class SecondUpgradeSpec
         var adopted = MemberList.CreateInitial(
             "c1",
             Name,
-            new ListChange("1", ListChangeKind.Founded, "a", MemberList.AdoptedReason, default, [A])
+            new ListChange("1", ListChangeKind.Founded, "a", MemberList.CreatedAfterUpgradeReason, default, [A])
         );
         var story = new MembershipStory(Restarted, LegacyNode.Address)
         {
-            Table = adopted.With(new ListChange("2", ListChangeKind.Left, "a", "", default, [A])),
+            Table = adopted.WithChange(new ListChange("2", ListChangeKind.Left, "a", "", default, [A])),
         };
 
         Assert.IsType<MembershipStep.Join>(story.RunUntilStep(1)?.Step);
@@ -63,6 +63,6 @@ public sealed class SecondUpgradeSpec
         last.RunUntilStep(1);
         last.Coordinator.MarkLeft();
         last.Gossip = GossipView.None;
-        return Assert.IsType<MembershipStep.Write>(last.RunUntilStep(1)?.Step).Next;
+        return Assert.IsType<MembershipStep.Write>(last.RunUntilStep(1)?.Step).NextTable;
     }
 }

@@ -59,7 +59,10 @@ public sealed class CandidatesSpec
             [.. Enumerable.Range(100, 50).Select(i => Node($"n{i}", ""))]
         );
 
-        Assert.Equal((Candidates.MaxListed, 50, 0), (candidates.Names.Length, candidates.Count, candidates.OtherCount));
+        Assert.Equal(
+            (Candidates.MaxListedNames, 50, 0),
+            (candidates.Names.Length, candidates.Count, candidates.OtherCount)
+        );
         Assert.Equal("n100", candidates.Names[0]);
     }
 
@@ -75,7 +78,7 @@ public sealed class CandidatesSpec
     {
         var alike = Settings("dcron.limits.cluster=10 dcron.executor.warrant=3s");
 
-        var found = AgreedSettings.Find([
+        var found = AgreedSettings.FindDisagreements([
             ("n1", alike),
             ("n2", alike),
             ("n3", Settings("dcron.limits.cluster=20 dcron.executor.warrant=3s")),
@@ -85,14 +88,14 @@ public sealed class CandidatesSpec
         var differs = Assert.Single(found);
         Assert.Equal(
             "dcron.limits.cluster is 10 on n1, n2 and 20 on n3; set the same value on all of these nodes and reload or restart the ones you change",
-            differs.Text
+            differs.Description
         );
         Assert.Equal(
             "its dcron.limits.cluster is 20, but 10 on n1, n2; set the same value on all of these nodes",
             differs.DescribeForNode("n3")
         );
-        Assert.True(differs.Concerns("n1"));
-        Assert.False(differs.Concerns("old"));
+        Assert.True(differs.InvolvesNode("n1"));
+        Assert.False(differs.InvolvesNode("old"));
     }
 
     [Fact]
@@ -103,12 +106,16 @@ public sealed class CandidatesSpec
             .. NodeRoles.Encode(["executor"], "n1", Settings("dc=eu"), Settings("dcron.limits.labels=pool=db:4")),
         ];
 
-        Assert.Equal(["executor"], NodeRoles.RolesOf(roles));
+        Assert.Equal(["executor"], NodeRoles.DecodeRoles(roles));
         Assert.Equal(
             ("n1", "eu", "pool=db:4"),
-            (NodeRoles.NameOf(roles), NodeRoles.TagsOf(roles)["dc"], NodeRoles.SettingsOf(roles)["dcron.limits.labels"])
+            (
+                NodeRoles.DecodeName(roles),
+                NodeRoles.DecodeTags(roles)["dc"],
+                NodeRoles.DecodeSettings(roles)["dcron.limits.labels"]
+            )
         );
-        Assert.Single(NodeRoles.TagsOf(roles));
+        Assert.Single(NodeRoles.DecodeTags(roles));
     }
 
     private static Candidates FindCandidates(Target target, params RosterChange[] nodes) =>

@@ -8,7 +8,7 @@ namespace Dcron.Core.Tests.Nodes;
 public sealed class NodeListSpec
 {
     [Fact]
-    public void The_index_matches_a_linear_scan_after_every_change() =>
+    public void Indexed_node_lookups_match_a_linear_scan_after_every_change() =>
         Gen.Select(Gen.Int[0, 9], Gen.Int[-4, 8])
             .Array[40]
             .Seeded()
@@ -21,7 +21,7 @@ public sealed class NodeListSpec
                     {
                         var name = $"n{number}";
                         if (tags >= 0)
-                            indexed.Set(plain[name] = new NodeInfo(name, new Incarnation(step), Tags(tags)));
+                            indexed.AddOrReplace(plain[name] = new NodeInfo(name, new Incarnation(step), Tags(tags)));
                         else if (plain.Remove(name))
                             indexed.Remove(name);
                         Assert.Equal(plain.GetValueOrDefault(name), indexed.Find(new Incarnation(step)));
@@ -42,8 +42,8 @@ public sealed class NodeListSpec
     {
         var nodes = new NodeList();
         for (var i = 0; i < 5000; i++)
-            nodes.Set(new NodeInfo($"n{i:0000}", new Incarnation(i), Tags(4)));
-        var chosen = Targeting.Choose(new Target(Tags(4), 1), nodes, ExecutionId.Parse(execution));
+            nodes.AddOrReplace(new NodeInfo($"n{i:0000}", new Incarnation(i), Tags(4)));
+        var chosen = Targeting.ChooseNodes(new Target(Tags(4), 1), nodes, ExecutionId.Parse(execution));
         Assert.Equal($"n{StableHash.Compute(execution) % 5000:0000}", Assert.Single(chosen).Name);
     }
 

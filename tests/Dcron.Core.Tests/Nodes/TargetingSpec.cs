@@ -35,8 +35,8 @@ public sealed class TargetingSpec
     public void Node_selection_is_deterministic()
     {
         Assert.Equal(
-            Targeting.Choose(Target.AnyOneNode, TenNodes, ExecutionAt("j", 7)),
-            Targeting.Choose(Target.AnyOneNode, TenNodes, ExecutionAt("j", 7))
+            Targeting.ChooseNodes(Target.AnyOneNode, TenNodes, ExecutionAt("j", 7)),
+            Targeting.ChooseNodes(Target.AnyOneNode, TenNodes, ExecutionAt("j", 7))
         );
     }
 
@@ -48,7 +48,7 @@ public sealed class TargetingSpec
     [InlineData(null, 10)]
     public void Chooses_distinct_nodes_up_to_the_requested_count(int? wanted, int expected)
     {
-        var chosen = Targeting.Choose(Target.AnyOneNode with { Nodes = wanted }, TenNodes, ExecutionAt("j", 3));
+        var chosen = Targeting.ChooseNodes(Target.AnyOneNode with { Nodes = wanted }, TenNodes, ExecutionAt("j", 3));
         Assert.Equal((expected, expected), (chosen.Count, chosen.Distinct().Count()));
     }
 
@@ -56,9 +56,12 @@ public sealed class TargetingSpec
     public void Chooses_a_node_that_is_not_excluded()
     {
         var nodes = TenNodes[..3];
-        Assert.Equal("n1", Targeting.ChooseOther(Target.AnyOneNode, nodes, ExecutionAt("j", 3), ["n0", "n2"])?.Name);
-        Assert.Null(Targeting.ChooseOther(Target.AnyOneNode, nodes, ExecutionAt("j", 3), ["n0", "n1", "n2"]));
-        Assert.Null(Targeting.ChooseOther(new Target(Tags("dc=eu"), 1), nodes, ExecutionAt("j", 3), []));
+        Assert.Equal(
+            "n1",
+            Targeting.ChooseUnusedNode(Target.AnyOneNode, nodes, ExecutionAt("j", 3), ["n0", "n2"])?.Name
+        );
+        Assert.Null(Targeting.ChooseUnusedNode(Target.AnyOneNode, nodes, ExecutionAt("j", 3), ["n0", "n1", "n2"]));
+        Assert.Null(Targeting.ChooseUnusedNode(new Target(Tags("dc=eu"), 1), nodes, ExecutionAt("j", 3), []));
     }
 
     [Fact]
@@ -76,7 +79,7 @@ public sealed class TargetingSpec
     private static void AssertEven(IEnumerable<ExecutionId> executions)
     {
         var counts = executions
-            .GroupBy(e => Targeting.Choose(Target.AnyOneNode, TenNodes, e)[0].Name)
+            .GroupBy(e => Targeting.ChooseNodes(Target.AnyOneNode, TenNodes, e)[0].Name)
             .ToDictionary(g => g.Key, g => g.Count());
         Assert.Equal(10, counts.Count);
         Assert.All(counts, c => Assert.InRange(c.Value, 900, 1100));
@@ -84,7 +87,7 @@ public sealed class TargetingSpec
 
     private static ExecutionId ExecutionAt(string job, int seconds) =>
         ExecutionId.Scheduled(
-            JobId.Of(job),
+            JobId.Parse(job),
             new DateTimeOffset(2026, 3, 2, 12, 0, 0, TimeSpan.Zero).AddSeconds(seconds)
         );
 

@@ -12,7 +12,7 @@ public sealed class ExcerptSpec
     public void Shortens_text_without_splitting_a_character(string text, string within, string head)
     {
         Assert.Equal(within, Excerpt.Truncate(text, 6));
-        Assert.Equal(head, Excerpt.Head(text, 6));
+        Assert.Equal(head, Excerpt.TakeAndAppendEllipsis(text, 6));
     }
 
     [Theory]
@@ -30,7 +30,11 @@ public sealed class ExcerptSpec
         {
             var faces = text + string.Concat(Enumerable.Repeat("😀", 5000));
             Assert.EndsWith("😀...", TextRule.ToPrintable(faces), StringComparison.Ordinal);
-            Assert.EndsWith("😀...", Dcron.Core.Nodes.NodeProblems.Shorten(faces), StringComparison.Ordinal);
+            Assert.EndsWith(
+                "😀...",
+                Dcron.Core.Nodes.NodeProblems.TruncateAndSanitize(faces),
+                StringComparison.Ordinal
+            );
         }
     }
 }

@@ -14,8 +14,8 @@ public sealed class InstantsSpec
     public void Parses_RFC_3339_timestamps_and_formats_them_in_UTC(string text, string written)
     {
         Assert.True(Instants.TryParse(text, out var at));
-        Assert.Equal((TimeSpan.Zero, written), (at.Offset, Instants.ExactText(at)));
-        Assert.StartsWith(Instants.Text(at)[..^1], written, StringComparison.Ordinal);
+        Assert.Equal((TimeSpan.Zero, written), (at.Offset, Instants.FormatWithFullPrecision(at)));
+        Assert.StartsWith(Instants.Format(at)[..^1], written, StringComparison.Ordinal);
     }
 
     [Fact]

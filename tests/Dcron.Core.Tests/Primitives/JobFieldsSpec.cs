@@ -53,7 +53,7 @@ public sealed class JobFieldsSpec
 
         Assert.All(Fields(typeof(JobDefinition)).ExceptBy(released, field => field.Name), field =>
             Assert.True(
-                field.Traits?.Format == 3,
+                field.Traits?.MinStorageFormat == 3,
                 $"Release 0.2.0 cannot read a document with {field.Name}: declare it with Format = 3."
             )
         );
@@ -78,12 +78,12 @@ public sealed class JobFieldsSpec
             ));
 
     [Fact]
-    public void An_unclassified_field_is_masked_rearms_and_never_takes_the_fast_path()
+    public void A_field_without_attributes_is_masked_rearms_attempts_and_disables_the_fast_path()
     {
         var job = EverySecond with { Work = new UnannotatedWork { Forgotten = "sesame" } };
 
-        Assert.Equal([("work.forgotten", "sesame")], JobFields.Secret.Texts(job));
-        Assert.Equal(new UnannotatedWork { Forgotten = "***" }, JobFields.Secret.WithTexts(job, "***").Work);
+        Assert.Equal([("work.forgotten", "sesame")], JobFields.Secret.GetTextValues(job));
+        Assert.Equal(new UnannotatedWork { Forgotten = "***" }, JobFields.Secret.ReplaceTextValues(job, "***").Work);
         Assert.False(job.HasSameLaunches(job with { Work = new UnannotatedWork() }));
         Assert.False(IsSteady(job));
         Assert.False(IsSteady(job with { Work = new UnannotatedWork() }));
@@ -95,8 +95,8 @@ public sealed class JobFieldsSpec
         var unset = EverySecond with { Work = new NewWork() };
         var set = EverySecond with { Work = new NewWork { IsNew = true } };
 
-        Assert.Equal((true, (string?)null), (IsSteady(unset), JobFormats.FindFormat3Feature(unset)));
-        Assert.Equal((false, (string?)"work.isNew"), (IsSteady(set), JobFormats.FindFormat3Feature(set)));
+        Assert.Equal((true, (string?)null), (IsSteady(unset), JobFormats.FindFeatureRequiringFormat3(unset)));
+        Assert.Equal((false, (string?)"work.isNew"), (IsSteady(set), JobFormats.FindFeatureRequiringFormat3(set)));
         Assert.True(unset.HasSameLaunches(set));
         Assert.NotEqual(unset, set);
     }
@@ -191,7 +191,7 @@ public sealed class JobFieldsSpec
     {
         public override string Kind => "new";
 
-        [JobField(Secrecy.Public, OnEdit.Keep, Format = 3)]
+        [JobField(Secrecy.Public, OnEdit.Keep, MinStorageFormat = 3)]
         public bool IsNew { get; init; }
     }
 }

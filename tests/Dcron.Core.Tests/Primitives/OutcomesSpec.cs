@@ -25,7 +25,7 @@ public sealed class OutcomesSpec
     [InlineData("a/1 Failed, b/1 Lost, c/2 Succeeded", Outcome.Failed)]
     [InlineData("a/1 Succeeded, b/1 Lost, a/2 Succeeded", Outcome.Lost)]
     [InlineData("b/2 Succeeded", Outcome.Succeeded)]
-    public void The_outcome_is_the_worst_of_the_last_attempts(string attempts, Outcome expected) =>
+    public void The_execution_outcome_is_the_worst_outcome_of_its_final_attempts(string attempts, Outcome expected) =>
         Assert.Equal(expected, Outcomes.FromAttempts(Parse(attempts)));
 
     [Theory]

@@ -88,7 +88,7 @@ public sealed class StoredReasonSpec
         "after: 'a' would run after itself: a -> b -> a; remove one of these dependencies to break the cycle"
     )]
     public void Rewords_stored_reasons_for_display(string stored, string shown) =>
-        Assert.Equal(shown, StoredReason.Display(stored));
+        Assert.Equal(shown, StoredReason.ToDisplayText(stored));
 
     [Theory]
     [InlineData(null)]
@@ -104,19 +104,21 @@ public sealed class StoredReasonSpec
     [InlineData("the body does not match 'it ran longer than its timeout'")]
     [InlineData("our proxy closed the connection without a whole answer")]
     [InlineData("not started: k does not allow the program 'a', to which 'b', to which 'c' leads")]
-    public void Leaves_unknown_text_and_user_text_alone(string? text) => Assert.Equal(text, StoredReason.Display(text));
+    public void Leaves_unknown_text_and_user_text_alone(string? text) =>
+        Assert.Equal(text, StoredReason.ToDisplayText(text));
 
     // Detects a template that is shadowed by an earlier one, drops a value, or produces text that another template
     // rewrites.
     [Fact]
-    public void Applies_every_template_and_keeps_its_values() => Assert.All(StoredReason.Templates, template =>
+    public void Every_display_template_is_applied_and_preserves_its_placeholder_values() =>
+        Assert.All(StoredReason.Templates, template =>
         {
-            var stored = FillPlaceholders(template.Stored);
-            var shown = FillPlaceholders(template.Display);
+            var stored = FillPlaceholders(template.StoredText);
+            var shown = FillPlaceholders(template.DisplayText);
 
-            Assert.Equal(shown, StoredReason.Display(stored));
-            Assert.Equal(shown, StoredReason.Display(shown));
-            Assert.All(Placeholder.Matches(template.Stored), value =>
+            Assert.Equal(shown, StoredReason.ToDisplayText(stored));
+            Assert.Equal(shown, StoredReason.ToDisplayText(shown));
+            Assert.All(Placeholder.Matches(template.StoredText), value =>
                 Assert.Contains(FillPlaceholders(value.Value), shown, StringComparison.Ordinal)
             );
         });
@@ -125,11 +127,11 @@ public sealed class StoredReasonSpec
     [InlineData("not started: ", "")]
     [InlineData("'a' was skipped (", ")")]
     [InlineData("'", ", so '")]
-    public void Survives_deep_nesting(string open, string close)
+    public void Displays_a_deeply_nested_reason_unchanged_without_a_stack_overflow(string open, string close)
     {
         var text = string.Concat(Enumerable.Repeat(open, 100_000)) + string.Concat(Enumerable.Repeat(close, 100_000));
 
-        Assert.Equal(text, StoredReason.Display(text));
+        Assert.Equal(text, StoredReason.ToDisplayText(text));
     }
 
     [Theory]
@@ -156,18 +158,18 @@ public sealed class StoredReasonSpec
     [InlineData("not started: the program 'x' does not exist on node n1", "")]
     [InlineData("the node stopped before it had ended", "cut-off")]
     [InlineData("killed by ada: overlap: misfire: after: 'a'", "")]
-    public void Classifies_stored_reasons(string reason, string expected)
+    public void Classifies_stored_reasons_by_cause_such_as_misfire_or_overlap(string reason, string expected)
     {
         (string Name, Func<string, bool> Applies)[] classes =
         [
-            ("dependency", StoredReason.IsDependency),
+            ("dependency", StoredReason.IsDependencySkip),
             ("misfire", StoredReason.IsMisfire),
             ("intended", StoredReason.IsIntendedSkip),
             ("overlap", StoredReason.IsOverlap),
             ("no-node", text => StoredReason.Classify(text) == MissReason.NoNode),
             ("not-allowed", StoredReason.IsNotAllowed),
             ("node-fault", StoredReason.IsNodeFault),
-            ("cut-off", StoredReason.IsLegacyCutOff),
+            ("cut-off", StoredReason.IsLegacyNodeShutdown),
         ];
 
         Assert.Equal(expected, string.Join(' ', classes.Where(one => one.Applies(reason)).Select(one => one.Name)));
@@ -192,7 +194,7 @@ public sealed class StoredReasonSpec
     public void Only_intentional_skips_raise_no_alert(string reason, MissReason expected, bool isIntended)
     {
         var skip = new LastOutcome(
-            ExecutionId.Scheduled(JobId.Of("j"), DateTimeOffset.UnixEpoch),
+            ExecutionId.Scheduled(JobId.Parse("j"), DateTimeOffset.UnixEpoch),
             Outcome.Skipped,
             reason,
             DateTimeOffset.UnixEpoch
@@ -205,13 +207,13 @@ public sealed class StoredReasonSpec
     [InlineData("after: 'extract' failed, so 'load' did not run", "extract")]
     [InlineData("after: there is no job 'extract', so 'load' did not run", null)]
     [InlineData("'extract' failed", null)]
-    public void Finds_the_upstream_job(string reason, string? job) =>
-        Assert.Equal(job, StoredReason.UpstreamJob(reason)?.Value);
+    public void Extracts_the_upstream_job_name_from_a_stored_reason(string reason, string? job) =>
+        Assert.Equal(job, StoredReason.FindUpstreamJob(reason)?.Value);
 
     [Fact]
     public void Stored_reason_texts_stay_unchanged()
     {
-        var misfire = Misfires.Reason(MisfirePolicy.Default, Planning.SchedulerUnavailableCause);
+        var misfire = Misfires.FormatSkipReason(MisfirePolicy.Default, Planning.SchedulerUnavailableCause);
 
         Assert.Equal(
             "misfire: no scheduler or no store was there to start it; the policy is latest within 1h",
@@ -219,17 +221,20 @@ public sealed class StoredReasonSpec
         );
         Assert.Equal(
             "misfire: the scheduler or the store was unavailable; the misfire policy is latest within 1h",
-            StoredReason.Display(misfire)
+            StoredReason.ToDisplayText(misfire)
         );
         Assert.Equal("no eligible node: no executor is up", Targeting.WhyNoEligibleNode(Target.AnyOneNode, []));
         Assert.Equal("not allowed on node n1: a rule", NotAllowed.FormatReason("n1", "a rule"));
         Assert.Equal("node n1 was stopped while it ran", CutOff.FormatReason("n1"));
         Assert.Equal(
             "node n1 was shut down while the attempt was running",
-            StoredReason.Display(CutOff.FormatReason("n1"))
+            StoredReason.ToDisplayText(CutOff.FormatReason("n1"))
         );
-        Assert.Equal("'a' timed out", Cause.FromUpstreamOutcome(JobId.Of("a"), Outcome.TimedOut).Text);
-        Assert.Equal("'a' was skipped (the job was paused)", Cause.FromSkip(JobId.Of("a"), "the job was paused").Text);
+        Assert.Equal("'a' timed out", Cause.FromUpstreamOutcome(JobId.Parse("a"), Outcome.TimedOut).Text);
+        Assert.Equal(
+            "'a' was skipped (the job was paused)",
+            Cause.FromSkip(JobId.Parse("a"), "the job was paused").Text
+        );
     }
 
     [Fact]
@@ -237,7 +242,7 @@ public sealed class StoredReasonSpec
         Assert.Equal(
             "not allowed on node n1: kafka jobs require the connectors; install dcron-connectors next to dcrond, "
                 + "or set dcron.executor.connectors to its directory, and restart the node",
-            StoredReason.Display(
+            StoredReason.ToDisplayText(
                 NotAllowed.FormatReason("n1", $"kafka work needs the connectors; {ConnectorTag.Remedy}")
             )
         );
@@ -253,7 +258,7 @@ public sealed class StoredReasonSpec
         Assert.Equal(
             "11 executions in the minute starting at 2026-03-02T12:00:00Z exceed the limit of 10 set by its schedule and dcron.scheduler.runaway; "
                 + "find the cause, then resume the job",
-            StoredReason.Display(story.Job.Pause?.Reason)
+            StoredReason.ToDisplayText(story.Job.Pause?.Reason)
         );
     }
 

@@ -51,13 +51,13 @@ public sealed class BackfillsSpec
         var story = Story.Create("@manually").At(600);
         StartBackfill(story, 1, -180, -120, -60);
 
-        story.Send(new JobCommand.CancelBackfill(JobId.Of("j")));
+        story.Send(new JobCommand.CancelBackfill(JobId.Parse("j")));
         story.Plan();
 
         Assert.Equal((0, 0, 1, 2, null), GetProgress(story));
         story.Finish(Attempt(story, -180), Outcome.Succeeded);
         Assert.Equal((1, 0, 0, 2, story.Now), GetProgress(story));
-        Assert.IsType<JobReply.Refused>(story.Send(new JobCommand.CancelBackfill(JobId.Of("j"))));
+        Assert.IsType<JobReply.Refused>(story.Send(new JobCommand.CancelBackfill(JobId.Parse("j"))));
     }
 
     [Fact]
@@ -78,7 +78,7 @@ public sealed class BackfillsSpec
     }
 
     [Fact]
-    public void Waits_for_a_node()
+    public void A_backfill_waits_until_a_node_is_available()
     {
         var story = Story.Create("@manually").At(600);
         story.Nodes = [];
@@ -86,7 +86,7 @@ public sealed class BackfillsSpec
 
         Assert.Equal(
             story.Now.AddSeconds(1),
-            Planning.GetWakeTime(story.Job, null, new PlanningContext(story.Now, default, default, []))
+            Planning.GetNextPlanningTime(story.Job, null, new PlanningContext(story.Now, default, default, []))
         );
         story.Nodes = [Story.Node("a", 1)];
         story.At(5000).Plan();
@@ -130,7 +130,7 @@ public sealed class BackfillsSpec
     }
 
     [Fact]
-    public void Includes_skipped_and_pre_creation_due_times_but_not_unknown_ones()
+    public void Backfills_due_times_that_were_skipped_or_predate_the_job_but_not_unknown_ones()
     {
         var noon = Story.Noon;
         var job = new JobView(
@@ -156,8 +156,8 @@ public sealed class BackfillsSpec
         var recorded = new RecordedRange(
             [new RecordedExecution(Id(120), [ran])],
             [
-                new SkipRecord(JobId.Of("j"), noon.AddSeconds(60), noon.AddSeconds(119), "", "x", null, noon),
-                new SkipRecord(JobId.Of("j"), noon, noon.AddSeconds(60), "", "@every 60s", null, noon),
+                new SkipRecord(JobId.Parse("j"), noon.AddSeconds(60), noon.AddSeconds(119), "", "x", null, noon),
+                new SkipRecord(JobId.Parse("j"), noon, noon.AddSeconds(60), "", "@every 60s", null, noon),
             ],
             noon.AddSeconds(-120)
         );
@@ -171,12 +171,12 @@ public sealed class BackfillsSpec
         );
 
         // Unknown: -180 and -120 may have been trimmed, and the records of 240 to 600 are missing. Pending: 660.
-        Assert.Equal([-60, 0, 60], plan.Missing.Select(Story.Seconds));
-        Assert.Equal((2, 9, 1), (plan.Executed, plan.Unknown, plan.Pending));
+        Assert.Equal([-60, 0, 60], plan.MissingDueTimes.Select(Story.Seconds));
+        Assert.Equal((2, 9, 1), (plan.ExecutedCount, plan.UnknownCount, plan.PendingCount));
     }
 
     private static ExecutionId Id(double seconds) =>
-        ExecutionId.Scheduled(JobId.Of("j"), Story.Noon.AddSeconds(seconds));
+        ExecutionId.Scheduled(JobId.Parse("j"), Story.Noon.AddSeconds(seconds));
 
     private static JobReply StartBackfill(Story story, int parallel, params double[] due) =>
         StartBackfill(story, parallel, "b1", due);
@@ -186,7 +186,7 @@ public sealed class BackfillsSpec
 
     private static JobCommand.Backfill Command(long revision, int parallel, string id, double[] due) =>
         new(
-            JobId.Of("j"),
+            JobId.Parse("j"),
             id,
             revision,
             Story.Noon,

@@ -11,7 +11,7 @@ namespace Dcron.Core.Tests.Rules;
 /// <summary>The test clock starts at noon on Monday 2026-03-02.</summary>
 public sealed class CalendarPlanningSpec
 {
-    private static readonly CalendarId Name = CalendarId.Of("c");
+    private static readonly CalendarId Name = CalendarId.Parse("c");
     private static readonly CalendarDefinition Weekends = new()
     {
         Name = Name,
@@ -27,7 +27,7 @@ public sealed class CalendarPlanningSpec
         Windows =
         [
             new CalendarWindow(
-                ScheduleParser.Parse("@at 2026-03-02T12:01:00Z", null, JobId.Of("c")),
+                ScheduleParser.Parse("@at 2026-03-02T12:01:00Z", null, JobId.Parse("c")),
                 TimeSpan.FromMinutes(1)
             ),
         ],
@@ -61,7 +61,7 @@ public sealed class CalendarPlanningSpec
                 (every, seconds) =>
                 {
                     var window = new CalendarWindow(
-                        ScheduleParser.Parse("@every 30s", null, JobId.Of("c")),
+                        ScheduleParser.Parse("@every 30s", null, JobId.Parse("c")),
                         TimeSpan.FromSeconds(seconds)
                     );
                     var story = new Story { ArmAhead = TimeSpan.Zero }.SetCalendars(
@@ -153,7 +153,10 @@ public sealed class CalendarPlanningSpec
             }
         );
 
-        Assert.Equal(Friday.AddDays(3).AddHours(18), Misfires.LatestStart(story.Job.Definition, Friday.AddHours(18)));
+        Assert.Equal(
+            Friday.AddDays(3).AddHours(18),
+            Misfires.GetLatestAllowedStart(story.Job.Definition, Friday.AddHours(18))
+        );
     }
 
     [Fact]
@@ -168,7 +171,7 @@ public sealed class CalendarPlanningSpec
         story.Put(
             JobWithCalendar("0 12 * * *") with
             {
-                Schedule = ScheduleParser.Parse("@at 2026-03-02T12:01:30Z", null, JobId.Of("j")),
+                Schedule = ScheduleParser.Parse("@at 2026-03-02T12:01:30Z", null, JobId.Parse("j")),
                 OnLost = OnLost.Rerun,
             }
         );
@@ -217,7 +220,7 @@ public sealed class CalendarPlanningSpec
         story.Put(JobWithCalendar("@every 5s"));
         Assert.Equal([5.0, 10, 15], story.OpenDueTimes);
         var window = new CalendarWindow(
-            ScheduleParser.Parse("@at 2026-03-02T12:00:10Z", null, JobId.Of("c")),
+            ScheduleParser.Parse("@at 2026-03-02T12:00:10Z", null, JobId.Parse("c")),
             TimeSpan.FromSeconds(3)
         );
 
@@ -239,7 +242,7 @@ public sealed class CalendarPlanningSpec
         Assert.Empty(story.Skips);
         Assert.Equal(
             Story.Noon.AddSeconds(60),
-            Planning.GetWakeTime(
+            Planning.GetNextPlanningTime(
                 story.Job,
                 story.Job.NextDue,
                 new PlanningContext(story.Now, story.ArmAhead, TimeSpan.Zero, story.Nodes)
@@ -266,7 +269,7 @@ public sealed class CalendarPlanningSpec
                 {
                     Description = "maintenance",
                 },
-                new CalendarDefinition { Name = CalendarId.Of("other"), Weekly = [DayOfWeek.Monday] }
+                new CalendarDefinition { Name = CalendarId.Parse("other"), Weekly = [DayOfWeek.Monday] }
             );
 
         Assert.Equal(

@@ -40,13 +40,13 @@ internal sealed class Chain
     }
 
     public void Put(string name, string schedule) =>
-        Ask(new JobCommand.Put(Story.Definition(schedule) with { Name = JobId.Of(name) }));
+        Ask(new JobCommand.Put(Story.Definition(schedule) with { Name = JobId.Parse(name) }));
 
     public void PutAfter(string name, params string[] parents) =>
         PutAfter(name, AfterOn.Success, AfterJoin.All, parents);
 
     public void PutAfter(string name, AfterOn on, AfterJoin join, params string[] parents) =>
-        Ask(new JobCommand.Put(Story.DependentJob(on, join, parents) with { Name = JobId.Of(name) }));
+        Ask(new JobCommand.Put(Story.DependentJob(on, join, parents) with { Name = JobId.Parse(name) }));
 
     public JobReply Ask(JobCommand command)
     {
@@ -60,7 +60,7 @@ internal sealed class Chain
                 .ToList()
                 ?? []
         )
-            ApplyRule(command.Job, d => Results.HandleDisarmed(d, id));
+            ApplyRule(command.Job, d => Results.HandleRevocationConfirmed(d, id));
         DeliverResults();
         return decision.Reply!;
     }
@@ -69,7 +69,7 @@ internal sealed class Chain
     public JobReply Rerun(ExecutionId replaced) =>
         Ask(new JobCommand.Run(replaced.Job, $"m{++runs}") { InPlaceOf = replaced });
 
-    public JobReply Run(string job) => Ask(new JobCommand.Run(JobId.Of(job), $"m{++runs}"));
+    public JobReply Run(string job) => Ask(new JobCommand.Run(JobId.Parse(job), $"m{++runs}"));
 
     public Chain At(double seconds)
     {
@@ -83,7 +83,7 @@ internal sealed class Chain
     /// <summary>Finishes all open executions of the job.</summary>
     public void FinishAll(string job, Outcome outcome = Outcome.Succeeded)
     {
-        foreach (var open in jobs[JobId.Of(job)].Open)
+        foreach (var open in jobs[JobId.Parse(job)].Open)
             Finish(open, outcome);
     }
 
@@ -91,7 +91,7 @@ internal sealed class Chain
     {
         foreach (var attempt in open.Attempts)
             ApplyRule(open.Id.Job, d =>
-                Results.Finish(
+                Results.FinishAttempt(
                     d,
                     attempt.Id,
                     new AttemptResult(outcome, null, "", outcome == Outcome.Skipped ? null : Now, Now)
@@ -108,11 +108,11 @@ internal sealed class Chain
             foreach (var (parent, join) in Joins.GetAwaitedParents(job))
             {
                 var inquiry = new UpstreamProbe(job.Name, parent, join.Due, join.Suffix);
-                while (inquiry?.Next is { } asked)
-                    inquiry = inquiry.CheckNext(jobs.GetValueOrDefault(asked), Context);
+                while (inquiry?.NextJobToCheck is { } asked)
+                    inquiry = inquiry.CheckNextJob(jobs.GetValueOrDefault(asked), Context);
                 if (inquiry is not null)
                     ApplyRule(job.Name, d =>
-                        Joins.ApplyMissingParentResult(d, parent, join.Due, join.Suffix, inquiry.Cause!)
+                        Joins.ApplyMissingParentResult(d, parent, join.Due, join.Suffix, inquiry.MissingResultCause!)
                     );
             }
         }
@@ -120,10 +120,10 @@ internal sealed class Chain
         DeliverResults();
     }
 
-    public JobState Find(string job) => jobs[JobId.Of(job)];
+    public JobState Find(string job) => jobs[JobId.Parse(job)];
 
     public ExecutionId Id(string job, double due, string suffix = "") =>
-        new(JobId.Of(job), Story.Noon.AddSeconds(due), suffix);
+        new(JobId.Parse(job), Story.Noon.AddSeconds(due), suffix);
 
     /// <summary>Describes each decision for a due time: "runs" for a plan, or the reason for a skip.</summary>
     public IEnumerable<string> GetDecisions(string job, double due, string suffix = "") =>
@@ -155,7 +155,7 @@ internal sealed class Chain
             return;
         var decision = new Decision(state, Context);
         rule(decision);
-        Planning.Plan(decision);
+        Planning.PlanDueTimes(decision);
         ApplyDecision(job, decision);
     }
 

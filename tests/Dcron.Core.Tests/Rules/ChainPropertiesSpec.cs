@@ -45,7 +45,7 @@ public sealed class ChainPropertiesSpec
             new JobCommand.Put(
                 Story.Definition("@every 20s") with
                 {
-                    Name = JobId.Of("j1"),
+                    Name = JobId.Parse("j1"),
                     Misfire = new MisfirePolicy(CatchUp.Skip, TimeSpan.FromHours(1)),
                 }
             )
@@ -109,7 +109,8 @@ public sealed class ChainPropertiesSpec
 
     // Maps a rerun to the execution that it replaced.
     private static ExecutionId GetOriginalExecution(Chain chain, ExecutionId id) =>
-        chain.Events.OfType<JobEvent.ExecutionPlanned>().FirstOrDefault(e => e.Execution == id)?.InPlaceOf is { } place
+        chain.Events.OfType<JobEvent.ExecutionPlanned>().FirstOrDefault(e => e.Execution == id)?.ReplacedSuffix
+            is { } place
             ? id with
             {
                 Suffix = place,
@@ -154,7 +155,7 @@ public sealed class ChainPropertiesSpec
                 upstreamResult.Again
                     || chain.Events.Any(e =>
                         GetResolvedExecution(e) == id
-                        || e is JobEvent.ExecutionPlanned { InPlaceOf: { } place } x
+                        || e is JobEvent.ExecutionPlanned { ReplacedSuffix: { } place } x
                             && x.Execution with { Suffix = place } == id
                     ),
                 $"{id} has no fate"

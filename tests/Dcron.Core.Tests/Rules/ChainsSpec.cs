@@ -61,8 +61,8 @@ public sealed class ChainsSpec
     public void A_paused_root_job_causes_no_downstream_runs_or_recorded_skips()
     {
         var chain = AddDependentPerCondition("load", Chain.CreateFourStepPipeline()).At(30);
-        chain.Ask(new JobCommand.Pause(JobId.Of("extract"), ""));
-        chain.At(200).Ask(new JobCommand.Resume(JobId.Of("extract")));
+        chain.Ask(new JobCommand.Pause(JobId.Parse("extract"), ""));
+        chain.At(200).Ask(new JobCommand.Resume(JobId.Parse("extract")));
 
         Assert.Equal("", GetTriggeredConditions(chain, 60));
         Assert.Contains(
@@ -108,14 +108,14 @@ public sealed class ChainsSpec
     {
         var chain = Chain.CreateFourStepPipeline();
         var skipped = new JobEvent.DueTimesSkipped(
-            JobId.Of("extract"),
+            JobId.Parse("extract"),
             chain.Now,
             chain.Now,
             Story.Noon.AddSeconds(60),
             "no node"
         )
         {
-            Dependents = [JobId.Of("transform")],
+            Dependents = [JobId.Parse("transform")],
             NotifiedDueTimes = [Story.Noon.AddSeconds(60)],
         };
 
@@ -172,16 +172,16 @@ public sealed class ChainsSpec
             new JobCommand.Put(
                 Story.Definition("@every 60s") with
                 {
-                    Name = JobId.Of("paused"),
+                    Name = JobId.Parse("paused"),
                     Misfire = new MisfirePolicy(CatchUp.Skip, TimeSpan.FromHours(1)),
                 }
             )
         );
-        chain.Ask(new JobCommand.Pause(JobId.Of("paused"), ""));
+        chain.Ask(new JobCommand.Pause(JobId.Parse("paused"), ""));
         chain.PutAfter("stock", "extract", parent);
         chain.At(60).FinishAll("extract");
         if (parent == "deleted")
-            chain.Ask(new JobCommand.Delete(JobId.Of(parent)));
+            chain.Ask(new JobCommand.Delete(JobId.Parse(parent)));
 
         Assert.Empty(chain.GetDecisions("stock", 60));
         chain.CheckAwaitedResults();
@@ -196,7 +196,7 @@ public sealed class ChainsSpec
         chain.Put("slow", "@every 60s");
         chain.PutAfter("after-slow", "slow");
         chain.Put("paused", "@every 60s");
-        chain.Ask(new JobCommand.Pause(JobId.Of("paused"), ""));
+        chain.Ask(new JobCommand.Pause(JobId.Parse("paused"), ""));
         chain.PutAfter("one", "extract", "after-slow");
         chain.PutAfter("two", "extract", "paused");
         chain.At(60).FinishAll("extract");
@@ -205,7 +205,7 @@ public sealed class ChainsSpec
         Assert.Empty(chain.GetDecisions("one", 60).Concat(chain.GetDecisions("two", 60)));
         chain.FinishAll("slow");
         chain.FinishAll("after-slow");
-        chain.Ask(new JobCommand.Resume(JobId.Of("paused")));
+        chain.Ask(new JobCommand.Resume(JobId.Parse("paused")));
         chain.FinishAll("paused");
 
         Assert.Equal(["runs", "runs"], chain.GetDecisions("one", 60).Concat(chain.GetDecisions("two", 60)));
@@ -221,24 +221,24 @@ public sealed class ChainsSpec
             new JobCommand.Put(
                 Story.Definition("@every 60s") with
                 {
-                    Name = JobId.Of("paused"),
+                    Name = JobId.Parse("paused"),
                     Misfire = new MisfirePolicy(CatchUp.Skip, TimeSpan.FromHours(1)),
                 }
             )
         );
-        chain.Ask(new JobCommand.Pause(JobId.Of("paused"), ""));
+        chain.Ask(new JobCommand.Pause(JobId.Parse("paused"), ""));
         chain.PutAfter("stock", AfterOn.Success, AfterJoin.Any, "extract", "slow", "paused");
         chain.At(60).FinishAll("extract", Outcome.Failed);
         chain.CheckAwaitedResults();
         chain.FinishAll("slow");
 
-        chain.Ask(new JobCommand.Resume(JobId.Of("paused")));
+        chain.Ask(new JobCommand.Resume(JobId.Parse("paused")));
 
         Assert.Equal(["runs"], chain.GetDecisions("stock", 60));
     }
 
     [Fact]
-    public void A_manual_run_mid_chain_skips_jobs_that_need_other_upstream_results()
+    public void A_manual_run_of_a_middle_job_skips_dependents_that_also_need_other_upstream_jobs()
     {
         var chain = CreatePipelineWithJoin().At(60);
         chain.FinishAll("extract");
@@ -330,7 +330,7 @@ public sealed class ChainsSpec
         Assert.Contains("is not due yet", Refusal(chain.Rerun(chain.Id("extract", 120))));
         Assert.Contains(
             "not an execution of job",
-            Refusal(chain.Ask(new JobCommand.Run(JobId.Of("load"), "m9") { InPlaceOf = chain.Id("extract", 0) }))
+            Refusal(chain.Ask(new JobCommand.Run(JobId.Parse("load"), "m9") { InPlaceOf = chain.Id("extract", 0) }))
         );
     }
 

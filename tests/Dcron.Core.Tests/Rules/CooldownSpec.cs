@@ -35,7 +35,7 @@ public sealed class CooldownSpec
         Assert.Equal(Enumerable.Range(2, ((int)next / 60) - 2).Select(minute => minute * 60d), SkippedDueTimes(story));
         Assert.All(story.Skips, skip =>
             Assert.True(
-                StoredReason.IsCooldown(skip.Reason) && !skip.Unintended && RunFailure.FromEvent(skip) is null,
+                StoredReason.IsCooldown(skip.Reason) && !skip.IsUnintended && RunFailure.FromEvent(skip) is null,
                 skip.ToString()
             )
         );
@@ -62,7 +62,10 @@ public sealed class CooldownSpec
     [InlineData(Outcome.Cancelled, 120)]
     [InlineData(Outcome.Failed, 420)]
     [InlineData(Outcome.Lost, 420)]
-    public void Counts_an_attempt_without_a_start_only_if_it_failed_or_may_have_run(Outcome outcome, double next)
+    public void An_attempt_without_a_start_time_begins_a_cooldown_only_if_it_failed_or_may_have_run(
+        Outcome outcome,
+        double next
+    )
     {
         var story = PlanThrough(Story.Create(CooldownJob), 70);
 
@@ -74,7 +77,7 @@ public sealed class CooldownSpec
     [Theory]
     [InlineData(70, 420)]
     [InlineData(1_000_000, 540)]
-    public void Counts_from_the_reported_end_unless_that_is_in_the_future(double reported, double next)
+    public void The_cooldown_begins_at_the_reported_end_time_unless_that_is_in_the_future(double reported, double next)
     {
         var story = PlanThrough(Story.Create(CooldownJob), 200);
 
@@ -87,7 +90,7 @@ public sealed class CooldownSpec
     }
 
     [Fact]
-    public void Decides_nothing_before_the_due_time()
+    public void A_job_with_a_cooldown_is_neither_planned_nor_skipped_before_its_due_time()
     {
         var story = Story.Create(CooldownJob).At(59).Plan();
         Assert.Equal((0, Story.Noon.AddSeconds(60)), (story.Job.Open.Length, story.WakeAt));
@@ -96,7 +99,7 @@ public sealed class CooldownSpec
     }
 
     [Fact]
-    public void Does_not_delay_a_retry_and_counts_from_the_last_attempt()
+    public void The_cooldown_does_not_delay_a_retry_and_begins_after_the_last_attempt()
     {
         var story = PlanThrough(Story.Create(CooldownJob with { Retry = RetryPolicy.None with { Attempts = 2 } }), 70);
         story.Finish(story.FirstAttempt(60), Outcome.Failed);
@@ -109,7 +112,7 @@ public sealed class CooldownSpec
     }
 
     [Fact]
-    public void Counts_from_the_last_of_several_nodes_in_whatever_order_they_report()
+    public void The_cooldown_begins_when_the_last_node_finishes_regardless_of_reporting_order()
     {
         var story = PlanThrough(
             Story.OnThreeNodes(CooldownJob with { Target = Target.AnyOneNode with { Nodes = null } }),
@@ -128,7 +131,7 @@ public sealed class CooldownSpec
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Lets_a_manual_run_start_and_counts_from_its_end(bool force)
+    public void A_manual_run_ignores_the_cooldown_and_restarts_it_on_finishing(bool force)
     {
         var story = PlanThrough(AfterFirstRun(CooldownJob), 410);
 
@@ -139,7 +142,7 @@ public sealed class CooldownSpec
     }
 
     [Fact]
-    public void Runs_a_backfill_without_gaps_and_counts_from_its_end()
+    public void A_backfill_ignores_the_cooldown_and_restarts_it_on_finishing()
     {
         var story = AfterFirstRun(CooldownJob);
         var first = Story.Noon.AddSeconds(-120);
@@ -184,7 +187,7 @@ public sealed class CooldownSpec
             (369d, true),
             (Story.Seconds(story.Skips.First().Through), StoredReason.IsCooldown(story.Skips.First().Reason))
         );
-        Assert.Equal(misfires, story.Skips.Count(skip => skip.Unintended));
+        Assert.Equal(misfires, story.Skips.Count(skip => skip.IsUnintended));
         Assert.Equal(
             Enumerable.Range(1, (int)back / 60).Select(minute => minute * 60d),
             PlannedDueTimes(story).Concat(SkippedDueTimes(story)).Order()
@@ -195,7 +198,7 @@ public sealed class CooldownSpec
     [InlineData(CatchUp.Latest, 200, 420)]
     [InlineData(CatchUp.Latest, 500, 480)]
     [InlineData(CatchUp.All, 500, 420)]
-    public void Keeps_elapsing_during_a_pause(CatchUp policy, double resumed, double next)
+    public void The_cooldown_keeps_elapsing_while_the_job_is_paused(CatchUp policy, double resumed, double next)
     {
         var story = AfterFirstRun(CooldownJob with { Misfire = MisfirePolicy.Default with { Policy = policy } });
         story.Pause();
@@ -237,9 +240,9 @@ public sealed class CooldownSpec
     }
 
     [Fact]
-    public void Reports_cooldown_skips_to_dependent_jobs_as_expected()
+    public void Reports_cooldown_skips_to_dependent_jobs_as_intentional()
     {
-        var story = new Story { Dependents = [JobId.Of("next")] };
+        var story = new Story { Dependents = [JobId.Parse("next")] };
         story.Put(CooldownJob);
 
         PlanThrough(story, 130).Finish(story.FirstAttempt(60), Outcome.Succeeded);

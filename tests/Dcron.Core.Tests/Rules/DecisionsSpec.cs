@@ -304,7 +304,7 @@ public sealed class DecisionsSpec
     }
 
     [Fact]
-    public void A_deleted_jobs_result_does_not_delete_its_ephemeral_successor()
+    public void A_result_of_a_deleted_job_does_not_delete_a_new_ephemeral_job_with_the_same_name()
     {
         var story = Story.Create("@manually");
         story.Run("m1");

@@ -14,10 +14,10 @@ public sealed class DependencyGraphSpec
         Save("c", "a", "b");
         Save("b", "a");
 
-        Assert.Equal(Ids("b", "c"), graph.Dependents[JobId.Of("a")]);
+        Assert.Equal(Ids("b", "c"), graph.Dependents[JobId.Parse("a")]);
         Save("c");
-        Assert.Equal(Ids("b"), graph.Dependents[JobId.Of("a")]);
-        Assert.DoesNotContain(JobId.Of("b"), graph.Dependents.Keys);
+        Assert.Equal(Ids("b"), graph.Dependents[JobId.Parse("a")]);
+        Assert.DoesNotContain(JobId.Parse("b"), graph.Dependents.Keys);
     }
 
     [Fact]
@@ -26,34 +26,34 @@ public sealed class DependencyGraphSpec
         Save("b", "a");
         Save("c", "x", "b");
 
-        Assert.Equal(Ids("a", "b", "c", "a"), graph.FindCycle(JobId.Of("a"), Ids("y", "c"))!.Value);
-        Assert.Equal(Ids("a", "a"), graph.FindCycle(JobId.Of("a"), Ids("a"))!.Value);
-        Assert.Null(graph.FindCycle(JobId.Of("a"), Ids("x", "y")));
+        Assert.Equal(Ids("a", "b", "c", "a"), graph.FindCycle(JobId.Parse("a"), Ids("y", "c"))!.Value);
+        Assert.Equal(Ids("a", "a"), graph.FindCycle(JobId.Parse("a"), Ids("a"))!.Value);
+        Assert.Null(graph.FindCycle(JobId.Parse("a"), Ids("x", "y")));
     }
 
     [Fact]
-    public void Includes_reserved_dependencies_that_are_not_yet_saved()
+    public void The_graph_includes_dependencies_whose_save_is_still_in_progress()
     {
-        var reservation = graph.Reserve(JobId.Of("b"), Ids("a"));
+        var reservation = graph.ReserveDependencies(JobId.Parse("b"), Ids("a"));
 
-        Assert.NotNull(graph.FindCycle(JobId.Of("a"), Ids("b")));
-        Assert.Equal(Ids("b"), graph.Dependents[JobId.Of("a")]);
-        graph.Commit(JobId.Of("b"), reservation, []);
-        Assert.Null(graph.FindCycle(JobId.Of("a"), Ids("b")));
+        Assert.NotNull(graph.FindCycle(JobId.Parse("a"), Ids("b")));
+        Assert.Equal(Ids("b"), graph.Dependents[JobId.Parse("a")]);
+        graph.CommitDependencies(JobId.Parse("b"), reservation, []);
+        Assert.Null(graph.FindCycle(JobId.Parse("a"), Ids("b")));
     }
 
     [Fact]
     public void Keeps_old_and_new_upstream_jobs_until_the_save_completes()
     {
         Save("b", "a");
-        var first = graph.Reserve(JobId.Of("b"), Ids("x"));
-        var second = graph.Reserve(JobId.Of("b"), Ids("y"));
+        var first = graph.ReserveDependencies(JobId.Parse("b"), Ids("x"));
+        var second = graph.ReserveDependencies(JobId.Parse("b"), Ids("y"));
 
         Assert.Equal(Ids("a", "x", "y"), graph.Dependents.Keys.Order());
         Assert.Equal(Ids("a", "x", "y"), Assert.Single(graph.Parents).Value.Order());
-        graph.Commit(JobId.Of("b"), first, Ids("x"));
+        graph.CommitDependencies(JobId.Parse("b"), first, Ids("x"));
         Assert.Equal(Ids("x", "y"), graph.Dependents.Keys.Order());
-        graph.Commit(JobId.Of("b"), second, Ids("y"));
+        graph.CommitDependencies(JobId.Parse("b"), second, Ids("y"));
         Assert.Equal(Ids("y"), graph.Dependents.Keys.Order());
     }
 
@@ -64,13 +64,17 @@ public sealed class DependencyGraphSpec
         Save("b2", "a");
         Save("c", "a");
 
-        graph.CommitPartition(job => job.Value.StartsWith('b'), [KeyValuePair.Create(JobId.Of("b2"), Ids("x"))]);
+        graph.ReplacePartitionDependencies(
+            job => job.Value.StartsWith('b'),
+            [KeyValuePair.Create(JobId.Parse("b2"), Ids("x"))]
+        );
 
-        Assert.Equal(Ids("c"), graph.Dependents[JobId.Of("a")]);
-        Assert.Equal(Ids("b2"), graph.Dependents[JobId.Of("x")]);
+        Assert.Equal(Ids("c"), graph.Dependents[JobId.Parse("a")]);
+        Assert.Equal(Ids("b2"), graph.Dependents[JobId.Parse("x")]);
     }
 
-    private void Save(string job, params string[] parents) => graph.Commit(JobId.Of(job), 0, Ids(parents));
+    private void Save(string job, params string[] parents) =>
+        graph.CommitDependencies(JobId.Parse(job), 0, Ids(parents));
 
-    private static ImmutableArray<JobId> Ids(params string[] names) => [.. names.Select(JobId.Of)];
+    private static ImmutableArray<JobId> Ids(params string[] names) => [.. names.Select(JobId.Parse)];
 }

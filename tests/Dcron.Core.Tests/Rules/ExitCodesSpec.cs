@@ -61,7 +61,7 @@ public sealed class ExitCodesSpec
     }
 
     [Fact]
-    public void Only_the_success_exit_codes_affect_an_armed_attempt()
+    public void Editing_success_exit_codes_affects_armed_attempts_but_editing_no_retry_codes_does_not()
     {
         Assert.True(Job.HasSameLaunches(Job with { Work = Work with { NoRetryExitCodes = [] } }));
         Assert.False(Job.HasSameLaunches(Job with { Work = Work with { SuccessExitCodes = [] } }));
@@ -123,7 +123,7 @@ public sealed class ExitCodesSpec
     [InlineData("successExitCodes", "24")]
     [InlineData("successExitCodes", "[0, 1, 3010]")]
     [InlineData("noRetryExitCodes", "[65535]")]
-    public void An_exit_code_list_needs_format_3(string field, string codes)
+    public void An_exit_code_list_needs_storage_format_3(string field, string codes)
     {
         Assert.True(
             JobDocument.TryRead(
@@ -134,7 +134,7 @@ public sealed class ExitCodesSpec
             )
         );
 
-        Assert.Equal($"work.{field}", JobFormats.FindFormat3Feature(job));
+        Assert.Equal($"work.{field}", JobFormats.FindFeatureRequiringFormat3(job));
     }
 
     [Theory]

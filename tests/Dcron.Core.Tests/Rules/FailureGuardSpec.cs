@@ -11,7 +11,7 @@ namespace Dcron.Core.Tests.Rules;
 
 public sealed class FailureGuardSpec
 {
-    private static readonly JobId JobName = JobId.Of("j");
+    private static readonly JobId JobName = JobId.Parse("j");
 
     [Theory]
     [InlineData(true, Failed, TimedOut, Lost)]
@@ -25,7 +25,7 @@ public sealed class FailureGuardSpec
         foreach (var outcome in outcomes)
             RunNext(story, outcome);
 
-        Assert.Equal(isPaused ? Pause.ByFailureGuard : null, story.Job.Pause?.By);
+        Assert.Equal(isPaused ? Pause.FailureGuardAuthor : null, story.Job.Pause?.By);
     }
 
     [Fact]
@@ -36,7 +36,7 @@ public sealed class FailureGuardSpec
         var decision = new Decision(story.Job, story.PlanningContext);
         Assert.Null(story.Job.Pause);
 
-        Results.Finish(
+        Results.FinishAttempt(
             decision,
             story.FirstAttempt(10) with
             {
@@ -73,7 +73,7 @@ public sealed class FailureGuardSpec
     }
 
     [Fact]
-    public void Limits_overlapping_runs_to_the_number_of_remaining_failures()
+    public void Limits_concurrent_runs_to_the_number_of_failures_left_before_the_automatic_pause()
     {
         var story = Story.Create(GuardedJob(2));
         foreach (var second in new[] { 10, 20, 30, 40 })
@@ -125,7 +125,7 @@ public sealed class FailureGuardSpec
 
     [Theory]
     [InlineData(null, "ada")]
-    [InlineData(60, Pause.ByFailureGuard)]
+    [InlineData(60, Pause.FailureGuardAuthor)]
     public void Replaces_a_timed_pause_but_not_an_indefinite_one(int? seconds, string author)
     {
         var story = Story.Create(GuardedJob(1)).At(10).Plan();
@@ -153,7 +153,7 @@ public sealed class FailureGuardSpec
         story.Finish(story.FirstAttempt(20), Failed);
         story.SetPauseRules(PauseRules.None);
 
-        Assert.Equal(Pause.ByFailureGuard, story.Job.Pause?.By);
+        Assert.Equal(Pause.FailureGuardAuthor, story.Job.Pause?.By);
     }
 
     [Fact]
@@ -170,7 +170,7 @@ public sealed class FailureGuardSpec
         story.Finish(ArmedAttempts(story)[0], Failed);
         story.Finish(ArmedAttempts(story).Single(), Succeeded);
 
-        Assert.Equal((Pause.ByFailureGuard, pause, 0), (pause?.By, story.Job.Pause, story.Job.ConsecutiveFailures));
+        Assert.Equal((Pause.FailureGuardAuthor, pause, 0), (pause?.By, story.Job.Pause, story.Job.ConsecutiveFailures));
     }
 
     [Fact]
@@ -238,7 +238,7 @@ public sealed class FailureGuardSpec
     {
         var line = Assert
             .Single(new EditedCrontab(EditedCrontab.SystemFile).Read("0 3 * * * root backup\n").Lines)
-            .DeclaredJob;
+            .SanitizedJob;
         var work = (ShellWork)line.Work;
 
         var admitted = WatchedJobs.SanitizeDeclaration(
@@ -254,12 +254,15 @@ public sealed class FailureGuardSpec
     }
 
     [Theory]
-    [InlineData(Pause.ByFailureGuard, null, true)]
-    [InlineData(Runaway.PausedBy, null, true)]
-    [InlineData(Runaway.PausedBy, "rule", false)]
+    [InlineData(Pause.FailureGuardAuthor, null, true)]
+    [InlineData(RunawayGuard.PauseAuthor, null, true)]
+    [InlineData(RunawayGuard.PauseAuthor, "rule", false)]
     [InlineData("ada", null, false)]
-    public void Only_the_pauses_of_the_guards_are_automatic(string by, string? rule, bool isAutomatic) =>
-        Assert.Equal(isAutomatic, new Pause(Story.Noon, "") { By = by, Rule = rule }.IsAutomatic);
+    public void Only_pauses_by_the_failure_guard_or_runaway_protection_count_as_automatic(
+        string by,
+        string? rule,
+        bool isAutomatic
+    ) => Assert.Equal(isAutomatic, new Pause(Story.Noon, "") { By = by, Rule = rule }.IsAutomatic);
 
     private static JobDefinition GuardedJob(int failures) =>
         Story.Definition("*/10 * * * * *") with

@@ -19,8 +19,8 @@ public sealed class FailureStreakSpec
         var job = RunWithOutcomes(outcomes).Job;
 
         Assert.Equal(failures, job.ConsecutiveFailures);
-        Assert.Equal(failures, FailureStreak.FromOutcomes(job.Last, job.Recent));
-        Assert.Equal(failures, FailureStreak.FromOutcomes(job.Last, RecentOutcomes.None));
+        Assert.Equal(failures, FailureStreak.CountFromOutcomes(job.Last, job.Recent));
+        Assert.Equal(failures, FailureStreak.CountFromOutcomes(job.Last, RecentOutcomes.None));
     }
 
     [Fact]
@@ -38,7 +38,7 @@ public sealed class FailureStreakSpec
     }
 
     [Fact]
-    public void The_count_outlasts_the_kept_outcomes_and_a_restore_from_the_trash()
+    public void The_failure_count_survives_trimming_of_recent_outcomes_and_a_restore_from_the_trash()
     {
         var story = RunWithOutcomes([.. Enumerable.Repeat(Failed, 25), .. Enumerable.Repeat(Skipped, 25)]);
         var deleted = DeletedJob.FromState(story.Job, story.Now);

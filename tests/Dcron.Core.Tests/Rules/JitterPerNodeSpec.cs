@@ -45,7 +45,11 @@ public sealed class JitterPerNodeSpec
     [InlineData((2 * Due) - 15, 2 * Due, Trigger.Schedule)]
     [InlineData(Due + 20.5, Due + 20, Trigger.Schedule)]
     [InlineData(Due + 2000, Due + 2000, Trigger.CatchUp)]
-    public void Counts_the_offsets_from_the_due_time_or_from_a_later_plan(double now, double from, Trigger trigger)
+    public void Node_offsets_are_added_to_the_due_time_or_to_the_planning_time_if_later(
+        double now,
+        double from,
+        Trigger trigger
+    )
     {
         var story = Story.OnThreeNodes(Staggered).At(now).Plan();
 
@@ -99,7 +103,7 @@ public sealed class JitterPerNodeSpec
         var waiting = story.At(Due).Plan().Job.Open.Single().Attempts.Single();
         Assert.Equal(Due, Story.Seconds(waiting.StartAt));
 
-        story.Slots.Grant(waiting.Id);
+        story.Slots.GrantSlot(waiting.Id);
 
         Assert.Equal(ExpectedStarts(Due + 40), PlannedStarts(story.At(Due + 40).Plan()));
     }
@@ -129,12 +133,12 @@ public sealed class JitterPerNodeSpec
     }
 
     [Fact]
-    public void Gives_each_node_the_whole_misfire_threshold()
+    public void The_misfire_threshold_is_measured_from_the_jittered_start_on_each_node()
     {
         var job = Staggered with { Misfire = MisfirePolicy.Default with { Policy = CatchUp.Skip } };
         var due = Story.Noon;
 
-        Assert.Equal(due.AddMinutes(21), Misfires.LatestStart(job, due, startAt: due.AddMinutes(20)));
+        Assert.Equal(due.AddMinutes(21), Misfires.GetLatestAllowedStart(job, due, startAt: due.AddMinutes(20)));
     }
 
     [Theory]
@@ -158,14 +162,14 @@ public sealed class JitterPerNodeSpec
             id.Due.AddHours(1)
         );
 
-        Assert.Equal(TimeSpan.FromSeconds(delay), times.Delay);
+        Assert.Equal(TimeSpan.FromSeconds(delay), times.StartDelay);
     }
 
     [Fact]
-    public void Changing_it_rearms_needs_format_3_and_is_noted_in_crontab_exports()
+    public void Per_node_jitter_rearms_on_change_needs_storage_format_3_and_is_noted_in_crontab_exports()
     {
         Assert.False(Staggered.HasSameLaunches(Staggered with { JitterPerNode = false }));
-        Assert.Equal("jitterPerNode", JobFormats.FindFormat3Feature(Staggered));
+        Assert.Equal("jitterPerNode", JobFormats.FindFeatureRequiringFormat3(Staggered));
         Assert.Contains(
             "a crontab cannot express jitter, jitterPerNode",
             CrontabWriter.Write([Staggered], system: false).Text,

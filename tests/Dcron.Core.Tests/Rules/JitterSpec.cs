@@ -43,7 +43,7 @@ public sealed class JitterSpec
     }
 
     [Fact]
-    public void Arms_by_the_due_time_and_starts_later()
+    public void Arms_an_attempt_before_its_due_time_with_the_jittered_start_time()
     {
         var story = Story.Create(Story.Definition("@every 60s") with { Jitter = TimeSpan.FromMinutes(5) });
         var planned = Assert.Single(story.At(45).Plan().Planned);
@@ -56,7 +56,7 @@ public sealed class JitterSpec
     }
 
     [Fact]
-    public void Counts_misfires_from_the_start_and_not_from_the_due_time()
+    public void Measures_misfires_from_the_jittered_start_time_instead_of_the_due_time()
     {
         var story = new Story { ArmAhead = TimeSpan.Zero };
         story.Put(

@@ -25,7 +25,7 @@ public sealed class JobWarningsSpec
     public void Warns_when_no_node_can_run_the_job(string tags, string nodes, string? warning)
     {
         var known = nodes.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(Node).ToList();
-        Assert.True(ScheduleParser.TryParse("@manually", null, JobId.Of("train"), out var schedule, out _));
+        Assert.True(ScheduleParser.TryParse("@manually", null, JobId.Parse("train"), out var schedule, out _));
 
         Assert.Equal(
             warning is null ? [] : [warning],
@@ -38,7 +38,7 @@ public sealed class JobWarningsSpec
     public void Warns_about_each_upstream_job_that_does_not_exist()
     {
         var after = new AfterSchedule(
-            [JobId.Of("extract"), JobId.Of("load"), JobId.Of("stock")],
+            [JobId.Parse("extract"), JobId.Parse("load"), JobId.Parse("stock")],
             AfterOn.Success,
             AfterJoin.All
         );

@@ -85,7 +85,7 @@ public sealed class JoinsSpec
     }
 
     [Fact]
-    public void Is_skipped_once_when_a_join_becomes_unsatisfiable()
+    public void A_dependent_job_is_skipped_once_when_its_upstream_conditions_can_no_longer_be_met()
     {
         var story = Story.Create(AfterBoth).At(65);
 
@@ -153,7 +153,7 @@ public sealed class JoinsSpec
         var story = Story.Create(Story.DependentJob(AfterOn.Done, AfterJoin.All, "a")).At(48);
         story.ReceiveUpstreamResult("a", 60, Outcome.Cancelled);
         Assert.Empty(story.Planned);
-        Assert.Equal(Story.Noon.AddSeconds(49), Planning.GetWakeTime(story.Job, null, story.PlanningContext));
+        Assert.Equal(Story.Noon.AddSeconds(49), Planning.GetNextPlanningTime(story.Job, null, story.PlanningContext));
 
         story.At(60).Plan();
         Assert.Equal(60, Story.Seconds(Assert.Single(story.Planned).Attempts[0].StartAt));
@@ -239,7 +239,7 @@ public sealed class JoinsSpec
         story.ReceiveUpstreamResult("a", 60);
         Assert.Equal(
             story.Now.AddSeconds(1),
-            Planning.GetWakeTime(story.Job, null, new PlanningContext(story.Now, default, default, []))
+            Planning.GetNextPlanningTime(story.Job, null, new PlanningContext(story.Now, default, default, []))
         );
 
         story.At(74).Plan();

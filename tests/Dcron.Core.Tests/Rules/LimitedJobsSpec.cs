@@ -15,7 +15,7 @@ public sealed class LimitedJobsSpec
     };
 
     [Fact]
-    public void Is_not_armed_ahead_and_waits_at_its_due_time()
+    public void A_limited_job_is_not_armed_ahead_and_waits_for_a_slot_at_its_due_time()
     {
         var story = CreateStory(LimitedJob);
         Assert.Equal(Story.Noon.AddSeconds(60), story.WakeAt);
@@ -46,15 +46,15 @@ public sealed class LimitedJobsSpec
     {
         var story = CreateStory(LimitedJob);
         var waiting = story.At(60).Plan().Job.Open.Single().Attempts.Single();
-        story.Slots.Grant(waiting.Id);
+        story.Slots.GrantSlot(waiting.Id);
         story.Plan();
         story.Slots.ClearGrants();
 
         var placed = story.Job.Open.Single().Attempts.Single();
         Assert.Equal(("a", AttemptPhase.Armed), (placed.Id.Node, placed.Phase));
-        Assert.Equal(1, story.Slots.UpdateUsage(LimitedJob.Name, story.Job, story.PlanningContext)?.Taken);
+        Assert.Equal(1, story.Slots.UpdateUsage(LimitedJob.Name, story.Job, story.PlanningContext)?.UsedSlots);
         story.Finish(placed.Id, Outcome.Succeeded);
-        Assert.Equal(0, story.Slots.UpdateUsage(LimitedJob.Name, story.Job, story.PlanningContext)?.Taken);
+        Assert.Equal(0, story.Slots.UpdateUsage(LimitedJob.Name, story.Job, story.PlanningContext)?.UsedSlots);
     }
 
     [Fact]
@@ -79,7 +79,7 @@ public sealed class LimitedJobsSpec
     {
         var story = CreateStory(LimitedJob with { Retry = RetryPolicy.None with { Attempts = 2 } });
         var waiting = story.At(60).Plan().Job.Open.Single().Attempts.Single();
-        story.Slots.Grant(waiting.Id);
+        story.Slots.GrantSlot(waiting.Id);
         story.Plan();
         story.Slots.ClearGrants();
         story.Slots.UpdateUsage(LimitedJob.Name, story.Job, story.PlanningContext);
@@ -117,7 +117,7 @@ public sealed class LimitedJobsSpec
         story.At(61).Pause();
 
         Assert.Empty(story.Job.Open);
-        Assert.Empty(story.Slots.UpdateUsage(LimitedJob.Name, story.Job, story.PlanningContext)!.Waiting);
+        Assert.Empty(story.Slots.UpdateUsage(LimitedJob.Name, story.Job, story.PlanningContext)!.WaitingRequests);
     }
 
     // Jitter can reorder starts, and a late start must not block the executions after it.
@@ -135,7 +135,10 @@ public sealed class LimitedJobsSpec
         {
             story.At(t).Plan();
             foreach (
-                var request in story.Slots.UpdateUsage(LimitedJob.Name, story.Job, story.PlanningContext)?.Waiting ?? []
+                var request in story
+                    .Slots.UpdateUsage(LimitedJob.Name, story.Job, story.PlanningContext)
+                    ?.WaitingRequests
+                    ?? []
             )
                 Assert.True(request.StartAt <= story.Now);
         }
@@ -162,7 +165,7 @@ public sealed class LimitedJobsSpec
 
         Assert.Equal(start, story.WakeAt);
         story.At(Story.Seconds(start)).Plan();
-        Assert.Single(story.Slots.UpdateUsage(LimitedJob.Name, story.Job, story.PlanningContext)!.Waiting);
+        Assert.Single(story.Slots.UpdateUsage(LimitedJob.Name, story.Job, story.PlanningContext)!.WaitingRequests);
         Assert.Equal(start.AddSeconds(1), story.WakeAt);
     }
 
@@ -174,7 +177,7 @@ public sealed class LimitedJobsSpec
         story.Slots.UpdateUsage(LimitedJob.Name, story.Job, story.PlanningContext);
         Assert.NotNull(story.Slots.GetLastRequestTime(waiting.Id));
 
-        story.Slots.Grant(waiting.Id);
+        story.Slots.GrantSlot(waiting.Id);
         story.Plan();
         story.Slots.ClearGrants();
         story.Slots.UpdateUsage(LimitedJob.Name, story.Job, story.PlanningContext);
@@ -203,7 +206,7 @@ public sealed class LimitedJobsSpec
     {
         var story = CreateStory(LimitedJob);
         var first = story.At(60).Plan().Job.Open.Single().Attempts.Single();
-        story.Slots.Grant(first.Id);
+        story.Slots.GrantSlot(first.Id);
         story.Plan();
         story.Slots.ClearGrants();
         story.At(61).Put(LimitedJob with { Timeout = TimeSpan.FromMinutes(1) });
@@ -213,7 +216,7 @@ public sealed class LimitedJobsSpec
         Assert.Equal(
             (1, 0),
             story.Slots.UpdateUsage(LimitedJob.Name, story.Job, story.PlanningContext) is { } slots
-                ? (slots.Taken, slots.Waiting.Length)
+                ? (slots.UsedSlots, slots.WaitingRequests.Length)
                 : default
         );
     }

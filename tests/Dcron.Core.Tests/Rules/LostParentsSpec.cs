@@ -20,28 +20,33 @@ public sealed class LostParentsSpec
     {
         var job = Story.DependentJob(AfterOn.Success, join, "a", "b");
 
-        var lost = MissingParentRules.Find(job, parent => !missing.Contains(parent.Value, StringComparison.Ordinal));
+        var lost = MissingParentRules.FindMissingParents(job, parent =>
+            !missing.Contains(parent.Value, StringComparison.Ordinal)
+        );
 
-        Assert.Equal((named, stopped), (string.Join(' ', lost), MissingParentRules.PreventRun(job, lost)));
+        Assert.Equal(
+            (named, stopped),
+            (string.Join(' ', lost), MissingParentRules.IsBlockedByMissingParents(job, lost))
+        );
     }
 
     [Fact]
     public void A_scheduled_job_has_no_missing_upstream_jobs() =>
-        Assert.Empty(MissingParentRules.Find(Story.Definition("@daily"), _ => false));
+        Assert.Empty(MissingParentRules.FindMissingParents(Story.Definition("@daily"), _ => false));
 
     [Fact]
     public void The_deletion_warning_names_every_dependent_job()
     {
-        var load = JobId.Of("load");
+        var load = JobId.Parse("load");
 
         Assert.Null(MissingParentRules.GetDeletionWarning(load, []));
         Assert.Contains(
             "'report' depends on the deleted job 'load'",
-            MissingParentRules.GetDeletionWarning(load, [JobId.Of("report")])
+            MissingParentRules.GetDeletionWarning(load, [JobId.Parse("report")])
         );
         Assert.Contains(
             "'report', 'stock' depend on the deleted job 'load'",
-            MissingParentRules.GetDeletionWarning(load, [JobId.Of("report"), JobId.Of("stock")])
+            MissingParentRules.GetDeletionWarning(load, [JobId.Parse("report"), JobId.Parse("stock")])
         );
     }
 }

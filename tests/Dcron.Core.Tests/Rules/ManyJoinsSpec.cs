@@ -10,7 +10,7 @@ public sealed class ManyJoinsSpec
     private static readonly JobDefinition AfterBoth = Story.DependentJob(AfterOn.Success, AfterJoin.All, "a", "b");
 
     [Fact]
-    public void Evicts_the_oldest_joins_with_a_reason_and_never_runs_them()
+    public void Skips_the_oldest_waiting_due_times_beyond_the_limit_with_a_reason_and_never_runs_them()
     {
         var story = Story.Create(AfterBoth).At(10_000);
         for (var i = 1; i <= DependencyInbox.MaxJoins + 3; i++)
@@ -29,7 +29,7 @@ public sealed class ManyJoinsSpec
 
     // Covers several manual runs in one second, and a result that arrives after many later ones.
     [Fact]
-    public void Records_a_skip_for_every_evicted_join()
+    public void Records_a_skip_for_every_waiting_due_time_evicted_by_the_limit()
     {
         var story = Story.Create(AfterBoth).At(10_000);
         foreach (var suffix in (string[])["m1", "m2", "m3"])

@@ -18,7 +18,7 @@ public sealed class MarksSpec
     [InlineData(Outcome.Lost)]
     [InlineData(Outcome.Cancelled)]
     [InlineData(Outcome.Skipped)]
-    public void Dependent_jobs_continue_and_no_command_starts(Outcome outcome)
+    public void Marking_a_run_as_succeeded_triggers_dependent_jobs_without_rerunning_its_command(Outcome outcome)
     {
         chain.At(60).FinishAll("extract", outcome);
         var before = chain.Find("extract");
@@ -36,7 +36,7 @@ public sealed class MarksSpec
     }
 
     [Fact]
-    public void A_join_waits_for_every_failed_branch()
+    public void A_job_with_several_failed_upstream_jobs_waits_until_all_are_marked_as_succeeded()
     {
         chain.PutAfter("rates", "extract");
         chain.PutAfter("join", "transform", "rates");
@@ -52,7 +52,7 @@ public sealed class MarksSpec
     }
 
     [Fact]
-    public void A_marked_step_does_not_run_when_its_upstream_job_is_repaired_later()
+    public void A_job_marked_as_succeeded_does_not_run_when_its_upstream_job_is_rerun_later()
     {
         chain.At(60).FinishAll("extract", Outcome.Failed);
 
@@ -69,11 +69,11 @@ public sealed class MarksSpec
     {
         chain.At(60).FinishAll("extract", Outcome.Failed);
         foreach (var job in new[] { "extract", "transform" })
-            chain.Ask(new JobCommand.Pause(JobId.Of(job), "broken"));
+            chain.Ask(new JobCommand.Pause(JobId.Parse(job), "broken"));
 
         Assert.Equal(JobChange.Updated, AcceptedChange(Mark("extract", 60)));
         Assert.Empty(chain.Find("transform").Open);
-        chain.Ask(new JobCommand.Resume(JobId.Of("transform")));
+        chain.Ask(new JobCommand.Resume(JobId.Parse("transform")));
 
         Assert.NotNull(chain.Find("extract").Pause);
         Assert.Single(chain.Find("transform").Open);
@@ -86,7 +86,7 @@ public sealed class MarksSpec
         foreach (var job in new[] { "extract", "load" })
             chain.Ask(new JobCommand.Put(chain.Find(job).Definition with { Inputs = [day] }));
         var given = RunOverrides.None with { Environment = RunOverrides.None.Environment.Add(day.Variable, "monday") };
-        chain.Ask(new JobCommand.Run(JobId.Of("extract"), "m1") { Overrides = given });
+        chain.Ask(new JobCommand.Run(JobId.Parse("extract"), "m1") { Overrides = given });
         chain.FinishAll("extract", Outcome.Failed);
 
         Mark("extract", 0, "m1");
@@ -96,7 +96,7 @@ public sealed class MarksSpec
     }
 
     [Fact]
-    public void The_run_of_a_backfill_continues_under_its_own_suffix()
+    public void Marking_a_backfill_run_as_succeeded_triggers_dependent_jobs_with_the_backfill_ID()
     {
         var due = chain.Id("extract", -60);
         chain.Ask(new JobCommand.Backfill(due.Job, "b1", 1, due.Due, due.Due, [due.Due], 1));
@@ -177,8 +177,8 @@ public sealed class MarksSpec
     private JobCommand.MarkSucceeded Command(string job, int due, string suffix = "") =>
         new(chain.Id(job, due, suffix), $"s{++markCount}", "loaded manually")
         {
-            By = "ada",
-            CheckedThrough = chain.Now,
+            RequestedBy = "ada",
+            LatestCheckedResultAt = chain.Now,
         };
 
     private static JobChange AcceptedChange(JobReply reply) => Assert.IsType<JobReply.Accepted>(reply).Change;

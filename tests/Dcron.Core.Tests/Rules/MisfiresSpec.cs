@@ -57,7 +57,7 @@ public sealed class MisfiresSpec
 
         Assert.Equal(
             TimeSpan.FromMinutes(minutes),
-            Misfires.LatestStart(job, Story.Noon.AddHours(1)) - Story.Noon.AddHours(1)
+            Misfires.GetLatestAllowedStart(job, Story.Noon.AddHours(1)) - Story.Noon.AddHours(1)
         );
     }
 
@@ -121,7 +121,7 @@ public sealed class MisfiresSpec
     [InlineData(CatchUp.Skip)]
     [InlineData(CatchUp.Latest)]
     [InlineData(CatchUp.All)]
-    public void Resolves_two_weeks_of_missed_seconds_without_visiting_each_due_time(CatchUp policy)
+    public void Handles_a_two_week_outage_of_an_every_second_job_without_evaluating_each_due_time(CatchUp policy)
     {
         var job = Story.Definition("* * * * * *");
         var schedule = new CountingSchedule(job.Schedule);
@@ -177,17 +177,17 @@ public sealed class MisfiresSpec
         };
 
         var waiting = new Decision(job, context);
-        Planning.Plan(waiting);
+        Planning.PlanDueTimes(waiting);
         Assert.DoesNotContain(waiting.Events, e =>
             e is JobEvent.DueTimesSkipped { Through: var through } && through >= Story.Noon.AddMinutes(30)
         );
 
         var found = new Decision(waiting.State, context with { Nodes = [Story.Node("a", 1)] });
-        Planning.Plan(found);
+        Planning.PlanDueTimes(found);
         Assert.Equal(Trigger.CatchUp, Assert.Single(found.Events.OfType<JobEvent.ExecutionPlanned>()).Trigger);
 
         var givenUp = new Decision(waiting.State, context with { Now = restarted.AddSeconds(10) });
-        Planning.Plan(givenUp);
+        Planning.PlanDueTimes(givenUp);
         Assert.Contains(givenUp.Events, e =>
             e is JobEvent.DueTimesSkipped { Through: var through } && through == Story.Noon.AddMinutes(30)
         );
@@ -216,10 +216,10 @@ public sealed class MisfiresSpec
     {
         public int Evaluations { get; set; }
 
-        public override DateTimeOffset? Next(DateTimeOffset after)
+        public override DateTimeOffset? GetNextDueTime(DateTimeOffset after)
         {
             Evaluations++;
-            return counted.Next(after);
+            return counted.GetNextDueTime(after);
         }
     }
 }

@@ -21,7 +21,10 @@ public sealed class OneOffsSpec
         var story = new Story().At(savedAt);
         story.Put(Story.Definition(schedule));
 
-        Assert.Equal(warns, OneOffs.Warnings(story.Job.Definition.Schedule, stored: null, story.Now).Length == 1);
+        Assert.Equal(
+            warns,
+            OneOffs.GetPastTimeWarnings(story.Job.Definition.Schedule, stored: null, story.Now).Length == 1
+        );
         Assert.Equal(warns, schedule != "@manually" && story.Job.NextDue is null && story.Job.Open.IsEmpty);
     }
 
@@ -36,14 +39,14 @@ public sealed class OneOffsSpec
     {
         var job = StoredJob(AtNoon, savedAt, ranAt, suffix);
 
-        Assert.Equal(warns, OneOffs.Warnings(job.Definition.Schedule, job, Later).Length == 1);
+        Assert.Equal(warns, OneOffs.GetPastTimeWarnings(job.Definition.Schedule, job, Later).Length == 1);
     }
 
     [Fact]
     public void Warns_about_an_edit_to_a_past_time()
     {
         var warning = Assert.Single(
-            OneOffs.Warnings(Story.Definition(AtNoon).Schedule, StoredJob("@daily", -60, ranAt: 30), Later)
+            OneOffs.GetPastTimeWarnings(Story.Definition(AtNoon).Schedule, StoredJob("@daily", -60, ranAt: 30), Later)
         );
 
         Assert.StartsWith("schedule: 2026-03-02T12:00:00Z has passed", warning, StringComparison.Ordinal);
@@ -51,7 +54,9 @@ public sealed class OneOffsSpec
 
     [Fact]
     public void A_due_time_that_still_waits_for_a_node_is_not_missed() =>
-        Assert.False(OneOffs.IsMissed(StoredJob(AtNoon, 2, ranAt: null) with { Cursor = Story.Noon.AddSeconds(-60) }));
+        Assert.False(
+            OneOffs.IsMissed(StoredJob(AtNoon, 2, ranAt: null) with { ScheduleCursor = Story.Noon.AddSeconds(-60) })
+        );
 
     private static JobView StoredJob(string schedule, int savedAt, int? ranAt, string suffix = "")
     {
@@ -61,7 +66,7 @@ public sealed class OneOffsSpec
         return ranAt is { } seconds
             ? view with
             {
-                Last =
+                LastOutcomes =
                 [
                     new LastOutcome(
                         new ExecutionId(job.Name, Story.Noon.AddSeconds(seconds), suffix),

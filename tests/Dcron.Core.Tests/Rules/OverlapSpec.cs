@@ -92,7 +92,7 @@ public sealed class OverlapSpec
         for (var t = 0; t <= 130; t++)
             story.At(t).Plan();
 
-        Assert.Equal(OverlapRules.MaxQueued, story.Job.Open.Length);
+        Assert.Equal(OverlapRules.MaxQueuedExecutions, story.Job.Open.Length);
         Assert.Contains("100 executions", story.Skips.First().Reason, StringComparison.Ordinal);
         Assert.Contains(
             "100 executions",
@@ -174,7 +174,7 @@ public sealed class OverlapSpec
     }
 
     [Fact]
-    public void A_retry_never_displaces_a_due_time()
+    public void Retries_never_change_which_due_times_are_planned_or_their_planned_start_times()
     {
         foreach (var overlap in Enum.GetValues<OverlapPolicy>())
         {

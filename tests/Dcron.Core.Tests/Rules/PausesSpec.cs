@@ -9,7 +9,7 @@ namespace Dcron.Core.Tests.Rules;
 
 public sealed class PausesSpec
 {
-    private static readonly JobId JobName = JobId.Of("j");
+    private static readonly JobId JobName = JobId.Parse("j");
     private static readonly JobDefinition EveryTen = Story.Definition("@every 10s");
     private static readonly JobDefinition Labelled = EveryTen with { Labels = EveryTen.Labels.Add("pool", "db") };
     private static readonly PauseRule PauseAllRule = Rule(null, "moving house");
@@ -91,7 +91,7 @@ public sealed class PausesSpec
     }
 
     [Fact]
-    public void A_rule_revokes_armed_attempts_and_its_removal_resumes_the_job()
+    public void A_pause_rule_revokes_armed_attempts_and_its_removal_resumes_the_job()
     {
         var story = Story.Create(Labelled);
         story.At(5).SetPauseRules(CreateRules(PausePoolRule));
@@ -107,7 +107,7 @@ public sealed class PausesSpec
     }
 
     [Fact]
-    public void A_rule_leaves_other_jobs_alone()
+    public void A_pause_rule_does_not_affect_jobs_without_its_label()
     {
         var story = Story.Create(EveryTen);
         story.At(5).SetPauseRules(CreateRules(PausePoolRule));

@@ -30,7 +30,7 @@ public sealed class PinnedJobsSpec
         Assert.Empty(PinnedToFirstNode(other, own));
 
         IEnumerable<string> PinnedToFirstNode(params NodeView[] nodes) =>
-            PinnedJobs.FindPinnedTo(nodes[0], nodes, jobs).Select(j => j.Value);
+            PinnedJobs.FindJobsPinnedTo(nodes[0], nodes, jobs).Select(j => j.Value);
     }
 
     [Fact]
@@ -58,7 +58,7 @@ public sealed class PinnedJobsSpec
 
     private static JobView Job(string name, params string[] tags)
     {
-        var job = JobId.Of(name);
+        var job = JobId.Parse(name);
         var definition = new JobDefinition
         {
             Name = job,

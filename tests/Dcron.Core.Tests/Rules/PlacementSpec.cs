@@ -64,7 +64,7 @@ public sealed class PlacementSpec
     }
 
     [Fact]
-    public void Round_robin_is_fair_however_the_due_times_fall()
+    public void Round_robin_distributes_runs_evenly_regardless_of_the_due_times()
     {
         Gen.Int[1, 40]
             .Array[9, 60]
@@ -93,12 +93,12 @@ public sealed class PlacementSpec
         [
             Story.Node("large", 1) with
             {
-                Busy = 50,
+                AssignedAttemptCount = 50,
                 Capacity = 200,
             },
             Story.Node("small", 2) with
             {
-                Busy = 10,
+                AssignedAttemptCount = 10,
                 Capacity = 20,
             },
         ];
@@ -132,7 +132,7 @@ public sealed class PlacementSpec
         [
             .. Enumerable
                 .Range(0, 10)
-                .Select(i => Story.Node($"n{i}", i) with { Busy = i == 4 ? 0 : 100, Capacity = 200 }),
+                .Select(i => Story.Node($"n{i}", i) with { AssignedAttemptCount = i == 4 ? 0 : 100, Capacity = 200 }),
         ];
 
         var counts = Enumerable
@@ -150,14 +150,16 @@ public sealed class PlacementSpec
     {
         NodeInfo[] nodes =
         [
-            .. Enumerable.Range(0, 6).Select(i => Story.Node($"n{i}", i) with { Busy = i, Capacity = 200 }),
+            .. Enumerable
+                .Range(0, 6)
+                .Select(i => Story.Node($"n{i}", i) with { AssignedAttemptCount = i, Capacity = 200 }),
         ];
         var context = new PlanningContext(Story.Noon, TimeSpan.Zero, TimeSpan.Zero, nodes);
         var job = Story.Create(Job("@manually", PlacementPolicy.LeastRunning, nodes: 3)).Job;
 
         Assert.Equal(
             ["n0", "n1", "n2"],
-            Placement.Choose(job, context, ExecutionId.Scheduled(job.Name, Story.Noon)).Select(n => n.Name)
+            Placement.ChooseNodes(job, context, ExecutionId.Scheduled(job.Name, Story.Noon)).Select(n => n.Name)
         );
     }
 
@@ -187,9 +189,9 @@ public sealed class PlacementSpec
             .Job;
         var id = ExecutionId.Scheduled(job.Name, Story.Noon);
 
-        Assert.NotEqual("a", Placement.Choose(job, context, id).Single().Name);
-        Assert.Equal("c", Placement.ChooseOther(job, context, id, ["b"])?.Name);
-        Assert.Null(Placement.ChooseOther(job, context, id, ["b", "c"]));
+        Assert.NotEqual("a", Placement.ChooseNodes(job, context, id).Single().Name);
+        Assert.Equal("c", Placement.ChooseUnusedNode(job, context, id, ["b"])?.Name);
+        Assert.Null(Placement.ChooseUnusedNode(job, context, id, ["b", "c"]));
     }
 
     private static string ChooseNode(PlacementPolicy place, NodeInfo[] nodes, int seconds)
@@ -197,7 +199,7 @@ public sealed class PlacementSpec
         var job = Story.Create(Job("@manually", place)).Job;
         var context = new PlanningContext(Story.Noon, TimeSpan.Zero, TimeSpan.Zero, nodes);
         return Placement
-            .Choose(job, context, ExecutionId.Scheduled(job.Name, Story.Noon.AddSeconds(seconds)))
+            .ChooseNodes(job, context, ExecutionId.Scheduled(job.Name, Story.Noon.AddSeconds(seconds)))
             .Single()
             .Name;
     }

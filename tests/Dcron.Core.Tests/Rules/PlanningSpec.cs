@@ -13,7 +13,7 @@ public sealed class PlanningSpec
         Assert.Empty(story.Planned);
         Assert.Equal(
             Story.Noon.AddSeconds(45),
-            Planning.GetWakeTime(
+            Planning.GetNextPlanningTime(
                 story.Job,
                 story.Job.NextDue,
                 new PlanningContext(story.Now, story.ArmAhead, TimeSpan.Zero, story.Nodes)

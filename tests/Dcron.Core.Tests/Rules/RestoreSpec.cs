@@ -11,7 +11,7 @@ public sealed class RestoreSpec
     {
         var story = Story.Create("* * * * *");
         story.Put(Story.Definition("*/2 * * * *"));
-        story.Send(new JobCommand.Pause(JobId.Of("j"), "it deletes too much") { By = "ada" });
+        story.Send(new JobCommand.Pause(JobId.Parse("j"), "it deletes too much") { By = "ada" });
         var deleted = DeletedJob.FromState(story.Job, story.Now);
         story.Delete();
 

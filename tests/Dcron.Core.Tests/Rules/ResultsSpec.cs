@@ -204,7 +204,7 @@ public sealed class ResultsSpec
     }
 
     [Fact]
-    public void A_rerun_avoids_nodes_with_an_active_or_same_numbered_attempt()
+    public void A_rerun_of_a_lost_attempt_avoids_nodes_with_an_active_attempt_or_the_same_attempt_number()
     {
         var story = CreateArmedStory(
             EveryMinute with
@@ -246,7 +246,7 @@ public sealed class ResultsSpec
     }
 
     [Fact]
-    public void A_node_that_leaves_before_the_due_time_of_an_all_nodes_job_does_not_count()
+    public void A_node_that_leaves_before_the_due_time_does_not_fail_a_job_that_runs_on_all_nodes()
     {
         var story = CreateArmedStory(
             EveryMinute with

@@ -21,7 +21,7 @@ public sealed class ReusedNameSpec
     }
 
     [Fact]
-    public void The_old_run_does_not_count_for_the_new_job_or_alert()
+    public void A_run_of_the_deleted_job_does_not_affect_the_results_or_alerts_of_the_new_job()
     {
         story.At(7).Finish(oldAttempt, Outcome.Failed);
 
@@ -32,7 +32,7 @@ public sealed class ReusedNameSpec
     }
 
     [Fact]
-    public void A_run_of_the_new_job_counts()
+    public void A_run_of_the_new_job_is_included_in_its_results()
     {
         story.Send(new JobCommand.Run(story.Job.Name, "m2") { Force = true });
 
@@ -43,7 +43,7 @@ public sealed class ReusedNameSpec
     }
 
     [Fact]
-    public void Only_a_caller_without_label_limits_can_kill_the_old_run()
+    public void Only_a_caller_without_label_restrictions_can_kill_a_run_of_the_deleted_job()
     {
         var kill = new JobCommand.Kill(oldAttempt.Execution, "killed");
 

@@ -35,7 +35,7 @@ public sealed class RollbacksSpec
         Assert.Equal([120], PlannedDues(story));
         var skip = Assert.Single(story.Skips);
         Assert.Equal(
-            (10, 117, Rollbacks.Reason),
+            (10, 117, Rollbacks.MayHaveRunReason),
             (Story.Seconds(skip.After), Story.Seconds(skip.Through), skip.Reason)
         );
     }
@@ -95,14 +95,17 @@ public sealed class RollbacksSpec
         if (how == "unknown to its executor")
             Assert.False(Results.TryPrepareRearm(decision, attempt));
         else if (how == "revoked by a drain")
-            Results.HandleDisarmed(decision, attempt.Id);
+            Results.HandleRevocationConfirmed(decision, attempt.Id);
         else if (how == "on a node that is gone")
-            Results.HandleNodeGone(decision, attempt.On, stoppedBy: null, InDoubtPolicy.Expired);
+            Results.HandleNodeGone(decision, attempt.On, stoppedBy: null, InDoubtPolicy.KeepNoneOpen);
         else
-            Results.HandleNodeReturned(decision, attempt.On, _ => false);
+            Results.HandleNodeRestarted(decision, attempt.On, _ => false);
 
         Assert.Empty(decision.State!.Open);
-        Assert.Equal((Outcome.Lost, Rollbacks.Reason), (decision.State.Last[0].Outcome, decision.State.Last[0].Reason));
+        Assert.Equal(
+            (Outcome.Lost, Rollbacks.MayHaveRunReason),
+            (decision.State.Last[0].Outcome, decision.State.Last[0].Reason)
+        );
     }
 
     [Fact]
@@ -139,7 +142,10 @@ public sealed class RollbacksSpec
         story.ReceiveUpstreamResult("a", due, suffix: suffix);
 
         Assert.Equal(runs, story.Planned.Any());
-        Assert.Equal(!runs, story.Events.OfType<JobEvent.JoinSkipped>().Any(skip => skip.Reason == Rollbacks.Reason));
+        Assert.Equal(
+            !runs,
+            story.Events.OfType<JobEvent.JoinSkipped>().Any(skip => skip.Reason == Rollbacks.MayHaveRunReason)
+        );
     }
 
     [Fact]

@@ -22,7 +22,7 @@ public sealed class RunawaySpec
         for (var i = 991; i <= 1010; i++)
             RunToSuccess(story, i);
 
-        Assert.Equal(Runaway.PausedBy, story.Job.Pause?.By);
+        Assert.Equal(RunawayGuard.PauseAuthor, story.Job.Pause?.By);
         Assert.StartsWith(
             "1001 executions in the minute from 2026-03-02T12:00:00Z, more than the 1000",
             story.Job.Pause?.Reason,
@@ -57,7 +57,7 @@ public sealed class RunawaySpec
         story.InjectExecution("x");
         story.Plan();
 
-        Assert.Equal(Runaway.PausedBy, story.Job.Pause?.By);
+        Assert.Equal(RunawayGuard.PauseAuthor, story.Job.Pause?.By);
         Assert.StartsWith(
             "6 executions in the minute from 2026-03-02T12:00:00Z, more than the 5",
             story.Job.Pause?.Reason,
@@ -88,7 +88,7 @@ public sealed class RunawaySpec
     }
 
     [Fact]
-    public void Is_disabled_when_the_floor_is_zero()
+    public void Runaway_protection_is_disabled_when_its_minimum_threshold_is_zero()
     {
         var story = new Story { Runaway = new RunawayLimits(10, 0) };
         story.Put(Story.Definition("@manually"));
@@ -150,7 +150,7 @@ public sealed class RunawaySpec
                             story.Finish(id, Outcome.Succeeded);
                     }
 
-                    Assert.NotEqual(Runaway.PausedBy, story.Job.Pause?.By);
+                    Assert.NotEqual(RunawayGuard.PauseAuthor, story.Job.Pause?.By);
                 },
                 iter: 50
             );
@@ -161,7 +161,7 @@ public sealed class RunawaySpec
     {
         var job = Story.Definition("* * * * * *") with
         {
-            Schedule = ScheduleParser.Parse("* * * * * *", "Europe/Berlin", JobId.Of("j")),
+            Schedule = ScheduleParser.Parse("* * * * * *", "Europe/Berlin", JobId.Parse("j")),
         };
         var story = new Story
         {

@@ -13,7 +13,7 @@ namespace Dcron.Core.Tests.Rules;
 public sealed class RunsSpec
 {
     private static readonly JobDefinition EveryTenSeconds = Story.Definition("@every 10s");
-    private static readonly JobId Job = JobId.Of("j");
+    private static readonly JobId Job = JobId.Parse("j");
     private static readonly RunOverrides DebugOverrides = new(
         ImmutableSortedDictionary<string, string>.Empty.Add("LEVEL", "debug"),
         ["--full"]
@@ -23,7 +23,7 @@ public sealed class RunsSpec
     [InlineData(OverlapPolicy.Skip)]
     [InlineData(OverlapPolicy.Queue)]
     [InlineData(OverlapPolicy.Replace)]
-    public void Runs_on_the_node_of_the_next_armed_attempt_to_detect_overlap(OverlapPolicy overlap)
+    public void A_manual_run_uses_the_node_of_the_next_armed_attempt_so_that_overlap_is_detected(OverlapPolicy overlap)
     {
         for (var i = 0; i < 10; i++)
         {
@@ -43,7 +43,7 @@ public sealed class RunsSpec
             ["--full"]
         );
         var open = new OpenExecution(
-            ExecutionId.Scheduled(JobId.Of("a"), DateTimeOffset.UnixEpoch),
+            ExecutionId.Scheduled(JobId.Parse("a"), DateTimeOffset.UnixEpoch),
             Trigger.Manual,
             1,
             []
@@ -90,13 +90,16 @@ public sealed class RunsSpec
             .Execution;
         var open = story.Job.Find(forced)!;
         Assert.True(open.Forced);
-        Assert.Equal(OverlapPolicy.Allow, OverlapRules.PolicyAtExecutor(story.Job.Definition, open));
-        Assert.Equal(OverlapPolicy.Skip, OverlapRules.PolicyAtExecutor(story.Job.Definition, story.Job.Open[0]));
+        Assert.Equal(OverlapPolicy.Allow, OverlapRules.GetExecutorOverlapPolicy(story.Job.Definition, open));
+        Assert.Equal(
+            OverlapPolicy.Skip,
+            OverlapRules.GetExecutorOverlapPolicy(story.Job.Definition, story.Job.Open[0])
+        );
         Assert.Equal(story.Job.Open[0].Attempts[0].On, open.Attempts[0].On);
     }
 
     [Fact]
-    public void Revokes_nothing_while_waiting_for_a_node_if_overlap_is_allowed()
+    public void A_manual_run_waiting_for_a_node_revokes_no_attempts_if_overlap_is_allowed()
     {
         var story = Story.Create(
             EveryTenSeconds with
@@ -112,7 +115,7 @@ public sealed class RunsSpec
     }
 
     [Fact]
-    public void Takes_precedence_over_a_later_armed_multi_node_execution()
+    public void A_manual_run_goes_before_a_later_execution_already_armed_on_several_nodes()
     {
         var story = Story.OnThreeNodes(
             EveryTenSeconds with
@@ -136,7 +139,7 @@ public sealed class RunsSpec
     }
 
     [Fact]
-    public void Keeps_its_overrides_for_a_retry_and_a_move()
+    public void A_manual_run_keeps_its_overrides_when_retried()
     {
         var story = Story.OnThreeNodes(
             EveryTenSeconds with

@@ -30,11 +30,14 @@ public sealed class SavedJobsSpec
     }
 
     [Fact]
-    public void A_catch_up_runs_armed_executions_but_not_those_in_progress()
+    public void A_restore_with_catch_up_runs_executions_that_were_armed_but_not_those_already_started()
     {
         var before = CreateRunningStory();
 
-        Assert.Equal([before.FirstAttempt(10).Execution], SavedJobs.GetPossiblyStarted(before.Job, before.Now));
+        Assert.Equal(
+            [before.FirstAttempt(10).Execution],
+            SavedJobs.GetPossiblyStartedExecutions(before.Job, before.Now)
+        );
         Assert.Equal([20, 30, 40, 50, 60], Restore(before, at: 45, catchesUp: true).OpenDueTimes);
     }
 
@@ -48,7 +51,7 @@ public sealed class SavedJobsSpec
     }
 
     [Fact]
-    public void A_clock_that_is_behind_the_backup_repeats_nothing() =>
+    public void A_restore_repeats_no_runs_when_the_clock_is_earlier_than_the_backup_time() =>
         Assert.Equal([20], Restore(CreateRunningStory(), at: 6).OpenDueTimes);
 
     [Fact]
@@ -77,7 +80,7 @@ public sealed class SavedJobsSpec
     }
 
     [Fact]
-    public void Abandons_an_unfinished_chain_and_accepts_new_upstream_results()
+    public void A_restore_abandons_an_unfinished_workflow_and_accepts_new_upstream_results()
     {
         var before = Story.Create(Story.DependentJob(AfterOn.Done, AfterJoin.All, "p"));
         before.Pause();
@@ -97,7 +100,9 @@ public sealed class SavedJobsSpec
         var story = CreateRunningStory();
         var there = story.Job;
 
-        story.Send(new JobCommand.Put(Plain) { Saved = SavedJobs.FromJob(Story.Create(Plain).Job, Story.Noon) });
+        story.Send(
+            new JobCommand.Put(Plain) { Saved = SavedJobs.CreateBackupState(Story.Create(Plain).Job, Story.Noon) }
+        );
 
         Assert.Same(there, story.Job);
     }
@@ -109,13 +114,13 @@ public sealed class SavedJobsSpec
             new TokenEntry([Token("new", "admin"), Token("gone", "ci") with { RevokedAt = Story.Noon }], [])
         );
 
-        var decided = TokenRules.Decide(
+        var decided = TokenRules.DecideCommand(
             book,
             new TokenCommand.Restore([Token("old", "admin"), Token("gone", "ci"), Token("other", "web")]),
             Story.Noon
         );
 
-        Assert.Equal(["admin-old", "web"], decided.Entry!.Kept.Select(token => token.Holder.Name));
+        Assert.Equal(["admin-old", "web"], decided.JournalEntry!.Kept.Select(token => token.Holder.Name));
 
         static AccessToken Token(string id, string name) =>
             new(id, TokenUse.Api, "", new(CallerKind.Token, name, Role.Viewer, []), "", Story.Noon, null);
@@ -126,11 +131,11 @@ public sealed class SavedJobsSpec
 
     private static Story Restore(Story before, double at, bool catchesUp = false)
     {
-        var after = new Story { Now = Story.Noon.AddSeconds(at), Dependents = [JobId.Of("next")] };
+        var after = new Story { Now = Story.Noon.AddSeconds(at), Dependents = [JobId.Parse("next")] };
         after.Send(
             new JobCommand.Put(before.Job.Definition)
             {
-                Saved = SavedJobs.FromJob(before.Job, before.Now),
+                Saved = SavedJobs.CreateBackupState(before.Job, before.Now),
                 CatchesUp = catchesUp,
             }
         );

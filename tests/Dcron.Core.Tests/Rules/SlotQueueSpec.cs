@@ -12,7 +12,7 @@ public sealed class SlotQueueSpec
     private static readonly JobLabel Db = new("pool", "db");
 
     [Fact]
-    public void Serves_by_priority_then_time_then_name()
+    public void Grants_slots_in_order_of_priority_then_time_then_job_name()
     {
         var queue = CreateQueue(new SlotLimits(10, []));
         queue.ApplyReport(
@@ -29,7 +29,7 @@ public sealed class SlotQueueSpec
 
         Assert.Equal(
             ["d", "c", "a", "b", "e"],
-            queue.GrantNext(Noon).Select(g => g.Place.Request.Attempt.Execution.Job.Value)
+            queue.GrantFreeSlots(Noon).Select(g => g.Entry.Request.Attempt.Execution.Job.Value)
         );
     }
 
@@ -44,8 +44,11 @@ public sealed class SlotQueueSpec
         );
 
         Assert.Equal(["d", "a"], GrantNextJobs(queue));
-        Assert.Equal([(1, "b"), (2, "c")], queue.Queued(Noon).Select(q => (q.Position, q.Execution.Job.Value)));
-        Assert.All(queue.Queued(Noon), q =>
+        Assert.Equal(
+            [(1, "b"), (2, "c")],
+            queue.GetQueuedExecutions(Noon).Select(q => (q.Position, q.Execution.Job.Value))
+        );
+        Assert.All(queue.GetQueuedExecutions(Noon), q =>
             Assert.Equal("waiting for a slot under the concurrency limit cluster (2 of 2 in use)", q.Reason)
         );
         Assert.Equal([new LimitView("cluster", 2, 2, 4)], queue.Limits);
@@ -56,9 +59,9 @@ public sealed class SlotQueueSpec
     {
         var queue = CreateQueue(new SlotLimits(1, []));
         queue.ApplyReport(0, 0, [WaitingJob("a", 0, 0), WaitingJob("b", 0, 1)]);
-        var number = queue.GrantNext(Noon).Single().Number;
+        var number = queue.GrantFreeSlots(Noon).Single().Number;
         queue.ApplyReport(0, number, [RunningJob("a", 1)]);
-        Assert.Empty(queue.GrantNext(Noon));
+        Assert.Empty(queue.GrantFreeSlots(Noon));
 
         queue.ApplyReport(0, 0, [RunningJob("a", 0)]);
 
@@ -66,11 +69,11 @@ public sealed class SlotQueueSpec
     }
 
     [Fact]
-    public void An_unused_grant_passes_to_the_next_request()
+    public void A_granted_slot_that_is_not_used_goes_to_the_next_request()
     {
         var queue = CreateQueue(new SlotLimits(1, []));
         queue.ApplyReport(0, 0, [WaitingJob("a", 0, 0), WaitingJob("b", 0, 1)]);
-        var number = queue.GrantNext(Noon).Single().Number;
+        var number = queue.GrantFreeSlots(Noon).Single().Number;
 
         // The job's node was gone when the grant arrived, so the job no longer waits for a slot.
         queue.ApplyReport(0, number, [RunningJob("a", 0)]);
@@ -91,7 +94,7 @@ public sealed class SlotQueueSpec
         Assert.Equal(["a", "c"], GrantNextJobs(queue));
         Assert.Equal(
             "waiting for a slot under the concurrency limit pool=db (1 of 1 in use)",
-            queue.Queued(Noon).Single().Reason
+            queue.GetQueuedExecutions(Noon).Single().Reason
         );
     }
 
@@ -100,7 +103,7 @@ public sealed class SlotQueueSpec
     {
         var queue = CreateQueue(new SlotLimits(2, []));
         queue.ApplyReport(0, 0, [RunningJob("a", 1), WaitingJob("b", 0, 0, weight: 5)]);
-        Assert.Empty(queue.GrantNext(Noon));
+        Assert.Empty(queue.GrantFreeSlots(Noon));
 
         queue.ApplyReport(0, 0, [RunningJob("a", 0)]);
 
@@ -113,14 +116,14 @@ public sealed class SlotQueueSpec
         var queue = CreateQueue(new SlotLimits(2, []));
         queue.ApplyReport(0, 0, [RunningJob("a", 1), WaitingJob("b", 0, 0, weight: 2), WaitingJob("c", 0, 1)]);
 
-        Assert.Empty(queue.GrantNext(Noon));
-        Assert.Equal(["b", "c"], queue.Queued(Noon).Select(q => q.Execution.Job.Value));
+        Assert.Empty(queue.GrantFreeSlots(Noon));
+        Assert.Equal(["b", "c"], queue.GetQueuedExecutions(Noon).Select(q => q.Execution.Job.Value));
         Assert.Equal(
             [
                 "waiting for a slot under the concurrency limit cluster (1 of 2 in use)",
                 "waiting for a slot under the concurrency limit cluster (1 of 2 in use, the rest reserved for b, which needs more slots)",
             ],
-            queue.Queued(Noon).Select(q => q.Reason)
+            queue.GetQueuedExecutions(Noon).Select(q => q.Reason)
         );
 
         queue.ApplyReport(0, 0, [RunningJob("a", 0)]);
@@ -141,9 +144,9 @@ public sealed class SlotQueueSpec
                 WaitingJob("c", 0, 1),
             ]
         );
-        Assert.Empty(queue.GrantNext(Noon));
+        Assert.Empty(queue.GrantFreeSlots(Noon));
 
-        Assert.Equal("c", queue.GrantNext(Noon.AddMinutes(11)).Single().Place.Request.Attempt.Execution.Job.Value);
+        Assert.Equal("c", queue.GrantFreeSlots(Noon.AddMinutes(11)).Single().Entry.Request.Attempt.Execution.Job.Value);
     }
 
     [Fact]
@@ -151,13 +154,13 @@ public sealed class SlotQueueSpec
     {
         var queue = CreateQueue(new SlotLimits(2, []));
         queue.ApplyReport(0, 0, [RunningJob("a", 2), WaitingJob("b", 0, 0, weight: 2), WaitingJob("c", 0, 1)]);
-        Assert.Empty(queue.GrantNext(Noon));
+        Assert.Empty(queue.GrantFreeSlots(Noon));
 
         queue.ApplyReport(0, 0, [RunningJob("a", 1)]);
-        Assert.Empty(queue.GrantNext(Noon.AddMinutes(30)));
-        Assert.Empty(queue.GrantNext(Noon.AddMinutes(39)));
+        Assert.Empty(queue.GrantFreeSlots(Noon.AddMinutes(30)));
+        Assert.Empty(queue.GrantFreeSlots(Noon.AddMinutes(39)));
 
-        Assert.Equal("c", queue.GrantNext(Noon.AddMinutes(41)).Single().Place.Request.Attempt.Execution.Job.Value);
+        Assert.Equal("c", queue.GrantFreeSlots(Noon.AddMinutes(41)).Single().Entry.Request.Attempt.Execution.Job.Value);
     }
 
     [Fact]
@@ -168,13 +171,16 @@ public sealed class SlotQueueSpec
         var one = JobNameInPartition(1);
         queue.ResetPartition(0);
         queue.ApplyReport(0, 0, [WaitingJob(zero, 0, 0)]);
-        Assert.Empty(queue.GrantNext(Noon));
-        Assert.Equal("the new active scheduler is still counting running attempts", queue.Queued(Noon).Single().Reason);
+        Assert.Empty(queue.GrantFreeSlots(Noon));
+        Assert.Equal(
+            "the new active scheduler is still counting running attempts",
+            queue.GetQueuedExecutions(Noon).Single().Reason
+        );
 
         queue.ResetPartition(1);
         queue.ApplyReport(1, 0, [RunningJob(one, 1)]);
 
-        Assert.Empty(queue.GrantNext(Noon));
+        Assert.Empty(queue.GrantFreeSlots(Noon));
     }
 
     [Fact]
@@ -182,13 +188,13 @@ public sealed class SlotQueueSpec
     {
         var queue = CreateQueue(new SlotLimits(1, []));
         queue.ApplyReport(0, 0, [WaitingJob("a", 0, 0)]);
-        Assert.Single(queue.GrantNext(Noon));
+        Assert.Single(queue.GrantFreeSlots(Noon));
 
         queue.ResetPartition(0);
         queue.ApplyReport(0, 0, [WaitingJob("b", 0, 0)]);
 
         Assert.Equal(["b"], GrantNextJobs(queue));
-        Assert.Empty(queue.Queued(Noon));
+        Assert.Empty(queue.GetQueuedExecutions(Noon));
     }
 
     // Partitions handle grants late, crash, and finish attempts in random order.
@@ -235,7 +241,7 @@ public sealed class SlotQueueSpec
                     break;
             }
 
-            undeliveredGrants.AddRange(queue.GrantNext(Noon));
+            undeliveredGrants.AddRange(queue.GrantFreeSlots(Noon));
             Assert.InRange(running.Count, 0, 4);
             Assert.InRange(running.Count(r => r % 2 == 0), 0, 2);
         }
@@ -260,7 +266,7 @@ public sealed class SlotQueueSpec
             var lastGrant = undeliveredGrants.Max(g => g.Number);
             List<int> placed =
             [
-                .. undeliveredGrants.Select(g => int.Parse(g.Place.Request.Attempt.Execution.Job.Value[1..])),
+                .. undeliveredGrants.Select(g => int.Parse(g.Entry.Request.Attempt.Execution.Job.Value[1..])),
             ];
             undeliveredGrants.Clear();
             foreach (var one in placed.Where(waiting.Remove))
@@ -295,25 +301,25 @@ public sealed class SlotQueueSpec
     }
 
     private static string JobNameInPartition(int partition) =>
-        Enumerable.Range(0, 100).Select(i => $"j{i}").First(n => JobId.Of(n).PartitionOf(2) == partition);
+        Enumerable.Range(0, 100).Select(i => $"j{i}").First(n => JobId.Parse(n).GetPartition(2) == partition);
 
     private static IEnumerable<string> GrantNextJobs(SlotQueue queue) =>
-        queue.GrantNext(Noon).Select(g => g.Place.Request.Attempt.Execution.Job.Value);
+        queue.GrantFreeSlots(Noon).Select(g => g.Entry.Request.Attempt.Execution.Job.Value);
 
     private static JobSlots WaitingJob(string job, int priority, int seconds, bool db = false, int weight = 1)
     {
         var at = Noon.AddSeconds(seconds);
         return new JobSlots(
-            JobId.Of(job),
+            JobId.Parse(job),
             Limits(db),
             priority,
             0,
-            [new SlotRequest(new AttemptId(ExecutionId.Scheduled(JobId.Of(job), at), "", 1), at, weight)]
+            [new SlotRequest(new AttemptId(ExecutionId.Scheduled(JobId.Parse(job), at), "", 1), at, weight)]
         );
     }
 
     private static JobSlots RunningJob(string job, int taken, bool db = false) =>
-        new(JobId.Of(job), Limits(db), 0, taken, []);
+        new(JobId.Parse(job), Limits(db), 0, taken, []);
 
     private static ImmutableArray<string> Limits(bool db) => db ? ["cluster", "pool=db"] : ["cluster"];
 }

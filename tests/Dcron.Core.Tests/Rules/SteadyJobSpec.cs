@@ -174,10 +174,10 @@ public sealed class SteadyJobSpec
         {
             if (job is null)
                 return;
-            while (job.Plan(story.PlanningContext) is { } planned)
+            while (job.TryPlanNextExecution(story.PlanningContext) is { } planned)
                 events.Add(planned);
             SteadyEvents += events.Count;
-            var isFullyPlanned = job.NextDue > story.PlanningContext.Horizon;
+            var isFullyPlanned = job.NextDue > story.PlanningContext.PlanningHorizon;
             AssertSame(isFullyPlanned ? story.Events : story.Events.Take(events.Count).ToList(), events, "events");
             if (isFullyPlanned)
                 AssertSame(story.Job, job.State, "state");

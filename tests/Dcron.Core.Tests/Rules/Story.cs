@@ -47,8 +47,8 @@ internal sealed class Story
     public static JobDefinition Definition(string schedule) =>
         new()
         {
-            Name = JobId.Of("j"),
-            Schedule = ScheduleParser.Parse(schedule, null, JobId.Of("j")),
+            Name = JobId.Parse("j"),
+            Schedule = ScheduleParser.Parse(schedule, null, JobId.Parse("j")),
             Work = new ShellWork { Command = "true" },
         };
 
@@ -70,7 +70,7 @@ internal sealed class Story
     public static JobDefinition DependentJob(AfterOn on, AfterJoin join, params string[] parents) =>
         Definition("@manually") with
         {
-            Schedule = new AfterSchedule([.. parents.Select(JobId.Of)], on, join),
+            Schedule = new AfterSchedule([.. parents.Select(JobId.Parse)], on, join),
         };
 
     public static Story Create(string schedule) => Create(Definition(schedule));
@@ -90,13 +90,13 @@ internal sealed class Story
 
     public void Put(JobDefinition definition) => Send(new JobCommand.Put(definition));
 
-    public void Pause() => Send(new JobCommand.Pause(JobId.Of("j"), ""));
+    public void Pause() => Send(new JobCommand.Pause(JobId.Parse("j"), ""));
 
-    public void Resume() => Send(new JobCommand.Resume(JobId.Of("j")));
+    public void Resume() => Send(new JobCommand.Resume(JobId.Parse("j")));
 
-    public void Delete() => Send(new JobCommand.Delete(JobId.Of("j")));
+    public void Delete() => Send(new JobCommand.Delete(JobId.Parse("j")));
 
-    public JobReply Run(string suffix) => Send(new JobCommand.Run(JobId.Of("j"), suffix));
+    public JobReply Run(string suffix) => Send(new JobCommand.Run(JobId.Parse("j"), suffix));
 
     /// <summary>Plans at the current time, as the scheduler does after every change to a job.</summary>
     public Story Plan()
@@ -127,9 +127,9 @@ internal sealed class Story
     public void Finish(AttemptId id, Outcome outcome) =>
         FinishWith(id, new AttemptResult(outcome, null, $"it was {outcome}", Now.AddMilliseconds(-10), Now));
 
-    public void FinishWith(AttemptId id, AttemptResult result) => ApplyRule(d => Results.Finish(d, id, result));
+    public void FinishWith(AttemptId id, AttemptResult result) => ApplyRule(d => Results.FinishAttempt(d, id, result));
 
-    public void ConfirmDisarmed(AttemptId id) => ApplyRule(d => Results.HandleDisarmed(d, id));
+    public void ConfirmDisarmed(AttemptId id) => ApplyRule(d => Results.HandleRevocationConfirmed(d, id));
 
     public void RefuseRevocation(AttemptId id) => ApplyRule(d => Results.HandleRevocationRefused(d, id));
 
@@ -156,20 +156,20 @@ internal sealed class Story
         ApplyRule(d =>
             Joins.ApplyParentResults(
                 d,
-                JobId.Of(parent),
+                JobId.Parse(parent),
                 7,
-                [new UndeliveredEnd(number, Noon.AddSeconds(dueSeconds), suffix, outcome, Now, [JobId.Of("j")])]
+                [new UndeliveredEnd(number, Noon.AddSeconds(dueSeconds), suffix, outcome, Now, [JobId.Parse("j")])]
             )
         );
 
     public void AcknowledgeDelivery(string dependent, long number) =>
-        ApplyDecision(Joins.RecordDelivery(Job, Context, JobId.Of(dependent), number));
+        ApplyDecision(Joins.RecordDelivery(Job, Context, JobId.Parse(dependent), number));
 
     public void RemoveNode(string node)
     {
         var gone = Nodes.Single(n => n.Name == node);
         Nodes.Remove(gone);
-        ApplyRule(d => Results.HandleNodeGone(d, gone.Incarnation, stoppedBy: null, InDoubtPolicy.Expired));
+        ApplyRule(d => Results.HandleNodeGone(d, gone.Incarnation, stoppedBy: null, InDoubtPolicy.KeepNoneOpen));
     }
 
     /// <summary>The node stays alive but gets no new attempts.</summary>
@@ -181,7 +181,7 @@ internal sealed class Story
     }
 
     public AttemptId FirstAttempt(double dueSeconds, string node = "a") =>
-        new(ExecutionId.Scheduled(JobId.Of("j"), Noon.AddSeconds(dueSeconds)), node, 1);
+        new(ExecutionId.Scheduled(JobId.Parse("j"), Noon.AddSeconds(dueSeconds)), node, 1);
 
     /// <summary>Due times of the open executions, in seconds after noon.</summary>
     public double[] OpenDueTimes => [.. Job.Open.Select(o => Seconds(o.Due)).Order()];
@@ -201,7 +201,7 @@ internal sealed class Story
 
     public SlotState Slots { get; init; } = new(SlotLimits.None);
 
-    public RunawayLimits Runaway { get; init; } = RunawayLimits.Off;
+    public RunawayLimits Runaway { get; init; } = RunawayLimits.Disabled;
 
     public StoreRollback? Rollback { get; set; }
 
@@ -214,30 +214,30 @@ internal sealed class Story
         ApplyRule(d => Pauses.ApplyPauseRules(d));
     }
 
-    public DateTimeOffset? WakeAt => Planning.GetWakeTime(Job, Job.NextDue, Context);
+    public DateTimeOffset? WakeAt => Planning.GetNextPlanningTime(Job, Job.NextDue, Context);
 
     public PlanningContext PlanningContext => Context;
 
     private PlanningContext Context =>
         new(Now, ArmAhead, TimeSpan.FromSeconds(10), Nodes)
         {
-            HasStarted = started.Contains,
+            HasAttemptStarted = started.Contains,
             Calendars = Calendars,
-            Stopped = Stopped,
+            StoppedNodes = Stopped,
             PauseRules = Rules,
             Rollback = Rollback,
-            Runaway = Runaway,
+            RunawayLimits = Runaway,
             Slots = Slots,
             Dependents = Dependents.IsEmpty
                 ? ImmutableDictionary<JobId, ImmutableArray<JobId>>.Empty
-                : ImmutableDictionary<JobId, ImmutableArray<JobId>>.Empty.Add(JobId.Of("j"), Dependents),
+                : ImmutableDictionary<JobId, ImmutableArray<JobId>>.Empty.Add(JobId.Parse("j"), Dependents),
         };
 
     private void ApplyRule(Action<Decision> rule)
     {
         var decision = new Decision(State, Context);
         rule(decision);
-        Planning.Plan(decision);
+        Planning.PlanDueTimes(decision);
         ApplyDecision(decision);
     }
 

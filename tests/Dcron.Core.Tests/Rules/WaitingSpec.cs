@@ -15,7 +15,7 @@ public sealed class WaitingSpec
     };
 
     [Fact]
-    public void Skips_with_a_reason_after_the_targets_wait_time()
+    public void Skips_with_a_reason_when_no_node_matches_within_the_configured_wait_time()
     {
         var story = new Story { Nodes = [Story.Node("a", 1, ("dc", "us"))] };
         story.Put(Story.Definition("@every 1h") with { Target = Eu });
@@ -76,7 +76,7 @@ public sealed class WaitingSpec
     }
 
     [Fact]
-    public void A_zero_wait_skips_immediately()
+    public void A_due_time_without_a_node_is_skipped_immediately_if_the_wait_time_is_zero()
     {
         var story = new Story { Nodes = [] };
         story.Put(Story.Definition("@every 60s") with { Target = Eu with { Wait = TimeSpan.Zero } });
@@ -146,7 +146,7 @@ public sealed class WaitingSpec
     }
 
     [Fact]
-    public void Names_the_closest_matching_nodes()
+    public void Names_the_nodes_that_come_closest_to_matching_the_required_tags()
     {
         var target = new Target(ImmutableSortedDictionary<string, string>.Empty.Add("dc", "eu").Add("disk", "ssd"), 1);
         NodeInfo[] nodes =

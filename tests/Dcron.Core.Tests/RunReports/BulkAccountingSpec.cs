@@ -13,7 +13,7 @@ namespace Dcron.Core.Tests.RunReports;
 public sealed class BulkAccountingSpec
 {
     private static readonly DateTimeOffset Now = DateTimeOffset.Parse("2025-10-26T01:20:00Z");
-    private static readonly RunReportQuestion Question = new(
+    private static readonly RunReportQuery Question = new(
         new RunReportWindow("", Now.AddMinutes(-50), Now, TimeZoneInfo.Utc)
     );
     private static readonly RunReportWindow Window = Question.Window;
@@ -29,39 +29,43 @@ public sealed class BulkAccountingSpec
         random = new Random(seed);
         var model = new RunReportTally(Question, Now);
         var tally = new RunReportTally(Question, Now);
-        var bulk = new BulkAccounting(tally, Window, Now, isLive: true);
+        var bulk = new BulkAccounting(tally, Window, Now, areViewsCurrent: true);
         var counted = 0;
         for (var number = 0; number < 600; number++)
         {
             var (job, whole, recorded) = CreateRandomJob($"job-{number}");
             var fates = DueFate
-                .FromEntries(job, Accounting.BuildEntries(job, whole, Window.After, Window.Through, Now), Now)
+                .FromEntries(
+                    job,
+                    Accounting.BuildEntries(job, whole, Window.SecondBeforeStart, Window.LastIncludedSecond, Now),
+                    Now
+                )
                 .ToList();
             model.Add(job.Definition, fates);
 
-            var middle = Window.After.AddSeconds(random.Next(3_000));
-            var summary = Summarize(job, recorded, Window.After, middle)
-                .Append(Summarize(job, recorded, middle, Window.Through));
-            if (bulk.TryCount(bulk.GetScheduledJob(job), summary))
+            var middle = Window.SecondBeforeStart.AddSeconds(random.Next(3_000));
+            var summary = Summarize(job, recorded, Window.SecondBeforeStart, middle)
+                .Append(Summarize(job, recorded, middle, Window.LastIncludedSecond));
+            if (bulk.TryCountFromSummary(bulk.GetScheduledJob(job), summary))
                 counted++;
             else
                 tally.Add(job.Definition, fates);
 
             Assert.Equal(
-                model.Steps.Select(step => $"{number}: {step.Counts}"),
-                tally.Steps.Select(step => $"{number}: {step.Counts}")
+                model.TimeBuckets.Select(step => $"{number}: {step.Counts}"),
+                tally.TimeBuckets.Select(step => $"{number}: {step.Counts}")
             );
         }
 
-        Assert.Equal(model.Notable, tally.Notable);
-        Assert.Equal(model.Trimmed, tally.Trimmed);
+        Assert.Equal(model.DueTimesToDescribe, tally.DueTimesToDescribe);
+        Assert.Equal(model.JobsWithTrimmedHistory, tally.JobsWithTrimmedHistory);
         Assert.Equal(model.Counts.ToString(), tally.Counts.ToString());
         Assert.All(Enum.GetValues<Fate>().Except([Fate.Marked]), fate => Assert.NotEqual(0, model.Counts[fate]));
         Assert.InRange(counted, 300, 599);
     }
 
     [Fact]
-    public void Does_not_trust_a_stale_view_for_open_executions()
+    public void Does_not_count_unfinished_executions_from_a_stale_read_model()
     {
         var job = new JobView(
             Define("a", "0 * * * *"),
@@ -81,7 +85,7 @@ public sealed class BulkAccountingSpec
         bool TryCount(bool isLive)
         {
             var bulk = new BulkAccounting(new RunReportTally(Question, Now), Window, Now, isLive);
-            return bulk.TryCount(bulk.GetScheduledJob(job), JobSummary.Empty(job.Definition.Name));
+            return bulk.TryCountFromSummary(bulk.GetScheduledJob(job), JobSummary.Empty(job.Definition.Name));
         }
     }
 
@@ -89,7 +93,7 @@ public sealed class BulkAccountingSpec
     [InlineData(30, true, true)]
     [InlineData(30, false, false)]
     [InlineData(10, true, false)]
-    public void Counts_a_job_that_was_just_trimmed_if_its_view_has_every_outcome_of_the_last_minute(
+    public void Counts_a_job_with_trimmed_history_only_if_the_read_model_has_all_missing_outcomes(
         int interval,
         bool isLive,
         bool isCounted
@@ -98,7 +102,7 @@ public sealed class BulkAccountingSpec
         var definition = Define("a", $"*/{interval} * * * * *");
         var created = Now.AddDays(-1);
         var ids = DueTimes
-            .Between(definition, Window.After, Window.Through)
+            .Between(definition, Window.SecondBeforeStart, Window.LastIncludedSecond)
             .Reverse()
             .Select(due => ExecutionId.Scheduled(definition.Name, due))
             .ToList();
@@ -113,18 +117,21 @@ public sealed class BulkAccountingSpec
 
         Assert.Equal(
             isCounted,
-            bulk.TryCount(bulk.GetScheduledJob(job), Summarize(job, recorded, Window.After, Window.Through))
+            bulk.TryCountFromSummary(
+                bulk.GetScheduledJob(job),
+                Summarize(job, recorded, Window.SecondBeforeStart, Window.LastIncludedSecond)
+            )
         );
     }
 
     [Fact]
     public void A_summary_omits_the_jobs_that_exceed_its_memory_bound()
     {
-        var builder = new SummaryBuilder(Window.After, Window.Through, maxOthers: 2);
-        var due = Window.Through.ToUnixTimeSeconds();
-        builder.RecordOther("a", due);
-        builder.RecordOther("b", due);
-        builder.RecordOther("b", due - 1);
+        var builder = new SummaryBuilder(Window.SecondBeforeStart, Window.LastIncludedSecond, maxNonSuccessEntries: 2);
+        var due = Window.LastIncludedSecond.ToUnixTimeSeconds();
+        builder.RecordOtherAttempt("a", due);
+        builder.RecordOtherAttempt("b", due);
+        builder.RecordOtherAttempt("b", due - 1);
         builder.RecordSuccess("c", due);
 
         Assert.Equal("a", Assert.Single(builder.GetExecutionsToLoad()).Job.Value);
@@ -142,7 +149,7 @@ public sealed class BulkAccountingSpec
             }
         );
         Assert.True(
-            JobDocument.TryRead(document, JobId.Of(name), out var job, out var problems),
+            JobDocument.TryRead(document, JobId.Parse(name), out var job, out var problems),
             string.Join(' ', problems)
         );
         return job;
@@ -164,7 +171,7 @@ public sealed class BulkAccountingSpec
             if (outcome == Outcome.Succeeded && id.Suffix == "")
                 builder.RecordSuccess(name.Value, id.Due.ToUnixTimeSeconds());
             else
-                builder.RecordOther(name.Value, id.Due.ToUnixTimeSeconds());
+                builder.RecordOtherAttempt(name.Value, id.Due.ToUnixTimeSeconds());
         }
 
         foreach (var id in builder.GetExecutionsToLoad())
@@ -208,8 +215,8 @@ public sealed class BulkAccountingSpec
         foreach (
             var due in DueTimes.Between(
                 job,
-                Instants.Later(created, Window.After),
-                Instants.Earlier(cursor, Window.Through)
+                Instants.Later(created, Window.SecondBeforeStart),
+                Instants.Earlier(cursor, Window.LastIncludedSecond)
             )
         )
         {
@@ -282,7 +289,7 @@ public sealed class BulkAccountingSpec
             open.ToImmutable(),
             [.. last]
         );
-        var unrecorded = closed.Take(random.Next(3)).Where(e => Now - e.Id.Due < ExecutionFacts.RecordingGrace);
+        var unrecorded = closed.Take(random.Next(3)).Where(e => Now - e.Id.Due < ExecutionFacts.RecordingGracePeriod);
         var known = ended
             .Where(e => !(e.Id.Due <= trimmed) || (IsRemembered(e) && open.All(other => other.Id != e.Id)))
             .ToList();
@@ -294,7 +301,7 @@ public sealed class BulkAccountingSpec
         );
 
         static bool IsRemembered(RecordedExecution e) =>
-            Now - e.Attempts[^1].Result.FinishedAt < ExecutionFacts.RecordingGrace;
+            Now - e.Attempts[^1].Result.FinishedAt < ExecutionFacts.RecordingGracePeriod;
 
         static ExecutionView Open(ExecutionId id) =>
             new(id, Trigger.Schedule, 1, [new(new(id, "n1", 1), AttemptState.Running, id.Due, id.Due, null)]);

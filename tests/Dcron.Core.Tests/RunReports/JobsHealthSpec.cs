@@ -50,21 +50,21 @@ public sealed class JobsHealthSpec
             Definition = job.Definition with { Alerts = job.Definition.Alerts with { AfterFailures = 3 } },
         };
 
-        Assert.Equal(healthy, JobsHealth.Evaluate([job], JobBlockers.None).Healthy);
+        Assert.Equal(healthy, JobsHealth.Evaluate([job], JobBlockers.None).HealthyCount);
     }
 
     [Theory]
     [InlineData("ada", 1, 0)]
-    [InlineData(Pause.ByRunawayGuard, 0, 1)]
-    [InlineData(Pause.ByFailureGuard, 0, 1)]
-    public void Only_a_pause_by_a_user_hides_a_problem(string by, int paused, int failing)
+    [InlineData(Pause.RunawayGuardAuthor, 0, 1)]
+    [InlineData(Pause.FailureGuardAuthor, 0, 1)]
+    public void A_paused_job_stays_listed_as_failing_unless_a_user_paused_it(string by, int paused, int failing)
     {
         var health = JobsHealth.Evaluate(
             [Job("a", "failed", Outcome.Failed) with { Pause = new Pause(Due, "why") { By = by } }],
             JobBlockers.None
         );
 
-        Assert.Equal((paused, failing), (health.Paused, health.Failing.Length));
+        Assert.Equal((paused, failing), (health.PausedCount, health.FailingJobs.Length));
     }
 
     [Theory]
@@ -83,12 +83,15 @@ public sealed class JobsHealthSpec
         var document = JsonElement.Parse(
             $$"""{"after": {"jobs": ["left", "right"], "join": "{{join}}"}, "work": {"kind": "noop"} }"""
         );
-        Assert.True(JobDocument.TryRead(document, JobId.Of("join"), out var definition, out _));
+        Assert.True(JobDocument.TryRead(document, JobId.Parse("join"), out var definition, out _));
         var last = jobs[^1] with { Definition = definition };
 
         Assert.Equal(
             expected,
-            string.Join(' ', PausedUpstream.Find(last, name => jobs.Find(job => job.Definition.Name == name)))
+            string.Join(
+                ' ',
+                PausedUpstream.FindPausedUpstreamJobs(last, name => jobs.Find(job => job.Definition.Name == name))
+            )
         );
     }
 
@@ -120,7 +123,7 @@ public sealed class JobsHealthSpec
             new(AlertKind.Overdue, "hidden", Due, "secret"),
         ];
 
-        var reported = ReportedAlert.Collect(
+        var reported = ReportedAlert.CollectForReport(
             jobs,
             history,
             [new RunReportGroup("", [Workflows.Failed("explained", "exit code 1")], [])],
@@ -133,12 +136,12 @@ public sealed class JobsHealthSpec
                 "Firing: `a` and `b` are taking too long (too-long).",
                 "Resolved: `done` missed its deadline (by '06:00').",
             ],
-            reported.Select(alert => alert.Sentence)
+            reported.Select(alert => alert.SummaryText)
         );
     }
 
     [Fact]
-    public void Only_successes_raise_the_longest_duration()
+    public void Only_successful_runs_update_the_longest_recorded_duration()
     {
         (Outcome, int)[] runs =
         [
@@ -166,7 +169,7 @@ public sealed class JobsHealthSpec
         };
         return Workflows.ParseViews(name)[0] with
         {
-            Last = [new LastOutcome(ExecutionId.Scheduled(JobId.Of(name), Due), last, reason, Due)],
+            LastOutcomes = [new LastOutcome(ExecutionId.Scheduled(JobId.Parse(name), Due), last, reason, Due)],
             Alerts = [.. alerts.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(Alert)],
         };
 

@@ -31,7 +31,7 @@ public sealed class OutputLinesSpec
     )]
     [InlineData(" \n", null)]
     public void Finds_the_line_with_the_failure_cause(string output, string? cause) =>
-        Assert.Equal(cause, OutputLines.FindCause(OutputLines.Split(output)));
+        Assert.Equal(cause, OutputLines.FindCause(OutputLines.SplitAndSanitize(output)));
 
     // Written in dbt's format, not captured from dbt.
     [Fact]
@@ -39,7 +39,7 @@ public sealed class OutputLinesSpec
         Assert.Equal(
             "column \"vat_rate\" does not exist",
             OutputLines.FindCause(
-                OutputLines.Split(
+                OutputLines.SplitAndSanitize(
                     """
                     03:00:04  12 of 12 ERROR creating sql view model shop.invoices ........ [ERROR in 0.05s]
                     03:00:04  Completed with 1 error and 0 warnings:
@@ -55,7 +55,7 @@ public sealed class OutputLinesSpec
         );
 
     [Fact]
-    public void Ignores_an_error_that_the_job_survived() =>
+    public void Does_not_report_an_earlier_non_fatal_error_as_the_failure_cause() =>
         Assert.Equal(
             "Killed",
             OutputLines.FindCause(["ERROR: no cache", .. Enumerable.Repeat("loading", 60), "Killed"])
@@ -64,7 +64,7 @@ public sealed class OutputLinesSpec
     [Fact]
     public void Never_reports_a_Dcron_output_note_as_the_cause()
     {
-        const string note = $"{OutputNotes.NotMailed}sendmail failed with an error]";
+        const string note = $"{OutputNotes.NotMailedPrefix}sendmail failed with an error]";
         Assert.Equal("no rates", OutputLines.FindCause(["no rates", note]));
         Assert.Null(OutputLines.FindCause([note]));
     }
@@ -119,12 +119,16 @@ public sealed class OutputLinesSpec
 
         Assert.Equal(
             "no rates",
-            OutputLines.FindCause(OutputLines.Split($"{line}\nERROR: no rates{frames[..(402 * 4000)]}{trailer}"))
+            OutputLines.FindCause(
+                OutputLines.SplitAndSanitize($"{line}\nERROR: no rates{frames[..(402 * 4000)]}{trailer}")
+            )
         );
         Assert.NotEqual(
             "no rates",
             OutputLines.FindCause(
-                OutputLines.Split($"ERROR: no rates{frames.Replace("\n ", "\nx", StringComparison.Ordinal)}{trailer}")
+                OutputLines.SplitAndSanitize(
+                    $"ERROR: no rates{frames.Replace("\n ", "\nx", StringComparison.Ordinal)}{trailer}"
+                )
             )
         );
         Assert.InRange(OutputLines.FindCause([line])!.Length, 1, 301);
@@ -132,7 +136,7 @@ public sealed class OutputLinesSpec
     }
 
     [Fact]
-    public void A_line_that_differs_only_in_numbers_is_not_new() =>
+    public void Comparing_outputs_ignores_lines_that_differ_only_in_numbers() =>
         Assert.Equal(["no rates"], OutputLines.FindNewLines(["read 1,204 rows", "no rates"], ["read 98 rows", "done"]));
 
     [Fact]

@@ -70,13 +70,16 @@ public sealed class RealFailuresSpec
         "psql: error: connection to server at \"127.0.0.1\", port 18474 failed: Connection refused"
     )]
     [InlineData("shell-command", "bash: line 1: pg_dmp: command not found")]
-    public void Finds_the_cause_in_stored_raw_and_marked_output(string fixture, string cause)
+    public void Finds_the_failure_cause_in_stored_output_raw_output_and_output_marked_as_stderr(
+        string fixture,
+        string cause
+    )
     {
         var stored = Read(fixture);
-        var marked = string.Join('\n', stored.Split('\n').Select(line => ShellWork.StderrMark + line));
+        var marked = string.Join('\n', stored.Split('\n').Select(line => ShellWork.StderrLinePrefix + line));
 
         Assert.All([stored, stored.Replace('\u241B', '\e'), marked], output =>
-            Assert.Equal(cause, OutputLines.FindCause(OutputLines.Split(output)))
+            Assert.Equal(cause, OutputLines.FindCause(OutputLines.SplitAndSanitize(output)))
         );
     }
 
@@ -87,7 +90,9 @@ public sealed class RealFailuresSpec
             .GetFiles(FixtureDirectory, "*.txt")
             .Select(file => Path.GetFileNameWithoutExtension(file))
             .Order(StringComparer.Ordinal)
-            .GroupBy(fixture => OutputLines.ToGroupingKey(OutputLines.FindCause(OutputLines.Split(Read(fixture)))!))
+            .GroupBy(fixture =>
+                OutputLines.ToGroupingKey(OutputLines.FindCause(OutputLines.SplitAndSanitize(Read(fixture)))!)
+            )
             .Where(group => group.Count() > 1);
 
         Assert.Equal(
@@ -109,10 +114,10 @@ public sealed class RealFailuresSpec
     [InlineData("make-silent", false)]
     public void A_generic_closing_error_line_is_not_a_shared_cause(string fixture, bool isShared)
     {
-        var id = new AttemptId(ExecutionId.Scheduled(JobId.Of("build"), DateTimeOffset.UnixEpoch), "n1", 1);
+        var id = new AttemptId(ExecutionId.Scheduled(JobId.Parse("build"), DateTimeOffset.UnixEpoch), "n1", 1);
         var attempt = new AttemptView(id, AttemptState.Ended, null, null, null) { Output = Read(fixture) };
 
-        Assert.Equal(isShared, Diagnosis.FromAttempt(attempt, isHttp: false).IsShared);
+        Assert.Equal(isShared, Diagnosis.FromAttempt(attempt, isHttp: false).IsGroupableAcrossJobs);
     }
 
     private static string Read(string fixture) => File.ReadAllText(Path.Combine(FixtureDirectory, fixture + ".txt"));

@@ -28,7 +28,10 @@ public sealed class RerunOrderSpec
     [InlineData("left=Succeeded@31", true)]
     [InlineData("left=Succeeded@31 join=no-node", false)]
     [InlineData("top=later", true)]
-    public void The_next_due_time_waits_for_the_whole_workflow(string states, bool isReady)
+    public void A_rerun_of_the_next_due_time_waits_until_the_previous_workflow_run_has_finished(
+        string states,
+        bool isReady
+    )
     {
         var given = states
             .Split(' ', StringSplitOptions.RemoveEmptyEntries)
@@ -39,7 +42,7 @@ public sealed class RerunOrderSpec
                 given.TryGetValue(job.Definition.Name.Value, out var state) ? WithState(job, state) : job
             );
 
-        Assert.Equal(isReady, RerunOrder.IsReady(jobs, Due.AddDays(1), Now));
+        Assert.Equal(isReady, RerunOrder.IsWorkflowReadyForRerun(jobs, Due.AddDays(1), Now));
     }
 
     private static JobView WithState(JobView job, string state)
@@ -47,13 +50,19 @@ public sealed class RerunOrderSpec
         var id = ExecutionId.Scheduled(job.Definition.Name, Due);
         return state.Split('@') switch
         {
-            ["open"] => job with { Open = [new ExecutionView(id, Trigger.Backfill, 1, [])] },
-            ["later"] => job with { Open = [new ExecutionView(id with { Due = Now }, Trigger.Schedule, 1, [])] },
+            ["open"] => job with { OpenExecutions = [new ExecutionView(id, Trigger.Backfill, 1, [])] },
+            ["later"] => job with
+            {
+                OpenExecutions = [new ExecutionView(id with { Due = Now }, Trigger.Schedule, 1, [])],
+            },
             ["paused"] => job with { Pause = new Pause(Now, "") },
-            ["no-node"] => job with { Waiting = [new WaitingJoin(Due, "", [], [])] },
+            ["no-node"] => job with { WaitingJoins = [new WaitingJoin(Due, "", [], [])] },
             var end => job with
             {
-                Last = [new LastOutcome(id, Enum.Parse<Outcome>(end[0]), "", Now.AddSeconds(-int.Parse(end[1])))],
+                LastOutcomes =
+                [
+                    new LastOutcome(id, Enum.Parse<Outcome>(end[0]), "", Now.AddSeconds(-int.Parse(end[1]))),
+                ],
             },
         };
     }

@@ -19,7 +19,9 @@ public sealed class WorkflowGraphSpec
     [InlineData("a b z:a y:b j:y,z", "a", "a b | z y | j")]
     public void Draws_the_whole_workflow_from_any_of_its_jobs(string jobs, string from, string drawn)
     {
-        var layers = WorkflowLayout.BuildLayers(ParseChains(jobs).GetWorkflowAround(JobId.Of(from), _ => false).Steps);
+        var layers = WorkflowLayout.BuildLayers(
+            ParseChains(jobs).GetWorkflowAround(JobId.Parse(from), _ => false).Steps
+        );
 
         Assert.Equal(drawn, string.Join(" | ", layers.Select(layer => string.Join(' ', layer.Slots.Select(Name)))));
 
@@ -27,20 +29,20 @@ public sealed class WorkflowGraphSpec
     }
 
     [Fact]
-    public void A_diamond_forks_and_joins()
+    public void A_diamond_workflow_is_drawn_with_edges_that_fork_and_join()
     {
         var edges = WorkflowLayout
-            .BuildLayers(ParseChains(Diamond).GetWorkflowAround(JobId.Of("left"), _ => false).Steps)
+            .BuildLayers(ParseChains(Diamond).GetWorkflowAround(JobId.Parse("left"), _ => false).Steps)
             .SelectMany(layer => layer.Edges);
 
         Assert.Equal(
             ["top 50 25", "top 50 75", "left 25 50", "right 75 50"],
-            edges.Select(edge => $"{edge.Parent} {edge.From} {edge.To}")
+            edges.Select(edge => $"{edge.Parent} {edge.StartPosition} {edge.EndPosition}")
         );
     }
 
     [Fact]
-    public void Every_dependency_of_a_random_workflow_ends_at_its_step()
+    public void A_random_workflow_layout_has_one_edge_per_dependency_and_crossed_layer()
     {
         for (var seed = 0; seed < 50; seed++)
         {
@@ -51,7 +53,7 @@ public sealed class WorkflowGraphSpec
                     $"j{i}:" + string.Join(',', Enumerable.Range(0, 3).Select(_ => $"j{random.Next(i)}").Distinct())
                 );
             var steps = ParseChains("j0 " + string.Join(' ', jobs))
-                .GetWorkflowAround(JobId.Of($"j{random.Next(40)}"), _ => false)
+                .GetWorkflowAround(JobId.Parse($"j{random.Next(40)}"), _ => false)
                 .Steps;
             var layers = WorkflowLayout.BuildLayers(steps);
 
@@ -62,13 +64,13 @@ public sealed class WorkflowGraphSpec
     }
 
     [Fact]
-    public void A_huge_workflow_keeps_the_job_its_neighbours_and_a_distant_failure()
+    public void A_truncated_workflow_graph_keeps_the_selected_job_its_neighbours_and_failed_jobs()
     {
         var chains = ParseChains("j0 " + string.Join(' ', Enumerable.Range(1, 499).Select(i => $"j{i}:j{i - 1}")));
 
-        var run = chains.GetWorkflowAround(JobId.Of("j400"), job => job.Value == "j3");
+        var run = chains.GetWorkflowAround(JobId.Parse("j400"), job => job.Value == "j3");
 
-        Assert.Equal((WorkflowRun.MaxSteps, 470), (run.Steps.Length, run.Omitted));
+        Assert.Equal((WorkflowRun.MaxSteps, 470), (run.Steps.Length, run.OmittedStepCount));
         Assert.Superset(
             new HashSet<string> { "j3", "j399", "j400", "j401" },
             run.Steps.Select(step => step.Job.Value).ToHashSet()
@@ -80,11 +82,11 @@ public sealed class WorkflowGraphSpec
     {
         var chains = ParseChains(Diamond, hidden: "right");
 
-        var steps = chains.GetWorkflowAround(JobId.Of("join"), _ => false).Steps;
+        var steps = chains.GetWorkflowAround(JobId.Parse("join"), _ => false).Steps;
 
         Assert.Equal(
             ["top<>0", "left<top>0", "join<left>1"],
-            steps.Select(step => $"{step.Job}<{string.Join(',', step.Parents)}>{step.HiddenParents}")
+            steps.Select(step => $"{step.Job}<{string.Join(',', step.Parents)}>{step.HiddenParentCount}")
         );
         Assert.DoesNotContain(
             "right",
@@ -95,7 +97,7 @@ public sealed class WorkflowGraphSpec
     }
 
     [Fact]
-    public void A_repair_reruns_both_branches_for_due_times_when_both_failed()
+    public void The_suggested_reruns_include_both_branches_for_due_times_at_which_both_failed()
     {
         DueFate[] fates =
         [
@@ -113,7 +115,7 @@ public sealed class WorkflowGraphSpec
             ["aside: aside 2", "left: left 2, right 2", "right: right 3, right 2, left 2"],
             groups
                 .Select(group =>
-                    $"{group.Root.Job}: {string.Join(", ", group.Repairs.Select(id => $"{id.Job} {id.Due.Day}"))}"
+                    $"{group.PrimaryFailure.Job}: {string.Join(", ", group.Repairs.Select(id => $"{id.Job} {id.Due.Day}"))}"
                 )
                 .Order()
         );
@@ -150,29 +152,29 @@ public sealed class WorkflowGraphSpec
     public void A_dependent_job_takes_its_latest_due_time_from_scheduled_upstream_runs()
     {
         var jobs = ParseViews(Diamond);
-        var id = ExecutionId.Scheduled(JobId.Of("top"), Due);
+        var id = ExecutionId.Scheduled(JobId.Parse("top"), Due);
         LastOutcome manual = new(id with { Due = Due.AddHours(1), Suffix = "m1" }, Outcome.Succeeded, "", Due),
             scheduled = manual with { Execution = id };
         var chains = new JobChains(name => jobs.Find(job => job.Definition.Name == name));
-        Assert.Null(chains.LatestDue(JobId.Of("join"), Due.AddHours(2)));
+        Assert.Null(chains.GetLatestDueTime(JobId.Parse("join"), Due.AddHours(2)));
 
         jobs[0] = jobs[0] with
         {
-            Last = [manual, scheduled],
-            Open = [new(id with { Due = Due.AddDays(1) }, Trigger.Schedule, 1, [])],
+            LastOutcomes = [manual, scheduled],
+            OpenExecutions = [new(id with { Due = Due.AddDays(1) }, Trigger.Schedule, 1, [])],
         };
 
-        Assert.Equal(Due, chains.LatestDue(JobId.Of("join"), Due.AddHours(2)));
+        Assert.Equal(Due, chains.GetLatestDueTime(JobId.Parse("join"), Due.AddHours(2)));
     }
 
     [Fact]
     public void Rows_of_a_grid_keep_each_workflow_together_in_run_order()
     {
-        var names = "join k left right top zed".Split(' ').Select(name => JobId.Of(name)).ToList();
+        var names = "join k left right top zed".Split(' ').Select(name => JobId.Parse(name)).ToList();
 
         Assert.Equal(
             "top left right join zed k",
-            string.Join(' ', ParseChains(Diamond + " zed k:zed").ByWorkflow(names))
+            string.Join(' ', ParseChains(Diamond + " zed k:zed").SortByWorkflow(names))
         );
     }
 
@@ -183,9 +185,12 @@ public sealed class WorkflowGraphSpec
     {
         var fates = Enumerable.Range(0, days).Select(day => Failed(day == 1 ? "b" : "a", "", -day));
 
-        var grid = RunGrid.Create([JobId.Of("b"), JobId.Of("a")], fates);
+        var grid = RunGrid.Create([JobId.Parse("b"), JobId.Parse("a")], fates);
 
-        Assert.Equal((RunGrid.MaxColumns, Due, hasOlder), (grid.Columns.Length, grid.Columns[0], grid.HasOlder));
+        Assert.Equal(
+            (RunGrid.MaxColumns, Due, hasOlder),
+            (grid.ColumnDueTimes.Length, grid.ColumnDueTimes[0], grid.HasOlderDueTimes)
+        );
         Assert.Equal(
             [".x.", "x.x"],
             grid.Rows.Select(row => string.Concat(row.Cells.Take(3).Select(cell => cell is null ? '.' : 'x')))

@@ -47,14 +47,14 @@ internal static class Workflows
 
     private static DueFate CreateFate(string job, Fate fate, DueTimeOutcome outcome, string reason, int day) =>
         new(
-            JobId.Of(job),
+            JobId.Parse(job),
             fate,
             new AccountingEntry(
                 Due.AddDays(day),
                 outcome,
                 reason,
                 null,
-                ExecutionId.Scheduled(JobId.Of(job), Due.AddDays(day))
+                ExecutionId.Scheduled(JobId.Parse(job), Due.AddDays(day))
             )
         );
 
@@ -73,7 +73,7 @@ internal static class Workflows
         Assert.True(
             JobDocument.TryRead(
                 JsonSerializer.SerializeToElement(document),
-                JobId.Of(name),
+                JobId.Parse(name),
                 out var job,
                 out var wrong
             ),

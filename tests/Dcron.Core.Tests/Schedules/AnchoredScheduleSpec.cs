@@ -28,7 +28,7 @@ public sealed class AnchoredScheduleSpec
             expected,
             string.Join(
                 ", ",
-                Enumerable.Range(0, 3).Select(_ => (at = schedule.Next(at)!.Value).ToString("MM-dd HH:mm"))
+                Enumerable.Range(0, 3).Select(_ => (at = schedule.GetNextDueTime(at)!.Value).ToString("MM-dd HH:mm"))
             )
         );
     }
@@ -54,14 +54,15 @@ public sealed class AnchoredScheduleSpec
 
         foreach (var (anchored, cron) in new[] { daily, weekly })
             for (var at = start; at < start.AddYears(2); at = at.AddMinutes(50))
-                Assert.Equal(cron.Next(at), anchored.Next(at));
+                Assert.Equal(cron.GetNextDueTime(at), anchored.GetNextDueTime(at));
     }
 
     [Fact]
     public void Counts_from_a_start_long_ago() =>
         Assert.Equal(
             DateTimeOffset.Parse("2027-01-01T00:00:07Z"),
-            Parse("@every 10s from 1970-01-01T00:00:07Z", null).Next(DateTimeOffset.Parse("2026-12-31T23:59:57.5Z"))
+            Parse("@every 10s from 1970-01-01T00:00:07Z", null)
+                .GetNextDueTime(DateTimeOffset.Parse("2026-12-31T23:59:57.5Z"))
         );
 
     [Theory]
@@ -69,7 +70,7 @@ public sealed class AnchoredScheduleSpec
     [InlineData("1d")]
     [InlineData("10000000d")]
     public void Has_no_due_time_after_the_maximum_date(string period) =>
-        Assert.Null(Parse($"@every {period} from 2027-01-08", Berlin).Next(DateTimeOffset.MaxValue));
+        Assert.Null(Parse($"@every {period} from 2027-01-08", Berlin).GetNextDueTime(DateTimeOffset.MaxValue));
 
     [Theory]
     [InlineData("@every 2w from 2027-01-08", "every 14 days from 8 January 2027 at 00:00")]
@@ -77,8 +78,11 @@ public sealed class AnchoredScheduleSpec
     public void Is_described_in_its_own_time_zone(string text, string words) =>
         Assert.Equal(
             (words, Berlin),
-            (ScheduleWords.Describe(Parse(text, Berlin)), ScheduleWords.ZoneOf(Parse(text, Berlin)))
+            (
+                ScheduleDescriber.Describe(Parse(text, Berlin)),
+                ScheduleDescriber.GetDisplayedTimeZone(Parse(text, Berlin))
+            )
         );
 
-    private static Schedule Parse(string text, string? zone) => ScheduleParser.Parse(text, zone, JobId.Of("a"));
+    private static Schedule Parse(string text, string? zone) => ScheduleParser.Parse(text, zone, JobId.Parse("a"));
 }

@@ -7,7 +7,7 @@ namespace Dcron.Core.Tests.Schedules;
 
 public sealed class CronPropertiesSpec
 {
-    private static readonly JobId Backup = JobId.Of("backup");
+    private static readonly JobId Backup = JobId.Parse("backup");
 
     private static readonly Gen<ClockChange> Change = CronSample.OneOf(ClockChange.All);
 
@@ -52,7 +52,7 @@ public sealed class CronPropertiesSpec
                     if (!TryParse(sample.Text, change.ZoneId, out var schedule))
                         return;
                     var previous = new DateTimeOffset(change.At.AddTicks(ticks));
-                    for (var i = 0; i < 50 && schedule!.Next(previous) is { } next; i++)
+                    for (var i = 0; i < 50 && schedule!.GetNextDueTime(previous) is { } next; i++)
                     {
                         Assert.True(next > previous);
                         Assert.Equal(0, next.Ticks % TimeSpan.TicksPerSecond);
@@ -73,10 +73,10 @@ public sealed class CronPropertiesSpec
                     if (!TryParse(sample.Text, change.ZoneId, out var schedule))
                         return;
                     var after = new DateTimeOffset(change.At.AddMinutes(start));
-                    var next = schedule!.Next(after);
+                    var next = schedule!.GetNextDueTime(after);
                     var between = after.AddMinutes(later);
                     if (between < next)
-                        Assert.Equal(next, schedule.Next(between));
+                        Assert.Equal(next, schedule.GetNextDueTime(between));
                 },
                 iter: 1000
             );
@@ -102,7 +102,7 @@ public sealed class CronPropertiesSpec
                     for (var i = 0; i < 20; i++)
                     {
                         var expected = cronos.GetNextOccurrence(next, zone);
-                        Assert.Equal(expected, schedule!.Next(next));
+                        Assert.Equal(expected, schedule!.GetNextDueTime(next));
                         if (expected is null)
                             return;
                         next = expected.Value;
@@ -119,9 +119,9 @@ public sealed class CronPropertiesSpec
     {
         var due = new List<DateTime>();
         for (
-            var next = schedule.Next(new DateTimeOffset(after));
+            var next = schedule.GetNextDueTime(new DateTimeOffset(after));
             next?.UtcDateTime <= until;
-            next = schedule.Next(next.Value)
+            next = schedule.GetNextDueTime(next.Value)
         )
             due.Add(next.Value.UtcDateTime);
         return due;

@@ -30,7 +30,7 @@ public sealed class CronScheduleSpec
     [InlineData("7,*/20 * * * *", "2026-01-01T00:07:00Z")]
     [InlineData("*,7 5 * * *", "2026-01-01T05:00:00Z")]
     public void Computes_the_next_due_time(string text, string next) =>
-        Assert.Equal(At(next), Parse(text).Next(At("2026-01-01T00:00:00Z")));
+        Assert.Equal(At(next), Parse(text).GetNextDueTime(At("2026-01-01T00:00:00Z")));
 
     [Theory]
     [InlineData("2026-01-01T00:00:00Z", "2026-01-01T00:01:00Z")]
@@ -41,7 +41,7 @@ public sealed class CronScheduleSpec
     {
         foreach (var zone in new[] { null, "UTC", "Asia/Kathmandu" })
         {
-            var due = Parse("* * * * *", zone).Next(At(after));
+            var due = Parse("* * * * *", zone).GetNextDueTime(At(after));
             Assert.Equal(At(next), due);
             Assert.Equal(TimeSpan.Zero, due!.Value.Offset);
         }
@@ -53,20 +53,20 @@ public sealed class CronScheduleSpec
     [InlineData("America/New_York")]
     public void Handles_the_minimum_and_maximum_dates(string? zone)
     {
-        Assert.NotNull(Parse("0 0 * * *", zone).Next(DateTimeOffset.MinValue));
-        Assert.Null(Parse("0 0 * * *", zone).Next(DateTimeOffset.MaxValue));
-        Assert.Null(Parse("* * * * * *", zone).Next(DateTimeOffset.MaxValue));
+        Assert.NotNull(Parse("0 0 * * *", zone).GetNextDueTime(DateTimeOffset.MinValue));
+        Assert.Null(Parse("0 0 * * *", zone).GetNextDueTime(DateTimeOffset.MaxValue));
+        Assert.Null(Parse("* * * * * *", zone).GetNextDueTime(DateTimeOffset.MaxValue));
     }
 
     [Fact]
     public void Evaluates_the_expression_in_its_time_zone()
     {
         var schedule = Parse("0 9 * * MON", "Asia/Kathmandu");
-        Assert.Equal(At("2026-01-05T03:15:00Z"), schedule.Next(At("2026-01-01T00:00:00Z")));
+        Assert.Equal(At("2026-01-05T03:15:00Z"), schedule.GetNextDueTime(At("2026-01-01T00:00:00Z")));
     }
 
     private static Schedule Parse(string text, string? zone = null) =>
-        ScheduleParser.Parse(text, zone, JobId.Of("backup"));
+        ScheduleParser.Parse(text, zone, JobId.Parse("backup"));
 
     private static DateTimeOffset At(string text) => DateTimeOffset.Parse(text);
 }

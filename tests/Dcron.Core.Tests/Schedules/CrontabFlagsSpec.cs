@@ -85,7 +85,7 @@ public sealed class CrontabFlagsSpec
     [InlineData("0 3 * * * -n /bin/echo hello", "n-5a2a658d")]
     [InlineData("0 3 * * * root -n /bin/echo hello", "root-5b989f32")]
     [InlineData("0 3 * * * root -s date\n0 4 * * * deploy mytool sync", "root-7945822a deploy-7c4464b1")]
-    public void Lines_keep_their_released_names(string text, string names) =>
+    public void Lines_with_flags_keep_the_job_names_of_earlier_releases(string text, string names) =>
         Assert.Equal(names, string.Join(' ', Read(text).Jobs.Select(job => job.Definition.Name)));
 
     [Fact]

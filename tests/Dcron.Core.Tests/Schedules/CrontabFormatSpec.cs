@@ -23,7 +23,7 @@ public sealed class CrontabFormatSpec
     [InlineData("0 4 * * * bin/backup /srv", CrontabFormat.User)]
     [InlineData("0 4 * * * mytool sync", CrontabFormat.User)]
     [InlineData("0 4 * * * LANG=C mytool", CrontabFormat.User)]
-    [InlineData("0 4 * * * myapp /srv/run.sh", CrontabFormat.Unclear)]
+    [InlineData("0 4 * * * myapp /srv/run.sh", CrontabFormat.Ambiguous)]
     [InlineData("0 0 3 * * * root /usr/bin/backup", CrontabFormat.System)]
     [InlineData("0 0 3 * * * /usr/bin/backup", CrontabFormat.User)]
     [InlineData("", CrontabFormat.User)]
@@ -85,7 +85,7 @@ public sealed class CrontabFormatSpec
     [InlineData("30 0 9 ? * 2-6 /opt/x", "cannot hold its seconds or years")]
     [InlineData("0 0 9 ? * 0 /opt/x", "without its seconds, it is '0 9 ? * 0'")]
     public void Suggests_a_five_field_translation_of_Quartz_and_AWS_expressions(string line, string advice) =>
-        Assert.Contains(CrontabReader.Read(line, new CrontabOptions(System: false)).Notes, note =>
+        Assert.Contains(CrontabReader.Read(line, new CrontabOptions(IsSystemFormat: false)).Notes, note =>
             note.Message.Contains(advice, StringComparison.Ordinal)
         );
 
@@ -93,9 +93,9 @@ public sealed class CrontabFormatSpec
     public void An_explicit_format_resolves_an_ambiguous_line()
     {
         const string line = "0 4 * * * myapp /srv/run.sh";
-        Assert.Equal("/srv/run.sh", Command(new CrontabOptions(System: true)));
-        Assert.Equal("myapp /srv/run.sh", Command(new CrontabOptions(System: false)));
-        Assert.Equal("myapp /srv/run.sh", Command(new CrontabOptions(User: "joe")));
+        Assert.Equal("/srv/run.sh", Command(new CrontabOptions(IsSystemFormat: true)));
+        Assert.Equal("myapp /srv/run.sh", Command(new CrontabOptions(IsSystemFormat: false)));
+        Assert.Equal("myapp /srv/run.sh", Command(new CrontabOptions(RunAsUser: "joe")));
 
         static string? Command(CrontabOptions options) =>
             ((ShellWork)Assert.Single(CrontabReader.Read(line, options).Jobs).Definition.Work).Command;

@@ -24,13 +24,13 @@ public sealed class CrontabMergeSpec
     {
         var edited = EditedAfterImport();
 
-        Assert.Equal(edited, CrontabMerge.Apply(Line("0 3 * * * date"), edited));
+        Assert.Equal(edited, CrontabMerge.MergeImportedLine(Line("0 3 * * * date"), edited));
     }
 
     [Fact]
     public void Values_from_the_file_override_manual_edits()
     {
-        var merged = CrontabMerge.Apply(
+        var merged = CrontabMerge.MergeImportedLine(
             Line("0 4 * * * -s cat%in", Variables.Replace("Asia/Tokyo", "Europe/Oslo")),
             EditedAfterImport()
         );
@@ -51,11 +51,11 @@ public sealed class CrontabMergeSpec
     [Fact]
     public void Settings_removed_from_the_file_are_removed_from_the_job()
     {
-        var before = CrontabMerge.Apply(Line("0 3 * * * -s cat%in", Variables), null);
+        var before = CrontabMerge.MergeImportedLine(Line("0 3 * * * -s cat%in", Variables), null);
 
         Assert.Equal(
-            CrontabMerge.Apply(Line("0 3 * * * cat"), null),
-            CrontabMerge.Apply(Line("0 3 * * * cat"), before)
+            CrontabMerge.MergeImportedLine(Line("0 3 * * * cat"), null),
+            CrontabMerge.MergeImportedLine(Line("0 3 * * * cat"), before)
         );
     }
 
@@ -64,13 +64,13 @@ public sealed class CrontabMergeSpec
     {
         var released = Line("0 3 * * * cat%in", Variables).Definition with { Timeout = TimeSpan.FromMinutes(1) };
 
-        Assert.Same(released, CrontabMerge.Apply(Line("0 3 * * * cat%in", Variables), released));
+        Assert.Same(released, CrontabMerge.MergeImportedLine(Line("0 3 * * * cat%in", Variables), released));
         Assert.Equal(
-            CrontabMerge.Apply(Line("0 3 * * * cat"), null) with
+            CrontabMerge.MergeImportedLine(Line("0 3 * * * cat"), null) with
             {
                 Timeout = released.Timeout,
             },
-            CrontabMerge.Apply(Line("0 3 * * * cat"), released)
+            CrontabMerge.MergeImportedLine(Line("0 3 * * * cat"), released)
         );
     }
 
@@ -82,19 +82,22 @@ public sealed class CrontabMergeSpec
         Assert.Null(ZoneAfter(new CrontabOptions(TimeZone: "UTC")));
 
         static string? ZoneAfter(CrontabOptions options) =>
-            CrontabMerge.Apply(Line("0 4 * * * date", "", options), EditedAfterImport()).Schedule.TimeZone;
+            CrontabMerge.MergeImportedLine(Line("0 4 * * * date", "", options), EditedAfterImport()).Schedule.TimeZone;
     }
 
     [Fact]
-    public void A_copy_under_another_name_has_no_source()
+    public void A_copy_of_an_imported_job_under_another_name_has_no_source_crontab()
     {
-        var original = CrontabMerge.Apply(Line("@daily date"), null, "web1:/etc/crontab");
-        var copy = original with { Name = JobId.Of("b") };
+        var original = CrontabMerge.MergeImportedLine(Line("@daily date"), null, "web1:/etc/crontab");
+        var copy = original with { Name = JobId.Parse("b") };
         var lineOfCopy = CrontabReader.Read("# dcron: name=b\n@daily date", new CrontabOptions()).Jobs[0];
 
-        Assert.Equal("web1:/etc/crontab", ImportRecord.FindSource(CrontabMerge.Apply(Line("@hourly date"), original)));
+        Assert.Equal(
+            "web1:/etc/crontab",
+            ImportRecord.FindSource(CrontabMerge.MergeImportedLine(Line("@hourly date"), original))
+        );
         Assert.Null(ImportRecord.FindSource(copy));
-        Assert.Null(ImportRecord.FindSource(CrontabMerge.Apply(lineOfCopy, copy)));
+        Assert.Null(ImportRecord.FindSource(CrontabMerge.MergeImportedLine(lineOfCopy, copy)));
     }
 
     [Theory]
@@ -103,24 +106,29 @@ public sealed class CrontabMergeSpec
     [InlineData("""{"job": 1, "fields": 2}""")]
     public void A_corrupt_import_record_is_ignored(string record)
     {
-        var job = CrontabMerge.Apply(Line("@daily date"), null, "app");
+        var job = CrontabMerge.MergeImportedLine(Line("@daily date"), null, "app");
         job = job with { Foreign = job.Foreign.SetItem("crontab", record) };
 
         Assert.Null(ImportRecord.FindSource(job));
-        Assert.Equal("@hourly", CrontabMerge.Apply(Line("@hourly date"), job).Schedule.Text);
+        Assert.Equal("@hourly", CrontabMerge.MergeImportedLine(Line("@hourly date"), job).Schedule.Text);
     }
 
     [Fact]
     public void Removing_the_single_instance_flag_keeps_the_policy_that_a_cooldown_requires()
     {
-        var job = CrontabMerge.Apply(Line("@hourly -s date"), null) with { Cooldown = TimeSpan.FromHours(2) };
+        var job = CrontabMerge.MergeImportedLine(Line("@hourly -s date"), null) with
+        {
+            Cooldown = TimeSpan.FromHours(2),
+        };
 
-        Assert.Equal(OverlapPolicy.Skip, CrontabMerge.Apply(Line("@hourly date"), job).Overlap);
+        Assert.Equal(OverlapPolicy.Skip, CrontabMerge.MergeImportedLine(Line("@hourly date"), job).Overlap);
     }
 
     [Fact]
     public void An_export_does_not_warn_about_omitting_the_import_record() =>
-        Assert.Empty(CrontabWriter.Write([CrontabMerge.Apply(Line("@daily date"), null, "app")], system: false).Notes);
+        Assert.Empty(
+            CrontabWriter.Write([CrontabMerge.MergeImportedLine(Line("@daily date"), null, "app")], system: false).Notes
+        );
 
     private static CrontabJob Line(string line, string variables = "", CrontabOptions? options = null) =>
         Assert.Single(CrontabReader.Read($"{variables}# dcron: name=a\n{line}", options ?? new CrontabOptions()).Jobs);
@@ -131,6 +139,6 @@ public sealed class CrontabMergeSpec
             JobDocument.TryRead(JsonElement.Parse(Edited), null, out var edited, out var problems),
             string.Join("; ", problems)
         );
-        return edited with { Foreign = CrontabMerge.Apply(Line("0 3 * * * date"), null).Foreign };
+        return edited with { Foreign = CrontabMerge.MergeImportedLine(Line("0 3 * * * date"), null).Foreign };
     }
 }

@@ -57,7 +57,7 @@ public sealed class CrontabNamesSpec
     public void Importing_twice_produces_the_same_names() => Assert.Equal(Names(Lines), Names(Lines));
 
     [Fact]
-    public void Other_lines_and_variables_change_no_name()
+    public void Other_lines_and_variables_do_not_affect_the_job_name_of_a_line()
     {
         var edited =
             "PATH=/opt\nCRON_TZ=Europe/Berlin\n# more\n@hourly uptime\n  0 4 \t * * *   /opt/backup.sh  \n@daily date\n*/5 * * * * curl -s http://x | tee /tmp/y\n";
@@ -69,12 +69,12 @@ public sealed class CrontabNamesSpec
     {
         var names = Names(
             "0 4 * * * root date\n1 4 * * * root date\n0 4 * * * joe date\n0 4 * * * root date -u\n",
-            new CrontabOptions(System: true)
+            new CrontabOptions(IsSystemFormat: true)
         );
         Assert.Equal(4, names.Distinct().Count());
         Assert.NotEqual(
-            Names("@daily date", new CrontabOptions(User: "ann")),
-            Names("@daily date", new CrontabOptions(User: "bob"))
+            Names("@daily date", new CrontabOptions(RunAsUser: "ann")),
+            Names("@daily date", new CrontabOptions(RunAsUser: "bob"))
         );
     }
 
@@ -89,7 +89,7 @@ public sealed class CrontabNamesSpec
     public void Prepends_the_prefix_to_the_name() =>
         Assert.StartsWith(
             "web-date-",
-            Names("@daily date", new CrontabOptions(Prefix: "web-")).Single(),
+            Names("@daily date", new CrontabOptions(JobNamePrefix: "web-")).Single(),
             StringComparison.Ordinal
         );
 
@@ -98,7 +98,7 @@ public sealed class CrontabNamesSpec
     {
         var names = Names(
             "# dcron: name=nightly\n\n# why\n@daily date\n@daily uptime\n",
-            new CrontabOptions(Prefix: "web-")
+            new CrontabOptions(JobNamePrefix: "web-")
         );
         Assert.Equal("nightly", names[0]);
         Assert.StartsWith("web-uptime-", names[1], StringComparison.Ordinal);
@@ -119,10 +119,13 @@ public sealed class CrontabNamesSpec
     }
 
     [Fact]
-    public void The_longest_names_still_fit()
+    public void Names_from_a_long_command_and_prefix_stay_within_128_characters()
     {
         var program = new string('x', 300);
-        var names = Names($"@daily {program}\n@daily {program}\n", new CrontabOptions(Prefix: new string('p', 64)));
+        var names = Names(
+            $"@daily {program}\n@daily {program}\n",
+            new CrontabOptions(JobNamePrefix: new string('p', 64))
+        );
         Assert.All(names, name => Assert.InRange(name.Length, 1, 128));
     }
 

@@ -132,7 +132,11 @@ public sealed class CrontabReaderSpec
     {
         var schedule = Read("0 4 13 * 5 date").Jobs[0].Definition.Schedule;
         var due = new List<string>();
-        for (var next = schedule.Next(NewYear); next < NewYear.AddMonths(2); next = schedule.Next(next.Value))
+        for (
+            var next = schedule.GetNextDueTime(NewYear);
+            next < NewYear.AddMonths(2);
+            next = schedule.GetNextDueTime(next.Value)
+        )
             due.Add(next.Value.ToString("MMdd"));
         Assert.Equal(["0102", "0109", "0113", "0116", "0123", "0130", "0206", "0213", "0220", "0227"], due);
     }
@@ -209,7 +213,7 @@ public sealed class CrontabReaderSpec
     {
         var import = Read(string.Join('\n', Enumerable.Range(0, 100).Select(i => $"10~19 ~5,20~ * * * job{i}")));
 
-        var due = import.Jobs.Select(job => job.Definition.Schedule.Next(NewYear)!.Value).ToArray();
+        var due = import.Jobs.Select(job => job.Definition.Schedule.GetNextDueTime(NewYear)!.Value).ToArray();
         Assert.All(due, time => Assert.InRange(time.Minute, 10, 19));
         Assert.All(due, time => Assert.InRange(time.Hour, 0, 5));
         Assert.Equal(10, due.Select(time => time.Minute).Distinct().Count());
@@ -347,8 +351,8 @@ public sealed class CrontabReaderSpec
     [Fact]
     public void Rejects_invalid_options()
     {
-        Assert.Throws<ArgumentException>(() => Read("", new CrontabOptions(Prefix: "No ")));
-        Assert.Throws<ArgumentException>(() => Read("", new CrontabOptions(Prefix: new string('a', 65))));
+        Assert.Throws<ArgumentException>(() => Read("", new CrontabOptions(JobNamePrefix: "No ")));
+        Assert.Throws<ArgumentException>(() => Read("", new CrontabOptions(JobNamePrefix: new string('a', 65))));
         Assert.Throws<ArgumentException>(() => Read("", new CrontabOptions(TimeZone: "Nowhere")));
     }
 

@@ -84,7 +84,7 @@ public sealed class CrontabWriterSpec
     {
         var job = Job("a", "@daily") with
         {
-            Schedule = ScheduleParser.Parse("0 3 * * *", "Europe/Berlin", JobId.Of("a")),
+            Schedule = ScheduleParser.Parse("0 3 * * *", "Europe/Berlin", JobId.Parse("a")),
             Owner = new Owner("", "ops@example.org"),
             Work = new ShellWork { Command = "date", Shell = "/bin/bash" },
         };
@@ -240,7 +240,7 @@ public sealed class CrontabWriterSpec
                 MemoryLimit = 1 << 20,
                 OutputEncoding = "gbk",
             },
-            Calendars = [CalendarId.Of("holidays")],
+            Calendars = [CalendarId.Parse("holidays")],
             OnExcluded = OnExcluded.Next,
             IgnoreBlackouts = true,
             Jitter = TimeSpan.FromMinutes(1),
@@ -260,7 +260,7 @@ public sealed class CrontabWriterSpec
         var written = CrontabWriter.Write(
             [Job("a", "@daily"), Job("b", "@hourly")],
             system: false,
-            new HashSet<JobId> { JobId.Of("a") }
+            new HashSet<JobId> { JobId.Parse("a") }
         );
 
         Assert.Contains("\n## dcron: name=a\n#@daily date\n", written.Text, StringComparison.Ordinal);
@@ -283,7 +283,7 @@ public sealed class CrontabWriterSpec
         var written = CrontabWriter.Write(
             [WithVariable("a", "BASH_ENV", value), WithVariable("b", "B", "2")],
             false,
-            paused ? [JobId.Of("a")] : NoJobs
+            paused ? [JobId.Parse("a")] : NoJobs
         );
 
         Assert.Contains($"\n#BASH_ENV={value}\n", written.Text, StringComparison.Ordinal);
@@ -329,13 +329,13 @@ public sealed class CrontabWriterSpec
     private static JobDefinition Job(string name, string schedule) =>
         new()
         {
-            Name = JobId.Of(name),
-            Schedule = ScheduleParser.Parse(schedule, null, JobId.Of(name)),
+            Name = JobId.Parse(name),
+            Schedule = ScheduleParser.Parse(schedule, null, JobId.Parse(name)),
             Work = new ShellWork { Command = "date" },
         };
 
     private static ImmutableArray<CrontabJob> Read(string text) =>
-        CrontabReader.Read(text, new CrontabOptions(System: true)).Jobs;
+        CrontabReader.Read(text, new CrontabOptions(IsSystemFormat: true)).Jobs;
 
     private static JobDefinition[] Sorted(ImmutableArray<CrontabJob> jobs) =>
         [.. jobs.Select(job => job.Definition).OrderBy(job => job.Name)];

@@ -58,7 +58,7 @@ public sealed class DaylightSavingSpec
 
     [Theory]
     [MemberData(nameof(Changes))]
-    public void The_table_agrees_with_brute_force(string change, int index)
+    public void Due_times_around_clock_changes_match_a_brute_force_calculation(string change, int index)
     {
         _ = change;
         var moment = ClockChange.All[index];
@@ -123,12 +123,12 @@ public sealed class DaylightSavingSpec
 
     private static IEnumerable<DateTimeOffset> GetDueTimes(string expression, ClockChange change)
     {
-        var schedule = ScheduleParser.Parse(expression, change.ZoneId, JobId.Of("backup"));
+        var schedule = ScheduleParser.Parse(expression, change.ZoneId, JobId.Parse("backup"));
         var (from, until) = Window(change);
         for (
-            var next = schedule.Next(new DateTimeOffset(from));
+            var next = schedule.GetNextDueTime(new DateTimeOffset(from));
             next?.UtcDateTime <= until;
-            next = schedule.Next(next.Value)
+            next = schedule.GetNextDueTime(next.Value)
         )
             yield return next.Value;
     }

@@ -15,7 +15,7 @@ namespace Dcron.Core.Tests.Schedules;
 /// </summary>
 public sealed partial class DialectsSpec
 {
-    private static readonly JobId Job = JobId.Of("a");
+    private static readonly JobId Job = JobId.Parse("a");
     private static readonly DateTimeOffset NewYear = new(2027, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
     [Theory]
@@ -57,7 +57,10 @@ public sealed partial class DialectsSpec
         Assert.Contains($"so it runs {meaning}. ", warning, StringComparison.Ordinal);
         Assert.Contains($"write '{translation}'", warning, StringComparison.Ordinal);
         Assert.Empty(ScheduleWarnings.Collect(Parse(translation)));
-        Assert.Equal(DueTimes(Parse(text.Replace('?', '*')).Next, 50), DueTimes(Parse(text).Next, 50));
+        Assert.Equal(
+            DueTimes(Parse(text.Replace('?', '*')).GetNextDueTime, 50),
+            DueTimes(Parse(text).GetNextDueTime, 50)
+        );
     }
 
     [Fact]
@@ -196,7 +199,7 @@ public sealed partial class DialectsSpec
 
             var expected = days.Where(matches).ToList();
             Assert.True(
-                expected.SequenceEqual(DueTimes(meant.Next, days.Count).TakeWhile(due => due <= days[^1])),
+                expected.SequenceEqual(DueTimes(meant.GetNextDueTime, days.Count).TakeWhile(due => due <= days[^1])),
                 $"{text} became {meant}"
             );
             Assert.Empty(ScheduleWarnings.Collect(meant));

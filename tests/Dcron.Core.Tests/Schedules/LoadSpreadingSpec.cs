@@ -22,8 +22,8 @@ public sealed class LoadSpreadingSpec
     [InlineData("backup", "H H(1-7) * * *", "01-01 05:34:00")]
     [InlineData("backup", "H(30-59)/10 * * * *", "01-01 00:38:00")]
     [InlineData("report", "H(10-19) H(20-29) 3 H(8-14) * *", "01-11 03:29:13")]
-    public void Hashed_slots_are_stable_across_processes(string name, string text, string next) =>
-        Assert.Equal(next, Parse(text, name).Next(NewYear)!.Value.ToString("MM-dd HH:mm:ss"));
+    public void Times_chosen_by_H_are_stable_across_processes(string name, string text, string next) =>
+        Assert.Equal(next, Parse(text, name).GetNextDueTime(NewYear)!.Value.ToString("MM-dd HH:mm:ss"));
 
     [Theory]
     [InlineData("~ ~ * * *", "H H * * *")]
@@ -31,14 +31,14 @@ public sealed class LoadSpreadingSpec
     [InlineData("~/15 ~/6 * * *", "H/15 H/6 * * *")]
     [InlineData("~ ~ ~ ~ ~ ~", "H H H H H H")]
     public void A_tilde_is_an_alias_for_H(string text, string same) =>
-        Assert.Equal(Parse(same, "backup").Next(NewYear), Parse(text, "backup").Next(NewYear));
+        Assert.Equal(Parse(same, "backup").GetNextDueTime(NewYear), Parse(text, "backup").GetNextDueTime(NewYear));
 
     [Theory]
     [InlineData("H(10-19) * * * *", "10|11|12|13|14|15|16|17|18|19")]
     [InlineData("h(10-17)/3 * * * *", "10 13 16|11 14 17|12 15")]
     [InlineData("H(7-9)/3 * * * *", "7|8|9")]
     [InlineData("5,H(20-21),H(40-41) * * * *", "5 20 40|5 21 41")]
-    public void Hashed_slots_cover_exactly_the_given_range(string text, string slots)
+    public void Times_chosen_by_H_cover_exactly_the_given_range(string text, string slots)
     {
         var found = Enumerable
             .Range(0, 200)
@@ -48,7 +48,7 @@ public sealed class LoadSpreadingSpec
                     ' ',
                     Enumerable
                         .Range(0, 60)
-                        .Where(m => schedule.Next(NewYear.AddMinutes(m - 1)) == NewYear.AddMinutes(m))
+                        .Where(m => schedule.GetNextDueTime(NewYear.AddMinutes(m - 1)) == NewYear.AddMinutes(m))
                 )
             );
 
@@ -56,27 +56,27 @@ public sealed class LoadSpreadingSpec
     }
 
     [Fact]
-    public void A_slot_in_a_range_is_due_once_when_clocks_go_back()
+    public void A_time_chosen_by_H_from_a_range_is_due_once_when_clocks_go_back()
     {
-        var schedule = ScheduleParser.Parse("H(0-29) H(2-2) * * *", "Europe/Berlin", JobId.Of("backup"));
-        var first = schedule.Next(DateTimeOffset.Parse("2027-10-30T12:00:00Z"))!.Value;
+        var schedule = ScheduleParser.Parse("H(0-29) H(2-2) * * *", "Europe/Berlin", JobId.Parse("backup"));
+        var first = schedule.GetNextDueTime(DateTimeOffset.Parse("2027-10-30T12:00:00Z"))!.Value;
 
-        Assert.Equal(first.AddHours(25), schedule.Next(first));
+        Assert.Equal(first.AddHours(25), schedule.GetNextDueTime(first));
     }
 
     [Fact]
     public void Macros_are_not_spread_by_job_name() =>
-        Assert.Equal(NewYear.AddDays(1), Parse("@daily", "backup").Next(NewYear));
+        Assert.Equal(NewYear.AddDays(1), Parse("@daily", "backup").GetNextDueTime(NewYear));
 
     [Fact]
-    public void Names_spread_evenly_over_the_day()
+    public void Hashing_job_names_spreads_due_times_evenly_over_the_day()
     {
         const int names = 10_000;
         var perMinute = new int[24 * 60];
         var perHour = new int[24];
         for (var i = 0; i < names; i++)
         {
-            var due = Parse("H H * * *", $"job-{i}").Next(NewYear.AddSeconds(-1))!.Value;
+            var due = Parse("H H * * *", $"job-{i}").GetNextDueTime(NewYear.AddSeconds(-1))!.Value;
             perMinute[(due.Hour * 60) + due.Minute]++;
             perHour[due.Hour]++;
         }
@@ -87,5 +87,5 @@ public sealed class LoadSpreadingSpec
         Assert.All(perHour, count => Assert.InRange(count, names / 24 * 0.8, names / 24 * 1.2));
     }
 
-    private static Schedule Parse(string text, string job) => ScheduleParser.Parse(text, null, JobId.Of(job));
+    private static Schedule Parse(string text, string job) => ScheduleParser.Parse(text, null, JobId.Parse(job));
 }

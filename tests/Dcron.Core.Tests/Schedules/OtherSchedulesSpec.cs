@@ -13,27 +13,27 @@ public sealed class OtherSchedulesSpec
     [InlineData("@every 7s", "1969-12-31T23:59:58Z", "1970-01-01T00:00:00Z")]
     [InlineData("@every 7s", "1969-12-31T23:59:52.5Z", "1969-12-31T23:59:53Z")]
     public void An_interval_is_due_at_multiples_since_the_Unix_epoch(string text, string after, string next) =>
-        Assert.Equal(At(next), Parse(text, "Asia/Kathmandu").Next(At(after)));
+        Assert.Equal(At(next), Parse(text, "Asia/Kathmandu").GetNextDueTime(At(after)));
 
     [Fact]
     public void An_interval_has_no_due_time_after_the_maximum_date() =>
-        Assert.Null(Parse("@every 1000000d").Next(DateTimeOffset.MaxValue));
+        Assert.Null(Parse("@every 1000000d").GetNextDueTime(DateTimeOffset.MaxValue));
 
     [Fact]
     public void A_one_off_schedule_is_due_once()
     {
         var schedule = Parse("@at 2026-12-24T18:00:00+01:00", "America/New_York");
 
-        Assert.Equal(At("2026-12-24T17:00:00Z"), schedule.Next(At("2026-12-24T16:59:59.9Z")));
-        Assert.Equal(TimeSpan.Zero, schedule.Next(DateTimeOffset.MinValue)!.Value.Offset);
-        Assert.Null(schedule.Next(At("2026-12-24T17:00:00Z")));
+        Assert.Equal(At("2026-12-24T17:00:00Z"), schedule.GetNextDueTime(At("2026-12-24T16:59:59.9Z")));
+        Assert.Equal(TimeSpan.Zero, schedule.GetNextDueTime(DateTimeOffset.MinValue)!.Value.Offset);
+        Assert.Null(schedule.GetNextDueTime(At("2026-12-24T17:00:00Z")));
     }
 
     [Fact]
-    public void Manually_and_reboot_are_never_due()
+    public void The_manually_and_reboot_schedules_have_no_due_times()
     {
-        Assert.Null(Parse("@manually").Next(DateTimeOffset.MinValue));
-        Assert.Null(Parse("@reboot").Next(DateTimeOffset.MinValue));
+        Assert.Null(Parse("@manually").GetNextDueTime(DateTimeOffset.MinValue));
+        Assert.Null(Parse("@reboot").GetNextDueTime(DateTimeOffset.MinValue));
     }
 
     [Fact]
@@ -52,12 +52,16 @@ public sealed class OtherSchedulesSpec
 
     private static IEnumerable<DateTimeOffset> GetDueTimes(Schedule schedule, DateTimeOffset after, int count)
     {
-        for (var next = schedule.Next(after); next is not null && count-- > 0; next = schedule.Next(next.Value))
+        for (
+            var next = schedule.GetNextDueTime(after);
+            next is not null && count-- > 0;
+            next = schedule.GetNextDueTime(next.Value)
+        )
             yield return next.Value;
     }
 
     private static Schedule Parse(string text, string? zone = null) =>
-        ScheduleParser.Parse(text, zone, JobId.Of("backup"));
+        ScheduleParser.Parse(text, zone, JobId.Parse("backup"));
 
     private static DateTimeOffset At(string text) => DateTimeOffset.Parse(text);
 }

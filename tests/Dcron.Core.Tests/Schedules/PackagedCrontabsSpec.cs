@@ -64,7 +64,7 @@ public sealed class PackagedCrontabsSpec
     {
         var import = CrontabReader.Read(
             $"SHELL=/bin/sh\nPATH=/usr/sbin:/usr/bin\n{line}\n",
-            new CrontabOptions(System: true)
+            new CrontabOptions(IsSystemFormat: true)
         );
 
         Assert.Empty(import.Notes);
@@ -72,7 +72,7 @@ public sealed class PackagedCrontabsSpec
         var work = Assert.IsType<ShellWork>(job.Work);
         Assert.StartsWith(name, job.Name.Value, StringComparison.Ordinal);
         Assert.Equal(user, work.User);
-        Assert.Equal(next, job.Schedule.Next(NewYear)!.Value.ToString("MM-dd HH:mm"));
+        Assert.Equal(next, job.Schedule.GetNextDueTime(NewYear)!.Value.ToString("MM-dd HH:mm"));
         Assert.EndsWith(work.Command!, line.Replace("\\%", "%", StringComparison.Ordinal), StringComparison.Ordinal);
     }
 
@@ -81,7 +81,7 @@ public sealed class PackagedCrontabsSpec
     {
         var import = CrontabReader.Read(
             "SHELL=/bin/sh\nHOME=/root\n1\t5\tcron.daily\trun-parts /etc/cron.daily\n@monthly\t15\tcron.monthly\trun-parts /etc/cron.monthly\n",
-            new CrontabOptions(System: true)
+            new CrontabOptions(IsSystemFormat: true)
         );
 
         Assert.Empty(import.Jobs);
@@ -95,7 +95,9 @@ public sealed class PackagedCrontabsSpec
 
         Assert.Empty(import.Notes);
         Assert.True(import.Jobs.Length >= 5);
-        Assert.True(import.Jobs.Count(job => job.Definition.Schedule.Next(NewYear) <= NewYear.AddSeconds(15)) >= 3);
+        Assert.True(
+            import.Jobs.Count(job => job.Definition.Schedule.GetNextDueTime(NewYear) <= NewYear.AddSeconds(15)) >= 3
+        );
     }
 
     private static string ExampleCrontabPath([CallerFilePath] string here = "") =>

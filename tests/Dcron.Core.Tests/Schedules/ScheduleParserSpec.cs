@@ -5,7 +5,7 @@ namespace Dcron.Core.Tests.Schedules;
 
 public sealed class ScheduleParserSpec
 {
-    private static readonly JobId Backup = JobId.Of("backup");
+    private static readonly JobId Backup = JobId.Parse("backup");
 
     [Theory]
     [InlineData("30 4 * * *", typeof(CronSchedule))]
@@ -18,7 +18,7 @@ public sealed class ScheduleParserSpec
     [InlineData("@reboot", typeof(ClusterStartSchedule))]
     [InlineData("0 4 13 * * | 0 4 * * 5", typeof(UnionSchedule))]
     [InlineData("@daily | @every 7h | @at 2026-12-24T18:00:00Z", typeof(UnionSchedule))]
-    public void Reads_each_kind_and_keeps_its_text(string text, Type kind)
+    public void Parses_each_schedule_type_and_keeps_its_original_text(string text, Type kind)
     {
         var schedule = ScheduleParser.Parse($"  {text} ", "Europe/Berlin", Backup);
 

@@ -9,7 +9,7 @@ public sealed class TimeZonesSpec
 
     [Fact]
     public void The_bundled_data_covers_every_time_zone() =>
-        Assert.DoesNotContain(TimeZones.Ids, id => TimeZones.BundledOffsetsOf(id) is null);
+        Assert.DoesNotContain(TimeZones.Ids, id => TimeZones.GetBundledOffsetLookup(id) is null);
 
     // Future offsets differ for any country that changed its rules between the two database versions.
     [Theory]
@@ -25,8 +25,8 @@ public sealed class TimeZonesSpec
     public void The_bundled_rules_match_the_system_rules(string id)
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "compares with the IANA zones of the system");
-        var carried = TimeZones.BundledOffsetsOf(id)!;
-        var system = TimeZones.SystemOffsetsOf(id)!;
+        var carried = TimeZones.GetBundledOffsetLookup(id)!;
+        var system = TimeZones.GetSystemOffsetLookup(id)!;
         for (var hour = 0; hour < 10 * 366 * 24; hour++)
         {
             var at = StartTicks + (hour * TimeSpan.TicksPerHour);
@@ -45,5 +45,5 @@ public sealed class TimeZonesSpec
     [InlineData("europe/berlin")]
     [InlineData("UTC+03:30")]
     [InlineData("W. Europe Standard Time")]
-    public void Accepts_only_exact_IANA_names(string id) => Assert.Null(TimeZones.BundledOffsetsOf(id));
+    public void Accepts_only_exact_IANA_names(string id) => Assert.Null(TimeZones.GetBundledOffsetLookup(id));
 }

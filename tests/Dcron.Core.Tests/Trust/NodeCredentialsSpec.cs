@@ -25,7 +25,7 @@ public sealed class NodeCredentialsSpec
     public void Identifies_a_peer_of_the_same_cluster(string host) =>
         Assert.Equal(
             new NodeIdentity("c1", "Worker_1.eu", ["executor"]),
-            NodeCredentials.ForBuiltInAuthority(Worker, Cluster).Check(Worker, [], host, Now).Identity
+            NodeCredentials.ForBuiltInAuthority(Worker, Cluster).ValidatePeer(Worker, [], host, Now).Identity
         );
 
     [Fact]
@@ -52,7 +52,7 @@ public sealed class NodeCredentialsSpec
             NodeIdentity.FromCertificate(Worker)!,
             [],
             Now.AddHours(1),
-            CertificateAuthority.Lifetime
+            CertificateAuthority.DefaultNodeCertificateLifetime
         );
 
         Assert.Matches("was revoked", Refusal(revoked, renewed));
@@ -69,7 +69,7 @@ public sealed class NodeCredentialsSpec
             new NodeIdentity("c1", KnownWorker.Name, ["scheduler"]),
             [],
             Now,
-            CertificateAuthority.Lifetime
+            CertificateAuthority.DefaultNodeCertificateLifetime
         );
 
         Assert.Null(Refusal(Cluster, unlisted));
@@ -100,12 +100,15 @@ public sealed class NodeCredentialsSpec
         var latest = Issue(generations[^1], "a", "api");
 
         Assert.All(generations[1..], known =>
-            Assert.Null(Chains.ValidateByFingerprint(latest, known.Fingerprint, ["api"], Now))
+            Assert.Null(CertificateChains.ValidateByFingerprint(latest, known.Fingerprint, ["api"], Now))
         );
-        Assert.Matches("another cluster", Chains.ValidateByFingerprint(latest, ClusterCa.Fingerprint, ["api"], Now));
+        Assert.Matches(
+            "another cluster",
+            CertificateChains.ValidateByFingerprint(latest, ClusterCa.Fingerprint, ["api"], Now)
+        );
         Assert.Matches(
             "does not have the api role",
-            Chains.ValidateByFingerprint(Worker, ClusterCa.Fingerprint, ["api"], Now)
+            CertificateChains.ValidateByFingerprint(Worker, ClusterCa.Fingerprint, ["api"], Now)
         );
     }
 
@@ -118,7 +121,7 @@ public sealed class NodeCredentialsSpec
 
         Assert.Matches(
             "an untrusted CA",
-            Chains.ValidateByFingerprint(Issue(stranger, "a", "api"), ClusterCa.Fingerprint, ["api"], Now)
+            CertificateChains.ValidateByFingerprint(Issue(stranger, "a", "api"), ClusterCa.Fingerprint, ["api"], Now)
         );
     }
 
@@ -126,7 +129,7 @@ public sealed class NodeCredentialsSpec
     [InlineData(-2, true)]
     [InlineData(59, false)]
     [InlineData(61, true)]
-    public void A_certificate_is_due_for_renewal_in_its_last_third(int day, bool due) =>
+    public void A_certificate_is_due_for_renewal_in_the_last_third_of_its_lifetime(int day, bool due) =>
         Assert.Equal(due, CertificateAuthority.NeedsRenewal(Worker, Now.AddDays(day)));
 
     [Fact]
@@ -134,17 +137,25 @@ public sealed class NodeCredentialsSpec
     {
         using ECDsa own = CertificateAuthority.NewKey(),
             other = CertificateAuthority.NewKey();
-        var closed = NodeKeys.Seal("the authority", NodeKeys.ExportPublicKey(own));
+        var closed = NodeKeys.Encrypt("the authority", NodeKeys.ExportPublicKey(own));
 
-        Assert.Equal("the authority", NodeKeys.Open(closed, own));
-        Assert.ThrowsAny<CryptographicException>(() => NodeKeys.Open(closed, other));
+        Assert.Equal("the authority", NodeKeys.Decrypt(closed, own));
+        Assert.ThrowsAny<CryptographicException>(() => NodeKeys.Decrypt(closed, other));
     }
 
     private static string? Refusal(ClusterTrust cluster, X509Certificate2? peer, string? host = null, int days = 0) =>
-        NodeCredentials.ForBuiltInAuthority(Worker, cluster).Check(peer, [], host, Now.AddDays(days)).Refusal;
+        NodeCredentials
+            .ForBuiltInAuthority(Worker, cluster)
+            .ValidatePeer(peer, [], host, Now.AddDays(days))
+            .RefusalReason;
 
     private static X509Certificate2 Issue(CertificateAuthority by, string name, string role) =>
         Pem.ReadCertificateWithKey(
-            by.IssuePem(new NodeIdentity("c1", name, [role]), ["host1", "fd00::1"], Now, CertificateAuthority.Lifetime)
+            by.IssuePem(
+                new NodeIdentity("c1", name, [role]),
+                ["host1", "fd00::1"],
+                Now,
+                CertificateAuthority.DefaultNodeCertificateLifetime
+            )
         );
 }

@@ -4,7 +4,7 @@ namespace Dcron.Core.Tests.Trust;
 
 public sealed class TokenSpec
 {
-    private static readonly Token JoinToken = Token.New(Token.Join, Fingerprints.Compute("an authority"u8));
+    private static readonly Token JoinToken = Token.New(Token.JoinKind, Fingerprints.Compute("an authority"u8));
 
     [Fact]
     public void Round_trips_as_one_word_with_or_without_a_CA_fingerprint() =>
@@ -30,8 +30,8 @@ public sealed class TokenSpec
     [Fact]
     public void Matches_only_its_own_hash_and_never_prints_the_secret()
     {
-        Assert.True(JoinToken.Matches(JoinToken.Hash));
-        Assert.False(Token.New(Token.Join, null).Matches(JoinToken.Hash));
-        Assert.DoesNotContain(JoinToken.Secret, $"{JoinToken} {JoinToken.Hash}", StringComparison.Ordinal);
+        Assert.True(JoinToken.MatchesSecretHash(JoinToken.SecretHash));
+        Assert.False(Token.New(Token.JoinKind, null).MatchesSecretHash(JoinToken.SecretHash));
+        Assert.DoesNotContain(JoinToken.Secret, $"{JoinToken} {JoinToken.SecretHash}", StringComparison.Ordinal);
     }
 }

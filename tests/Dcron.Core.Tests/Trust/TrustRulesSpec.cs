@@ -12,17 +12,17 @@ public sealed class TrustRulesSpec
     private static readonly TrustedNode C = new("c", "key c", ["executor"], "c:4053", "");
     private static readonly TrustedNode NewNode = C with { Name = "new", Key = "key new" };
     private static readonly CertificateAuthority NextCa = CertificateAuthority.Create("Next", Now);
-    private static readonly string NextCaName = Chains.NameOf(NextCa.Certificate);
+    private static readonly string NextCaName = CertificateChains.GetSubjectName(NextCa.Certificate);
 
     private TrustState state = new(
         new ClusterTrust("c1", 1, "old", [A, B, C]),
         [new Invitation("id", "hash", ["executor"], Now.AddHours(1))],
         []
     );
-    private TrustContext context = new(Now, ["a"], SharesStore: true);
+    private TrustContext context = new(Now, ["a"], IsStoreShareable: true);
 
     [Fact]
-    public void An_invitation_admits_one_key_idempotently_until_it_expires()
+    public void An_invitation_admits_only_one_node_and_allows_it_to_retry_until_expiry()
     {
         Assert.Matches("Unknown invitation", Execute(new TrustCommand.Admit("id", "guessed", NewNode, Replace: false)));
         Assert.Matches("not scheduler", Admit(NewNode with { Roles = NodeRoles.All }));
@@ -32,11 +32,11 @@ public sealed class TrustRulesSpec
         Assert.Matches("was already used by node new", Admit(NewNode with { Name = "second", Key = "another" }));
         context = context with { Now = Now.AddHours(1) };
         Assert.Matches("expired at", Admit(NewNode));
-        Assert.Equal([A, B, C, NewNode], state.Cluster.Admitted());
+        Assert.Equal([A, B, C, NewNode], state.Cluster.GetUnrevokedNodes());
     }
 
     [Fact]
-    public void Replacing_a_node_needs_the_flag_a_non_member_and_invited_roles()
+    public void Replacing_a_node_needs_the_replace_option_a_departed_node_and_an_invitation_for_its_roles()
     {
         Assert.Matches("a current member", Admit(NewNode with { Name = "a" }, replace: true));
         Assert.Matches("its scheduler role", Admit(NewNode with { Name = "b" }, replace: true));
@@ -56,15 +56,15 @@ public sealed class TrustRulesSpec
 
         Assert.Matches("the revoked node", Admit(C));
         Assert.Null(state.Cluster.FindByName("c"));
-        Assert.False(state.Cluster.IsRotating());
+        Assert.False(state.Cluster.IsRotatingAuthority());
     }
 
     [Fact]
-    public void A_report_cannot_claim_the_name_of_another_key()
+    public void A_node_report_cannot_claim_a_name_registered_to_another_key()
     {
         Report(B with { Key = "another" }, "old", "old");
 
-        Assert.Equal([A, B, C], state.Cluster.Admitted());
+        Assert.Equal([A, B, C], state.Cluster.GetUnrevokedNodes());
     }
 
     [Fact]
@@ -91,7 +91,7 @@ public sealed class TrustRulesSpec
     }
 
     [Fact]
-    public void Ignores_a_proposed_CA_sealed_for_a_since_revoked_node()
+    public void Ignores_a_proposed_CA_whose_key_was_encrypted_for_a_node_that_is_now_revoked()
     {
         Execute(new TrustCommand.Rotate());
         var before = state.Cluster.Version;
@@ -142,7 +142,7 @@ public sealed class TrustRulesSpec
 
     private string? Execute(TrustCommand command)
     {
-        var (next, refusal) = TrustRules.Decide(state, command, context);
+        var (next, refusal) = TrustRules.ApplyCommand(state, command, context);
         if (refusal is not null)
             Assert.Same(state, next);
         state = next;

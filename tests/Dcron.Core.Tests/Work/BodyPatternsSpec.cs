@@ -10,7 +10,7 @@ public sealed class BodyPatternsSpec
     public static TheoryData<string> Kinds => ["characters", "escapes", "classes", "ranges", "ASCII"];
 
     [Theory, MemberData(nameof(Kinds))]
-    public void A_pattern_with_many_distinct_sets_is_cheap_to_compile_and_matches(string kind)
+    public void A_pattern_with_many_distinct_character_sets_compiles_cheaply_and_matches(string kind)
     {
         var ascii = string.Concat(Enumerable.Range(0, 2000).Select(i => (char)('!' + (i % 94))));
         var (pattern, body) = kind switch
@@ -34,7 +34,7 @@ public sealed class BodyPatternsSpec
     [InlineData("(?=a)")]
     [InlineData(@"(a)\1")]
     [InlineData("((a{1000}){1000}){1000}")]
-    public void Both_engines_refuse_the_same_constructs(string construct)
+    public void Both_regex_engines_reject_the_same_unsupported_constructs(string construct)
     {
         Assert.Throws<NotSupportedException>(() => HttpWork.CompileBodyPattern(construct));
         Assert.Throws<NotSupportedException>(() => HttpWork.CompileBodyPattern(Chinese + construct));

@@ -40,13 +40,13 @@ internal sealed class TestChannel : IDisposable
     {
         var sender = new AlertSender(settings, http, tokens, Clock, NullLogger<AlertSender>.Instance)
         {
-            Cluster = "prod",
+            ClusterName = "prod",
             PublicUrl = new Uri("https://example.org/cron"),
-            WriteDigest = (_, _) => throw new NotSupportedException(),
+            DigestGenerator = (_, _) => throw new NotSupportedException(),
         };
         var delivery = new Delivery("d1", settings.Policy.Channels[0].Name, "", FakeClient.Now)
         {
-            Title = AlertWords.Title(alerts, 0),
+            Title = AlertWords.FormatTitle(alerts, 0),
         };
         var receipt = await sender
             .SendAsync(new AlertMessage(delivery, [.. alerts]), default)

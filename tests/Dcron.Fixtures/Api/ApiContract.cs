@@ -66,7 +66,7 @@ internal sealed class ApiContract
     {
         lock (Gate)
             return instance ??= new ApiContract(
-                JsonNode.Parse(ApiDocument.Write(endpoints.Endpoints, prefix: ""))!.AsObject()
+                JsonNode.Parse(ApiDocument.GenerateJson(endpoints.Endpoints, prefix: ""))!.AsObject()
             );
     }
 

@@ -11,7 +11,7 @@ namespace Dcron.Fixtures;
 internal sealed class FakeAlerts : IAlertClient
 {
     private static readonly AlertPolicy Policy = new(
-        [new("webhook", "webhook", 60), new("broken", "slack", 60) { Jobs = ["db-*"] }],
+        [new("webhook", "webhook", 60), new("broken", "slack", 60) { JobNamePatterns = ["db-*"] }],
         default,
         default,
         default,
@@ -35,7 +35,7 @@ internal sealed class FakeAlerts : IAlertClient
                 },
             ],
         };
-        state.Apply(Routing.Route(state, found, Policy, FakeClient.Now));
+        state.Apply(Routing.RouteAlerts(state, found, Policy, FakeClient.Now));
     }
 
     public Task<AlertsShown> AskAsync(AlertQuestion question, CancellationToken cancel) =>
@@ -46,12 +46,14 @@ internal sealed class FakeAlerts : IAlertClient
                 {
                     Deliveries =
                     [
-                        .. Routing.CreateTest(state, test, Policy, FakeClient.Now).Deliveries.Select(SimulateDelivery),
+                        .. Routing
+                            .CreateTestDeliveries(state, test, Policy, FakeClient.Now)
+                            .Deliveries.Select(SimulateDelivery),
                     ],
                 },
-                AcknowledgeAlerts asked => Store(AlertControls.Decide(state, asked)),
-                AddSilence asked => Store(AlertControls.Decide(state, asked, FakeClient.Now)),
-                RemoveSilence asked => Store(AlertControls.Decide(state, asked, FakeClient.Now)),
+                AcknowledgeAlerts asked => Store(AlertControls.DecideAcknowledgement(state, asked)),
+                AddSilence asked => Store(AlertControls.DecideAddSilence(state, asked, FakeClient.Now)),
+                RemoveSilence asked => Store(AlertControls.DecideRemoveSilence(state, asked, FakeClient.Now)),
                 _ => AlertsShown.FromState(state, Policy, (ShowAlerts)question, FakeClient.Now),
             }
         );

@@ -26,7 +26,7 @@ internal sealed class FakeAudit : IAudit
 
     public AuditEntry? LastEntry { get; private set; }
 
-    public Task<T> RecordAsync<T>(
+    public Task<T> RunAuditedChangeAsync<T>(
         AuditEntry asked,
         Func<Task<T>> change,
         Func<AuditEntry, T, AuditEntry> ended,

@@ -28,10 +28,14 @@ internal sealed class FakeChannels : IChannelClient, IDisposable
             TimeProvider.System
         );
         Directory = new ChannelDirectory(files, Copy, NullLogger<ChannelDirectory>.Instance);
-        var ops = new ManagedChannel("ops", ChannelField.NoValues.Add("type", "slack")) { UpdatedAt = FakeClient.Now };
+        var ops = new ManagedChannel("ops", ChannelField.EmptyValues.Add("type", "slack"))
+        {
+            UpdatedAt = FakeClient.Now,
+        };
         Apply(
             new ChannelCommand.Put(
-                Copy.GetOrCreateKey().Seal(ops, ChannelField.NoValues.Add("url", "https://hooks.example.org/hush")),
+                Copy.GetOrCreateKey()
+                    .EncryptCredentials(ops, ChannelField.EmptyValues.Add("url", "https://hooks.example.org/hush")),
                 []
             )
         );
@@ -43,7 +47,7 @@ internal sealed class FakeChannels : IChannelClient, IDisposable
 
     public void Reload(string hocon) => files.Set(SettingsOf(hocon));
 
-    public Task LoadAsync(CancellationToken cancel) => Task.CompletedTask;
+    public Task WaitUntilLoadedAsync(CancellationToken cancel) => Task.CompletedTask;
 
     public Task<ChannelAnswer> SendAsync(ChannelCommand command, CancellationToken cancel) =>
         Task.FromResult(Apply(command));
@@ -53,7 +57,7 @@ internal sealed class FakeChannels : IChannelClient, IDisposable
         lock (gate)
         {
             var channels = Copy.Current.Value.Channels;
-            var (entry, refusal) = ChannelRules.Decide(channels, command, ++version);
+            var (entry, refusal) = ChannelRules.EvaluateCommand(channels, command, ++version);
             Copy.Apply(new ChannelsUpdate(0, 1, version, entry.ApplyTo(channels), ImmutableArray<ChannelKey>.Empty));
             return new ChannelAnswer(!entry.IsEmpty, refusal);
         }

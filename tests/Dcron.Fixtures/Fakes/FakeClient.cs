@@ -29,7 +29,7 @@ internal sealed class FakeClient : IDcronClient
 
     public FakeClient() => Projection = new FakeProjection(() => jobs.Values.Select(WithDependents));
 
-    public AccessSettings Access { get; init; } = AccessSettings.Open;
+    public AccessSettings Access { get; init; } = AccessSettings.NoAuthentication;
 
     public FakeTokens Tokens { get; } = new();
 
@@ -95,7 +95,7 @@ internal sealed class FakeClient : IDcronClient
     /// <summary>The read model of the same jobs, as the API uses it.</summary>
     public FakeProjection Projection { get; }
 
-    public CallerContext AnonymousCaller() => new(AccessSettings.Open, Tokens.Copy, Tokens.Clock);
+    public CallerContext AnonymousCaller() => new(AccessSettings.NoAuthentication, Tokens.Copy, Tokens.Clock);
 
     public GuardedClient CreateGuardedClient() => new(this, Projection, Projection, AnonymousCaller());
 
@@ -142,7 +142,7 @@ internal sealed class FakeClient : IDcronClient
 
     public ConcurrentDictionary<JobId, ImmutableArray<EarlierDefinition>> EarlierDefinitions { get; } = new();
 
-    public Task<ImmutableArray<EarlierDefinition>?> ListEarlierAsync(JobId job, CancellationToken cancel) =>
+    public Task<ImmutableArray<EarlierDefinition>?> ListEarlierDefinitionsAsync(JobId job, CancellationToken cancel) =>
         RespondAsync<ImmutableArray<EarlierDefinition>?>(() =>
             jobs.ContainsKey(job) ? EarlierDefinitions.GetValueOrDefault(job, []) : null
         );
@@ -163,14 +163,14 @@ internal sealed class FakeClient : IDcronClient
 
     public SortedDictionary<JobId, DeletedJob> Deleted { get; } = [];
 
-    public Task<Page<DeletedJob>> ListDeletedAsync(JobId? after, int limit, CancellationToken cancel) =>
+    public Task<Page<DeletedJob>> ListDeletedJobsAsync(JobId? after, int limit, CancellationToken cancel) =>
         RespondAsync(() =>
         {
             var rest = Deleted.Values.Where(d => after is null || d.Name > after).ToList();
             return new Page<DeletedJob>([.. rest.Take(limit)], rest.Count > limit ? rest[limit - 1].Name.Value : null);
         });
 
-    public Task<DeletedJob?> FindDeletedAsync(JobId job, CancellationToken cancel) =>
+    public Task<DeletedJob?> FindDeletedJobAsync(JobId job, CancellationToken cancel) =>
         RespondAsync(() =>
         {
             lock (Deleted)
@@ -235,16 +235,17 @@ internal sealed class FakeClient : IDcronClient
             );
         });
 
-    public Task<ImmutableArray<JobSummary>?> SummarizeAsync(
+    public Task<ImmutableArray<JobSummary>?> SummarizeExecutionsAsync(
         DateTimeOffset after,
         DateTimeOffset through,
         CancellationToken cancel
     ) => RespondAsync<ImmutableArray<JobSummary>?>(() => null);
 
-    /// <summary>Fills the chart that <see cref="ChartAsync"/> returns. By default, all steps are empty.</summary>
+    /// <summary>Fills the chart that <see cref="GetHistoryChartAsync"/> returns. By default, all steps are
+    /// empty.</summary>
     public Action<ChartBuilder> FillChart { get; set; } = _ => { };
 
-    public Task<HistoryChart> ChartAsync(
+    public Task<HistoryChart> GetHistoryChartAsync(
         DateTimeOffset from,
         DateTimeOffset to,
         TimeSpan step,
@@ -276,7 +277,7 @@ internal sealed class FakeClient : IDcronClient
             foreach (var run in found)
                 Executions[run.Id] = run with
                 {
-                    Attempts = [.. run.Attempts.Select(one => one with { Output = OutputNotes.Deleted })],
+                    Attempts = [.. run.Attempts.Select(one => one with { Output = OutputNotes.DeletedNote })],
                 };
             return found.Count > 0 || (execution is null && jobs.ContainsKey(job))
                 ? new DeletedOutput(found.Count, [])
@@ -371,13 +372,13 @@ internal sealed class FakeClient : IDcronClient
 
     public ImmutableArray<HistoryHealth> Histories { get; set; } = [new(null, null, 0, 0)];
 
-    public Task<ImmutableArray<HistoryHealth>> CheckHistoryAsync(CancellationToken cancel) =>
+    public Task<ImmutableArray<HistoryHealth>> CheckHistoryHealthAsync(CancellationToken cancel) =>
         Task.FromResult(Histories);
 
     /// <summary>If set, replaces the default cluster view.</summary>
     public Func<CancellationToken, Task<ClusterView>>? ShowCluster { get; set; }
 
-    public Task<ClusterView> ShowClusterAsync(CancellationToken cancel) =>
+    public Task<ClusterView> GetClusterStatusAsync(CancellationToken cancel) =>
         ShowCluster?.Invoke(cancel) ?? GetDefaultClusterViewAsync();
 
     public ImmutableArray<Stall>? Stalls { get; set; }
@@ -398,13 +399,13 @@ internal sealed class FakeClient : IDcronClient
 
     public HashSet<string> UnresponsiveNodes { get; } = [];
 
-    public Task<ImmutableArray<MembersSeen>> CompareMembersAsync(CancellationToken cancel) =>
+    public Task<ImmutableArray<MembersSeen>> GetMembershipViewsAsync(CancellationToken cancel) =>
         Task.FromResult<ImmutableArray<MembersSeen>>([
             new("a", ImmutableSortedDictionary<string, string>.Empty.Add("a", "up").Add("b", "unreachable")),
             new("b", null),
         ]);
 
-    public Task<bool> LeaveAsync(string node, bool rejoin, string why, CancellationToken cancel) =>
+    public Task<bool> RequestNodeLeaveAsync(string node, bool rejoin, string why, CancellationToken cancel) =>
         RespondAsync(() =>
         {
             if (UnresponsiveNodes.Contains(node))
@@ -413,7 +414,7 @@ internal sealed class FakeClient : IDcronClient
             return true;
         });
 
-    public Task DownAsync(IReadOnlyCollection<string> nodes, string why, CancellationToken cancel) =>
+    public Task DownNodesAsync(IReadOnlyCollection<string> nodes, string why, CancellationToken cancel) =>
         RespondAsync(() =>
         {
             Departures.Enqueue($"{string.Join(", ", nodes)} downed: {why}");
@@ -422,7 +423,7 @@ internal sealed class FakeClient : IDcronClient
 
     public Dictionary<string, NodeAttempts> Attempts { get; } = [];
 
-    public Task<NodeAttempts?> ShowAttemptsAsync(string node, CancellationToken cancel) =>
+    public Task<NodeAttempts?> GetNodeAttemptsAsync(string node, CancellationToken cancel) =>
         Task.FromResult(Attempts.GetValueOrDefault(node));
 
     public Task<DrainAnswer> DrainNodeAsync(DrainNode drain, CancellationToken cancel) =>
@@ -450,7 +451,7 @@ internal sealed class FakeClient : IDcronClient
 
     public QueueShown Queue { get; set; } = new([], []);
 
-    public Task<QueueShown> ShowQueueAsync(int limit, CancellationToken cancel) =>
+    public Task<QueueShown> GetQueueAsync(int limit, CancellationToken cancel) =>
         RespondAsync(() => Queue with { Waiting = [.. Queue.Waiting.Take(limit)] });
 
     public List<PauseRule> Pauses { get; } = [];
@@ -464,7 +465,7 @@ internal sealed class FakeClient : IDcronClient
             return new PauseAnswer(change, rule, [.. Unreached]);
         });
 
-    public Task<PauseAnswer> LiftPauseAsync(string id, CancellationToken cancel) =>
+    public Task<PauseAnswer> RemovePauseAsync(string id, CancellationToken cancel) =>
         RespondAsync(() =>
         {
             var rule = Pauses.Find(p => p.Id == id);
@@ -513,7 +514,7 @@ internal sealed class FakeClient : IDcronClient
     private CalendarReply Execute(CalendarCommand command)
     {
         var decision = CalendarRules.Decide(CalendarCatalogue.Create(1, Calendars.Values), command);
-        if (decision.Put is { } put)
+        if (decision.CalendarToSave is { } put)
             Calendars[put.Name] = put;
         if (decision.Change == JobChange.Deleted)
             Calendars.TryRemove(command.Calendar, out _);
@@ -566,8 +567,8 @@ internal sealed class FakeClient : IDcronClient
                             fill.To,
                             fill.MaxParallel,
                             Now,
-                            fill.Due.Length,
-                            fill.Due
+                            fill.DueTimes.Length,
+                            fill.DueTimes
                         ),
                     }
                 );
@@ -624,8 +625,8 @@ internal sealed class FakeClient : IDcronClient
                 pause,
                 Now,
                 next,
-                known?.Open ?? [],
-                known?.Last ?? []
+                known?.OpenExecutions ?? [],
+                known?.LastOutcomes ?? []
             )
             {
                 Counters = known?.Counters ?? Counters.None,

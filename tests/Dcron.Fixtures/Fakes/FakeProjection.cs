@@ -28,11 +28,12 @@ internal sealed class FakeProjection(Func<IEnumerable<JobView>> jobs) : IJobProj
             OrphanedExecutions
         );
 
-    public Task<JobReadModel> NextAsync(JobReadModel seen, CancellationToken cancel) => Task.FromResult(Current);
+    public Task<JobReadModel> WaitForNewerAsync(JobReadModel seen, CancellationToken cancel) =>
+        Task.FromResult(Current);
 
-    public Task<JobReadModel> LatestAsync(CancellationToken cancel) => FreshAsync(cancel);
+    public Task<JobReadModel> GetSyncedWithSchedulerAsync(CancellationToken cancel) => GetWithLocalChangesAsync(cancel);
 
-    public Task<JobReadModel> FreshAsync(CancellationToken cancel)
+    public Task<JobReadModel> GetWithLocalChangesAsync(CancellationToken cancel)
     {
         IsLagging = false;
         return Task.FromResult(Current);

@@ -53,7 +53,7 @@ internal sealed class FakeTokens : ITokenClient
     {
         lock (gate)
         {
-            var (answer, entry) = TokenRules.Decide(Copy.Tokens, command, Clock.GetUtcNow());
+            var (answer, entry) = TokenRules.DecideCommand(Copy.Tokens, command, Clock.GetUtcNow());
             if (entry is not null)
                 Publish(Copy.Tokens.Apply(entry));
             return answer;

@@ -22,14 +22,14 @@ internal sealed class FakeTrust : ITrustClient
         )
     );
 
-    public string Node => "b";
+    public string NodeName => "b";
 
-    public Task<TrustAnswer> AskAsync(TrustCommand command, CancellationToken cancel)
+    public Task<TrustAnswer> SendCommandAsync(TrustCommand command, CancellationToken cancel)
     {
-        var (book, refusal) = TrustRules.Decide(
+        var (book, refusal) = TrustRules.ApplyCommand(
             InitialState.Value,
             command,
-            new TrustContext(FakeClient.Now, ["a", "b"], SharesStore: true)
+            new TrustContext(FakeClient.Now, ["a", "b"], IsStoreShareable: true)
         );
         return Task.FromResult(new TrustAnswer(book, refusal, []));
     }

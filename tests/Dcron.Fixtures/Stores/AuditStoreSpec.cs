@@ -30,13 +30,13 @@ public abstract class AuditStoreSpec
         );
         Assert.Empty(await store.ReadAsync("\0", null, 1, Cancel));
 
-        await store.TrimAsync(all[3].At, Cancel);
+        await store.DeleteOlderThanAsync(all[3].At, Cancel);
         AssertSameEntries(all[..4], await store.ReadAsync(null, null, 200, Cancel));
         AssertSameEntries([all[1], all[3]], await store.ReadAsync("job/ä'", null, 200, Cancel));
     }
 
     [Fact]
-    public async Task Keeps_the_outcome_of_a_rewritten_request_and_accepts_maximum_size_entries()
+    public async Task Writing_an_entry_again_keeps_its_outcome_and_maximum_size_entries_are_accepted()
     {
         await using var store = (await CreateStoreAsync())();
         var large = $$"""{"a":"{{new string('x', 98_000)}}"}""";
@@ -47,11 +47,11 @@ public abstract class AuditStoreSpec
             .ToList();
 
         await store.WriteAsync(asked, Cancel);
-        await store.WriteAsync([asked[0].AsDone(), asked[1].WithOutcome(AuditOutcome.Unchanged, "")], Cancel);
+        await store.WriteAsync([asked[0].WithDoneOutcome(), asked[1].WithOutcome(AuditOutcome.Unchanged, "")], Cancel);
         await store.WriteAsync([asked[0]], Cancel);
 
         AssertSameEntries(
-            [asked[0].AsDone() with { After = large }, .. asked[2..]],
+            [asked[0].WithDoneOutcome() with { After = large }, .. asked[2..]],
             await store.ReadAsync(null, null, 200, Cancel)
         );
     }
@@ -72,5 +72,5 @@ public abstract class AuditStoreSpec
         };
 
     private static void AssertSameEntries(IEnumerable<AuditEntry> expected, IEnumerable<AuditEntry> found) =>
-        Assert.Equal(expected.Select(AuditJson.ToText), found.Select(AuditJson.ToText));
+        Assert.Equal(expected.Select(AuditJson.Serialize), found.Select(AuditJson.Serialize));
 }

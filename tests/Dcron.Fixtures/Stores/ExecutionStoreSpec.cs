@@ -15,16 +15,16 @@ namespace Dcron.Fixtures;
 public abstract class ExecutionStoreSpec : IAsyncLifetime
 {
     private static readonly CancellationToken Cancel = CancellationToken.None;
-    private static readonly JobId OtherJob = JobId.Of("other");
+    private static readonly JobId OtherJob = JobId.Parse("other");
 
     private static readonly JobId[] SeededJobs =
     [
         Backup,
-        JobId.Of("a"),
-        JobId.Of("a-1"),
-        JobId.Of("größe"),
-        JobId.Of("7"),
-        JobId.Of("77"),
+        JobId.Parse("a"),
+        JobId.Parse("a-1"),
+        JobId.Parse("größe"),
+        JobId.Parse("7"),
+        JobId.Parse("77"),
     ];
 
     private IExecutionStore store = null!;
@@ -49,7 +49,7 @@ public abstract class ExecutionStoreSpec : IAsyncLifetime
     {
         var written = Attempt(Noon, outcome: Outcome.Failed, reason: "exit code 3", output: "größer ✓ 🚀\n") with
         {
-            OutputCut = 77,
+            TruncatedOutputBytes = 77,
         };
         await WriteAsync(written);
 
@@ -61,17 +61,17 @@ public abstract class ExecutionStoreSpec : IAsyncLifetime
     [Fact]
     public async Task Deleted_output_stays_deleted_when_its_record_arrives_again()
     {
-        var other = Attempt(Noon, JobId.Of("other"));
+        var other = Attempt(Noon, JobId.Parse("other"));
         var all = Enumerable.Range(0, 30).Select(i => Attempt(Noon.AddMinutes(i), output: "hunter2")).ToArray();
         await WriteAsync([other, .. all]);
 
-        var one = await OutputDeletion.StepAsync(store, new(Backup, all[0].Id.Execution, null), Cancel);
-        var first = await OutputDeletion.StepAsync(store, new(Backup, null, null), Cancel);
-        var last = await OutputDeletion.StepAsync(store, new(Backup, null, first.Next), Cancel);
+        var one = await OutputDeletion.DeleteNextPageAsync(store, new(Backup, all[0].Id.Execution, null), Cancel);
+        var first = await OutputDeletion.DeleteNextPageAsync(store, new(Backup, null, null), Cancel);
+        var last = await OutputDeletion.DeleteNextPageAsync(store, new(Backup, null, first.Next), Cancel);
         await WriteAsync(all);
 
         Assert.Equal((1, 29, null), (one.Executions, first.Executions + last.Executions, last.Next));
-        foreach (var record in all.Select(written => written with { Output = OutputNotes.Deleted }).Append(other))
+        foreach (var record in all.Select(written => written with { Output = OutputNotes.DeletedNote }).Append(other))
             Assert.Equal(record, Assert.Single((await store.FindAsync(record.Id.Execution, Cancel))!.Attempts));
     }
 
@@ -104,7 +104,7 @@ public abstract class ExecutionStoreSpec : IAsyncLifetime
         await WriteAsync(Attempt(Noon));
         Assert.Null(await store.FindAsync(ExecutionId.Scheduled(Backup, Noon.AddSeconds(1)), Cancel));
         Assert.Null(await store.FindAsync(new ExecutionId(Backup, Noon, "x"), Cancel));
-        Assert.Null(await store.FindAsync(ExecutionId.Scheduled(JobId.Of("other"), Noon), Cancel));
+        Assert.Null(await store.FindAsync(ExecutionId.Scheduled(JobId.Parse("other"), Noon), Cancel));
     }
 
     [Fact]
@@ -167,7 +167,7 @@ public abstract class ExecutionStoreSpec : IAsyncLifetime
             Attempt(Noon, node: "n1", outcome: Outcome.Failed),
             Attempt(Noon.AddMinutes(1)),
             Attempt(Noon.AddMinutes(1), suffix: "m1"),
-            Attempt(Noon.AddMinutes(2), JobId.Of("other"))
+            Attempt(Noon.AddMinutes(2), JobId.Parse("other"))
         );
 
         var page = await store.ListAsync(Backup, null, 10, Cancel);
@@ -213,7 +213,7 @@ public abstract class ExecutionStoreSpec : IAsyncLifetime
     {
         await WriteAsync(Attempt(Noon), Attempt(Noon.AddSeconds(1)));
         Assert.Null((await store.ListAsync(Backup, null, 2, Cancel)).Next);
-        Assert.Empty((await store.ListAsync(JobId.Of("other"), null, 2, Cancel)).Items);
+        Assert.Empty((await store.ListAsync(JobId.Parse("other"), null, 2, Cancel)).Items);
     }
 
     [Theory]
@@ -304,7 +304,7 @@ public abstract class ExecutionStoreSpec : IAsyncLifetime
             await WriteAsync(
                 Attempt(Noon.AddMinutes(i)),
                 Attempt(Noon.AddMinutes(i), node: "n2"),
-                Attempt(Noon.AddMinutes(i), JobId.Of("other"))
+                Attempt(Noon.AddMinutes(i), JobId.Parse("other"))
             );
         var keep = new HistoryPolicy(3, null);
 
@@ -316,21 +316,21 @@ public abstract class ExecutionStoreSpec : IAsyncLifetime
         Assert.Equal(Enumerable.Range(7, 3), await ListDueMinutesAsync());
 
         Assert.Equal(Noon.AddMinutes(6), (await store.ReadRangeAsync(Backup, Noon, Noon, Cancel)).TrimmedThrough);
-        Assert.Equal(10, (await store.ListAsync(JobId.Of("other"), null, 20, Cancel)).Items.Length);
+        Assert.Equal(10, (await store.ListAsync(JobId.Parse("other"), null, 20, Cancel)).Items.Length);
     }
 
     [Fact]
     public async Task Deletes_all_history_of_a_job_with_a_retention_count_of_zero()
     {
         for (var i = 0; i < 5; i++)
-            await WriteAsync(Attempt(Noon.AddMinutes(i)), Attempt(Noon.AddMinutes(i), JobId.Of("backup-2")));
+            await WriteAsync(Attempt(Noon.AddMinutes(i)), Attempt(Noon.AddMinutes(i), JobId.Parse("backup-2")));
         await store.WriteAsync([], [Skip(Noon, Noon.AddMinutes(1))], Cancel);
 
         for (var nothing = new HistoryPolicy(0, null); await TrimAsync(nothing, Noon, 2); ) { }
 
         Assert.Empty(await ListDueMinutesAsync());
         Assert.Empty((await store.ReadRangeAsync(Backup, Noon.AddSeconds(-1), Noon.AddDays(1), Cancel)).Skips);
-        Assert.Equal(5, (await store.ListAsync(JobId.Of("backup-2"), null, 20, Cancel)).Items.Length);
+        Assert.Equal(5, (await store.ListAsync(JobId.Parse("backup-2"), null, 20, Cancel)).Items.Length);
     }
 
     [Fact]
@@ -364,45 +364,49 @@ public abstract class ExecutionStoreSpec : IAsyncLifetime
     public async Task Trims_each_of_several_jobs_by_its_own_policy()
     {
         for (var i = 0; i < 5; i++)
-            await WriteAsync(Attempt(Noon.AddMinutes(i)), Attempt(Noon.AddMinutes(i), JobId.Of("other")));
-        var jobs = new Dictionary<JobId, HistoryPolicy> { [Backup] = new(2, null), [JobId.Of("other")] = new(4, null) };
+            await WriteAsync(Attempt(Noon.AddMinutes(i)), Attempt(Noon.AddMinutes(i), JobId.Parse("other")));
+        var jobs = new Dictionary<JobId, HistoryPolicy>
+        {
+            [Backup] = new(2, null),
+            [JobId.Parse("other")] = new(4, null),
+        };
 
         Assert.Equal([Backup], await store.TrimAsync(jobs, Noon, 2, Cancel));
 
         Assert.Equal(3, (await store.ListAsync(Backup, null, 10, Cancel)).Items.Length);
-        Assert.Equal(4, (await store.ListAsync(JobId.Of("other"), null, 10, Cancel)).Items.Length);
+        Assert.Equal(4, (await store.ListAsync(JobId.Parse("other"), null, 10, Cancel)).Items.Length);
     }
 
     [Fact]
     public async Task Trims_by_age_across_all_jobs()
     {
         for (var i = 0; i < 6; i++)
-            await WriteAsync(Attempt(Noon.AddHours(i), JobId.Of("job-" + i)));
+            await WriteAsync(Attempt(Noon.AddHours(i), JobId.Parse("job-" + i)));
         await store.WriteAsync([], [Skip(Noon, Noon.AddHours(1))], Cancel);
 
         Assert.Equal(2, await store.TrimOlderAsync(Noon.AddHours(3), 2, Cancel));
         Assert.Equal(2, await store.TrimOlderAsync(Noon.AddHours(3), 2, Cancel));
         Assert.Equal(0, await store.TrimOlderAsync(Noon.AddHours(3), 2, Cancel));
 
-        Assert.Null(await store.FindAsync(ExecutionId.Scheduled(JobId.Of("job-2"), Noon.AddHours(2)), Cancel));
-        Assert.NotNull(await store.FindAsync(ExecutionId.Scheduled(JobId.Of("job-3"), Noon.AddHours(3)), Cancel));
+        Assert.Null(await store.FindAsync(ExecutionId.Scheduled(JobId.Parse("job-2"), Noon.AddHours(2)), Cancel));
+        Assert.NotNull(await store.FindAsync(ExecutionId.Scheduled(JobId.Parse("job-3"), Noon.AddHours(3)), Cancel));
         Assert.Equal(
             Noon.AddHours(2),
-            (await store.ReadRangeAsync(JobId.Of("job-2"), Noon, Noon, Cancel)).TrimmedThrough
+            (await store.ReadRangeAsync(JobId.Parse("job-2"), Noon, Noon, Cancel)).TrimmedThrough
         );
     }
 
     [Fact]
     public async Task Accepts_the_same_batch_from_concurrent_writers()
     {
-        var batch = Enumerable.Range(0, 500).Select(i => Attempt(Noon, JobId.Of("job-" + i))).ToList();
+        var batch = Enumerable.Range(0, 500).Select(i => Attempt(Noon, JobId.Parse("job-" + i))).ToList();
         var reversed = batch.AsEnumerable().Reverse().ToList();
         await Task.WhenAll(
             Enumerable
                 .Range(0, 6)
                 .Select(i => Task.Run(() => store.WriteAsync(i % 2 == 0 ? batch : reversed, [], Cancel), Cancel))
         );
-        Assert.Single((await store.ListAsync(JobId.Of("job-499"), null, 5, Cancel)).Items);
+        Assert.Single((await store.ListAsync(JobId.Parse("job-499"), null, 5, Cancel)).Items);
     }
 
     [Fact]
@@ -413,7 +417,7 @@ public abstract class ExecutionStoreSpec : IAsyncLifetime
             .Range(0, 45)
             .Select(i =>
                 (
-                    Id: JobId.Of($"job-{i}"),
+                    Id: JobId.Parse($"job-{i}"),
                     Runs: i % 20 == 1 ? 499 + i : i % 7,
                     Skips: i % 4 == 0 ? 6 : 0,
                     Policy: new HistoryPolicy(i % 20 == 1 ? 490 : i % 5, i % 3 == 0 ? TimeSpan.FromSeconds(150) : null)
@@ -545,7 +549,7 @@ public abstract class ExecutionStoreSpec : IAsyncLifetime
         await AssertFoundAsync([3, 2, 1], new ExecutionQuery { From = Noon.AddMinutes(1), To = Noon.AddMinutes(3) });
         await AssertFoundAsync([1, 0], new ExecutionQuery { Job = Backup, To = Noon.AddMinutes(3.5) });
         await AssertFoundAsync([4], new ExecutionQuery { Job = Backup, From = Noon.AddMinutes(1.5) });
-        await AssertFoundAsync([], new ExecutionQuery { Job = JobId.Of("nobody") });
+        await AssertFoundAsync([], new ExecutionQuery { Job = JobId.Parse("nobody") });
     }
 
     [Theory]
@@ -560,7 +564,7 @@ public abstract class ExecutionStoreSpec : IAsyncLifetime
                     .Select(i =>
                         Attempt(
                             Noon.AddSeconds(i / 8),
-                            ofOneJob ? Backup : JobId.Of("job-" + (i % 4)),
+                            ofOneJob ? Backup : JobId.Parse("job-" + (i % 4)),
                             i % 8 < 4 ? "" : "m" + (i % 8)
                         )
                     ),
@@ -654,7 +658,7 @@ public abstract class ExecutionStoreSpec : IAsyncLifetime
 
         async Task<IEnumerable<string>> FormatCountsAsync(JobId? job)
         {
-            var chart = await store.ChartAsync(
+            var chart = await store.ReadChartAsync(
                 new ReadChart(Noon, Noon.AddMinutes(3), TimeSpan.FromMinutes(1), job),
                 Cancel
             );
@@ -690,7 +694,9 @@ public abstract class ExecutionStoreSpec : IAsyncLifetime
                 {
                     Except =
                     [
-                        .. Enumerable.Range(1, ReadChart.MaxExcept).Select(i => one with { Due = Noon.AddDays(i) }),
+                        .. Enumerable
+                            .Range(1, ReadChart.MaxExcludedExecutions)
+                            .Select(i => one with { Due = Noon.AddDays(i) }),
                     ],
                 }
             )
@@ -699,7 +705,7 @@ public abstract class ExecutionStoreSpec : IAsyncLifetime
         async Task<string> FormatCountsAsync(ReadChart request) =>
             string.Join(
                 ", ",
-                (await store.ChartAsync(request, Cancel)).Steps[0].Outcomes.Select(o => $"{o.Key} {o.Value}")
+                (await store.ReadChartAsync(request, Cancel)).Steps[0].Outcomes.Select(o => $"{o.Key} {o.Value}")
             );
     }
 
@@ -710,7 +716,7 @@ public abstract class ExecutionStoreSpec : IAsyncLifetime
     {
         var open = Enumerable
             .Range(0, 25_000)
-            .Select(i => ExecutionId.Scheduled(JobId.Of($"büro-{i % 500}"), Noon.AddSeconds(i / 500)))
+            .Select(i => ExecutionId.Scheduled(JobId.Parse($"büro-{i % 500}"), Noon.AddSeconds(i / 500)))
             .ToList();
         await store.WriteAsync(
             [
@@ -726,7 +732,7 @@ public abstract class ExecutionStoreSpec : IAsyncLifetime
         {
             Except = [.. open],
         };
-        var chart = await store.ChartAsync(request, Cancel);
+        var chart = await store.ReadChartAsync(request, Cancel);
 
         Assert.Equal(2, Assert.Single(chart.Steps[0].Outcomes).Value);
     }
@@ -735,21 +741,21 @@ public abstract class ExecutionStoreSpec : IAsyncLifetime
     public async Task A_chart_reports_how_late_executions_started()
     {
         await store.WriteAsync(
-            [.. Enumerable.Range(0, 100).Select(i => LateAttempt(Noon, JobId.Of("job-" + i), i + 1))],
+            [.. Enumerable.Range(0, 100).Select(i => LateAttempt(Noon, JobId.Parse("job-" + i), i + 1))],
             [],
             Cancel
         );
         await WriteAsync(
             LateAttempt(Noon, OtherJob, 123_456),
-            LateAttempt(Noon, JobId.Of("backfilled"), 86_400_000) with
+            LateAttempt(Noon, JobId.Parse("backfilled"), 86_400_000) with
             {
                 Trigger = Trigger.Backfill,
             },
-            Attempt(Noon, JobId.Of("never"), outcome: Outcome.Skipped, started: false),
+            Attempt(Noon, JobId.Parse("never"), outcome: Outcome.Skipped, started: false),
             LateAttempt(Noon.AddSeconds(10), Backup, -3),
             LateAttempt(Noon.AddSeconds(30), Backup, 61_010) with
             {
-                ToStartAt = Noon.AddSeconds(91),
+                ExpectedStartAt = Noon.AddSeconds(91),
             },
             LateAttempt(Noon.AddSeconds(20), Backup, 3_000, Outcome.Failed),
             LateAttempt(Noon.AddSeconds(20), Backup, 90_000) with
@@ -759,7 +765,7 @@ public abstract class ExecutionStoreSpec : IAsyncLifetime
         );
 
         var steps = (
-            await store.ChartAsync(new ReadChart(Noon, Noon.AddSeconds(35), TimeSpan.FromSeconds(10), null), Cancel)
+            await store.ReadChartAsync(new ReadChart(Noon, Noon.AddSeconds(35), TimeSpan.FromSeconds(10), null), Cancel)
         ).Steps;
 
         Assert.Equal(
@@ -786,16 +792,16 @@ public abstract class ExecutionStoreSpec : IAsyncLifetime
     public async Task Rejects_a_chart_with_an_invalid_range_or_step()
     {
         await Assert.ThrowsAsync<ArgumentException>(() =>
-            store.ChartAsync(
+            store.ReadChartAsync(
                 new ReadChart(Noon, Noon.AddSeconds(HistoryChart.MaxSteps + 1), TimeSpan.FromSeconds(1), null),
                 Cancel
             )
         );
         await Assert.ThrowsAsync<ArgumentException>(() =>
-            store.ChartAsync(new ReadChart(Noon, Noon, TimeSpan.FromSeconds(1), null), Cancel)
+            store.ReadChartAsync(new ReadChart(Noon, Noon, TimeSpan.FromSeconds(1), null), Cancel)
         );
         await Assert.ThrowsAsync<ArgumentException>(() =>
-            store.ChartAsync(new ReadChart(Noon, Noon.AddDays(1), TimeSpan.FromMilliseconds(1_500), null), Cancel)
+            store.ReadChartAsync(new ReadChart(Noon, Noon.AddDays(1), TimeSpan.FromMilliseconds(1_500), null), Cancel)
         );
     }
 
@@ -861,7 +867,7 @@ public abstract class ExecutionStoreSpec : IAsyncLifetime
                 model.Add(execution);
             Assert.Equal(
                 FormatSteps(model.Build()),
-                FormatSteps(await store.ChartAsync(request with { Except = [.. except] }, Cancel))
+                FormatSteps(await store.ReadChartAsync(request with { Except = [.. except] }, Cancel))
             );
         }
 
@@ -888,7 +894,7 @@ public abstract class ExecutionStoreSpec : IAsyncLifetime
                     StartedAt =
                         random.Next(9) == 0 ? null : due.AddMilliseconds(random.Next(-50, Pick(100, 3_000, 5_000_000))),
                 },
-                ToStartAt = Pick<DateTimeOffset?>(null, due, due.AddMilliseconds(777)),
+                ExpectedStartAt = Pick<DateTimeOffset?>(null, due, due.AddMilliseconds(777)),
             };
         }
     }
@@ -899,21 +905,24 @@ public abstract class ExecutionStoreSpec : IAsyncLifetime
     {
         var burst = Enumerable
             .Range(0, 10_500)
-            .Select(i => Attempt(Noon.AddSeconds(500), JobId.Of($"burst-{i / 2}"), node: $"n{i % 2}", output: ""));
+            .Select(i => Attempt(Noon.AddSeconds(500), JobId.Parse($"burst-{i / 2}"), node: $"n{i % 2}", output: ""));
         var steady = Enumerable.Range(0, 1_000).Select(i => Attempt(Noon.AddSeconds(3 * i), output: ""));
         foreach (var some in burst.Concat(steady).Chunk(2_000))
             await store.WriteAsync(some, [], Cancel);
 
         var summaries = await store.SummarizeAsync(Noon.AddDays(-30), Noon.AddDays(30), Cancel);
-        var chart = await store.ChartAsync(new ReadChart(Noon, Noon.AddDays(30), TimeSpan.FromHours(1), null), Cancel);
+        var chart = await store.ReadChartAsync(
+            new ReadChart(Noon, Noon.AddDays(30), TimeSpan.FromHours(1), null),
+            Cancel
+        );
 
         Assert.Equal(
             new DueSeries(Noon.ToUnixTimeSeconds(), 3, 1_000),
-            Assert.Single(summaries.Single(summary => summary.Job == Backup).Successes)
+            Assert.Single(summaries.Single(summary => summary.Job == Backup).SuccessfulDueTimes)
         );
         Assert.Equal(
             (5_251, 6_250),
-            (summaries.Length, summaries.Sum(summary => summary.Successes.Sum(series => series.Count)))
+            (summaries.Length, summaries.Sum(summary => summary.SuccessfulDueTimes.Sum(series => series.Count)))
         );
         Assert.Equal(6_250, chart.Steps[0].Total);
     }

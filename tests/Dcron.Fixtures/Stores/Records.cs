@@ -8,7 +8,7 @@ namespace Dcron.Fixtures;
 internal static class Records
 {
     public static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
-    public static readonly JobId Backup = JobId.Of("backup");
+    public static readonly JobId Backup = JobId.Parse("backup");
 
     public static AttemptRecord Attempt(
         DateTimeOffset due,
@@ -34,7 +34,7 @@ internal static class Records
                 finished ?? due.AddMilliseconds(1_500)
             ),
             output,
-            OutputCut: 0,
+            TruncatedOutputBytes: 0,
             HistoryPolicy.Default
         );
 

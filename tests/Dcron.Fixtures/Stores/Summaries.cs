@@ -14,10 +14,10 @@ internal static class Summaries
     public static List<object?> Normalize(JobSummary summary)
     {
         var successes = new List<long>();
-        foreach (var series in summary.Successes)
+        foreach (var series in summary.SuccessfulDueTimes)
             series.CopyTo(successes);
         Assert.Equal(successes.Order(), successes);
-        return Normalize(successes, summary.Others);
+        return Normalize(successes, summary.OtherRecords);
     }
 
     private static List<object?> Normalize(List<long> successes, RecordedRange range)

@@ -53,11 +53,11 @@ public sealed class ConfigFuzzSpec : IDisposable
     [InlineData("99999999d")]
     [InlineData("9999999d")]
     [InlineData("99999999999999999999999999999999s")]
-    public void No_duration_overflows(string huge)
+    public void A_huge_value_in_any_duration_setting_causes_no_overflow(string huge)
     {
         var durations = ConfigLayers
-            .LoadReferences()
-            .Where(setting => Quantity.Duration(setting.Text ?? "") > TimeSpan.Zero)
+            .LoadReferenceDefaults()
+            .Where(setting => Quantity.ParseDuration(setting.Text ?? "") > TimeSpan.Zero)
             .ToList();
 
         Assert.NotEmpty(durations);
@@ -71,16 +71,16 @@ public sealed class ConfigFuzzSpec : IDisposable
         IsAccepted(() =>
         {
             var printed = new Settings(
-                HoconFile.Read("dcron.executor.inherit-environment = []\n" + text, "node.conf")
+                HoconFile.ParseText("dcron.executor.inherit-environment = []\n" + text, "node.conf")
             ).ToHocon();
-            Assert.Equal(printed, new Settings(HoconFile.Read(printed, "printed")).ToHocon());
+            Assert.Equal(printed, new Settings(HoconFile.ParseText(printed, "printed")).ToHocon());
         });
 
     private bool Load(string text) =>
         IsAccepted(() =>
         {
             var config = loading.Write("node.conf", text).Load();
-            DcronSettings.From(config.Hocon);
+            DcronSettings.FromConfig(config.Hocon);
             RunnerSettings.Read(config.Hocon);
         });
 

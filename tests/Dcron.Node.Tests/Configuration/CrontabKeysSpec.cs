@@ -10,7 +10,7 @@ public sealed class CrontabKeysSpec : IDisposable
     public void Dispose() => loading.Dispose();
 
     [Fact]
-    public void Watches_nothing_by_default() => Assert.False(loading.Load().Crontabs.WatchesAny);
+    public void Watches_nothing_by_default() => Assert.False(loading.Load().Crontabs.WatchesAnyCrontab);
 
     // On a cronie system, detecting the flavor would run crontab files that an existing node has always ignored.
     [Fact]
@@ -36,7 +36,7 @@ public sealed class CrontabKeysSpec : IDisposable
 
         var cron = SystemCron.Detect(loading.Folder);
 
-        Assert.Equal(expected, $"{cron.Flavor.Name} {cron.Spool}");
+        Assert.Equal(expected, $"{cron.Flavor.Name} {cron.SpoolDirectory}");
     }
 
     [Fact]
@@ -52,7 +52,7 @@ public sealed class CrontabKeysSpec : IDisposable
             .Load();
 
         Assert.Equal([loading.Folder, Path.GetFullPath("missing")], config.Crontabs.SystemPaths.AsEnumerable());
-        Assert.True(config.Crontabs is { Group: "staging", Sendmail: null, SpoolDirectory: null });
+        Assert.True(config.Crontabs is { OnceGroupName: "staging", SendmailPath: null, SpoolDirectory: null });
         Assert.Contains(
             "missing (dcron.crontabs) does not exist",
             Assert.Single(config.Warnings),

@@ -51,7 +51,11 @@ public sealed class ExecutorKeysSpec : IDisposable
     [InlineData("return-grace=2m", false, 120)]
     [InlineData("orphans=adopt", true, 60)]
     [InlineData("orphans=adopt return-grace=5s", true, 5)]
-    public void One_setting_turns_adoption_on(string settings, bool adopts, int graceSeconds)
+    public void A_single_executor_setting_enables_adoption_of_running_commands(
+        string settings,
+        bool adopts,
+        int graceSeconds
+    )
     {
         Assert.SkipWhen(adopts && OperatingSystem.IsWindows(), "Windows refuses adopt");
         var config = loading.Set([.. settings.Split(' ').Select(setting => "dcron.executor." + setting)]).Load() with
@@ -61,12 +65,12 @@ public sealed class ExecutorKeysSpec : IDisposable
 
         Assert.Equal(
             (adopts, TimeSpan.FromSeconds(graceSeconds)),
-            (config.ActorSettings.IsAdoptionEnabled, config.ActorSettings.ReturnGrace)
+            (config.ActorSettings.IsAdoptionEnabled, config.ActorSettings.NodeReturnGrace)
         );
     }
 
     [Fact]
-    public void Accepts_broker_rules_and_adds_no_tag_without_the_connectors() =>
+    public void Accepts_allow_lists_for_message_brokers_and_adds_no_node_tag_without_connectors() =>
         Assert.Empty(
             loading
                 .Set("dcron.executor.allow.kinds=nats,kafka", "dcron.executor.allow.urls=nats://bus,kafkas://*:9093")

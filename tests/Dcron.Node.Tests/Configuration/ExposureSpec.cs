@@ -18,7 +18,7 @@ public sealed class ExposureSpec : IDisposable
     [InlineData("700", true, "dcron.crontabs.spool=/srv/spool", "dcrond init")]
     [InlineData("700", true, "dcron.crontabs.system=/srv/cron.d dcron.auth.mode=required", "dcrond init")]
     [InlineData("700", false, "dcron.crontabs.spool=/srv/spool", null)]
-    public void Names_the_remedy_for_a_node_that_is_open_to_local_users(
+    public void Explains_how_to_secure_a_node_that_any_local_user_can_access(
         string mode,
         bool isRoot,
         string settings,
@@ -29,7 +29,10 @@ public sealed class ExposureSpec : IDisposable
         File.SetUnixFileMode(loading.Folder, (UnixFileMode)Convert.ToInt32(mode, 8));
 
         var found = Exposure
-            .FindProblems(loading.Set([$"dcron.data-dir={loading.Folder}", .. settings.Split(' ')]).Load(), isRoot)
+            .FindSecurityProblems(
+                loading.Set([$"dcron.data-dir={loading.Folder}", .. settings.Split(' ')]).Load(),
+                isRoot
+            )
             .ToList();
 
         if (remedy is null)

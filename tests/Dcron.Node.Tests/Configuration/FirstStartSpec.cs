@@ -23,28 +23,28 @@ public sealed class FirstStartSpec : IDisposable
     public async Task Loads_the_crontab_only_if_the_cluster_has_no_jobs()
     {
         var start = CreateFirstStart(TwoJobCrontab);
-        await start.LoadAsync(TestContext.Current.CancellationToken);
+        await start.ImportCrontabAsync(TestContext.Current.CancellationToken);
         Assert.Equal(2, await CountJobsAsync());
-        client.RemoveJob(JobId.Of("one"));
+        client.RemoveJob(JobId.Parse("one"));
 
-        await start.LoadAsync(TestContext.Current.CancellationToken);
+        await start.ImportCrontabAsync(TestContext.Current.CancellationToken);
 
         Assert.Equal(1, await CountJobsAsync());
     }
 
     [Fact]
-    public async Task Resumes_an_interrupted_load()
+    public async Task Resumes_loading_the_initial_crontab_after_an_interruption()
     {
         var start = CreateFirstStart(TwoJobCrontab);
         using var stopped = new CancellationTokenSource();
         client.LosesNextReply = true;
-        var first = start.LoadAsync(stopped.Token);
+        var first = start.ImportCrontabAsync(stopped.Token);
         await Until.TrueAsync("one job is there", async () => await CountJobsAsync() == 1, () => "");
         await stopped.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => first);
         Assert.False(firstStartLoaded.IsCompleted);
 
-        await start.LoadAsync(TestContext.Current.CancellationToken);
+        await start.ImportCrontabAsync(TestContext.Current.CancellationToken);
 
         Assert.Equal(2, await CountJobsAsync());
         Assert.True(firstStartLoaded.IsCompleted);
@@ -57,7 +57,7 @@ public sealed class FirstStartSpec : IDisposable
         var start = CreateFirstStart(TwoJobCrontab);
         File.Delete(Path.Combine(loading.Folder, "crontab"));
 
-        await start.LoadAsync(TestContext.Current.CancellationToken);
+        await start.ImportCrontabAsync(TestContext.Current.CancellationToken);
 
         Assert.Equal(0, await CountJobsAsync());
         Assert.True(firstStartLoaded.IsCompleted);
@@ -72,7 +72,7 @@ public sealed class FirstStartSpec : IDisposable
             System.Text.Encoding.Latin1.GetBytes("0 3 * * * sichern /srv/Größe\n")
         );
 
-        await start.LoadAsync(TestContext.Current.CancellationToken);
+        await start.ImportCrontabAsync(TestContext.Current.CancellationToken);
 
         Assert.Equal(0, await CountJobsAsync());
     }
@@ -91,7 +91,7 @@ public sealed class FirstStartSpec : IDisposable
             new NodeIdentity("c1", "web", [role]),
             [],
             clock.GetUtcNow(),
-            CertificateAuthority.Lifetime
+            CertificateAuthority.DefaultNodeCertificateLifetime
         );
         TrustFolder.Write(
             folder,
@@ -103,8 +103,11 @@ public sealed class FirstStartSpec : IDisposable
             key
         );
 
-        await CreateFirstStart(TwoJobCrontab, new TrustFolder(folder, [], CertificateAuthority.Lifetime, clock))
-            .LoadAsync(TestContext.Current.CancellationToken);
+        await CreateFirstStart(
+                TwoJobCrontab,
+                new TrustFolder(folder, [], CertificateAuthority.DefaultNodeCertificateLifetime, clock)
+            )
+            .ImportCrontabAsync(TestContext.Current.CancellationToken);
 
         Assert.Equal(loaded, await CountJobsAsync());
     }
@@ -113,7 +116,7 @@ public sealed class FirstStartSpec : IDisposable
     {
         var file = Path.Combine(loading.Write("crontab", crontab).Folder, "crontab");
         var config = loading.Set($"dcron.data-dir={loading.Folder}", $"dcron.first-start.crontab={file}").Load();
-        firstStartLoaded = config.ActorSettings.FirstStartLoaded;
+        firstStartLoaded = config.ActorSettings.FirstStartCrontabLoaded;
         return new FirstStart(
             config with
             {

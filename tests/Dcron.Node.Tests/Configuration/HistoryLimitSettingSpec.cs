@@ -8,7 +8,7 @@ public sealed class HistoryLimitSettingSpec : IDisposable
 
     [Fact]
     public void A_history_in_SQL_has_no_size_limit_by_default() =>
-        Assert.Equal(0, loading.Load().History!.HistoryMaxBytes);
+        Assert.Equal(0, loading.Load().HistorySqlStore!.HistoryMaxBytes);
 
     [Theory]
     [InlineData("0B", 0)]
@@ -16,8 +16,8 @@ public sealed class HistoryLimitSettingSpec : IDisposable
     [InlineData("10 GiB", 10L << 30)]
     [InlineData("500GB", 500_000_000_000)]
     [InlineData("10737418240B", 10L << 30)]
-    public void Reads_a_size(string text, long bytes) =>
-        Assert.Equal(bytes, loading.Set($"dcron.history.sql.max-size={text}").Load().History!.HistoryMaxBytes);
+    public void Parses_the_history_size_limit_with_its_unit(string text, long bytes) =>
+        Assert.Equal(bytes, loading.Set($"dcron.history.sql.max-size={text}").Load().HistorySqlStore!.HistoryMaxBytes);
 
     [Theory]
     [InlineData("10KiB")]

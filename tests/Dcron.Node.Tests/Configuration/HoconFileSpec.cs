@@ -18,7 +18,7 @@ public sealed class HoconFileSpec : IDisposable
 
         var config = loading.Load();
 
-        Assert.Equal(7, config.Http.Port);
+        Assert.Equal(7, config.HttpEndpoint.Port);
         Assert.Equal("error", config.LogLevel);
     }
 
@@ -88,7 +88,7 @@ public sealed class HoconFileSpec : IDisposable
     public void Reports_a_syntax_error_with_its_position_and_key(string text, string problem) =>
         Assert.Contains(
             $"x.conf, {problem}",
-            Assert.Throws<ConfigException>(() => HoconFile.Read(text, "x.conf")).Message,
+            Assert.Throws<ConfigException>(() => HoconFile.ParseText(text, "x.conf")).Message,
             StringComparison.Ordinal
         );
 
@@ -101,7 +101,7 @@ public sealed class HoconFileSpec : IDisposable
     [InlineData("a = ${b}, b = [1], b += 2", "[1, 2]")]
     [InlineData("b { c = [1] }, b { c = ${b.c} [2] }, a = ${b.c}", "[1, 2]")]
     public void A_self_reference_sees_the_earlier_value(string text, string value) =>
-        Assert.Equal(value, HoconFile.Read(text, "x.conf").Single(setting => setting.Path == "a").Show());
+        Assert.Equal(value, HoconFile.ParseText(text, "x.conf").Single(setting => setting.Path == "a").FormatValue());
 
     [Fact]
     public void A_list_is_extended_across_the_defaults_includes_and_files()
@@ -159,7 +159,7 @@ public sealed class HoconFileSpec : IDisposable
     {
         var expected = Akka.Configuration.ConfigurationFactory.ParseString(text);
         var actual = Akka.Configuration.ConfigurationFactory.ParseString(
-            new Settings(HoconFile.Read(text, "x.conf")).ToHocon()
+            new Settings(HoconFile.ParseText(text, "x.conf")).ToHocon()
         );
 
         Assert.Equal(Flatten(expected.Root, ""), Flatten(actual.Root, ""));
@@ -184,8 +184,8 @@ public sealed class HoconFileSpec : IDisposable
     [InlineData("a = \"\"\"{ \" [ +=\"\"\"")]
     [InlineData("include-all = 1")]
     [InlineData("b = 1\na = ${b}")]
-    public void Accepts_syntax_lookalikes_in_comments_strings_and_keys(string text) =>
-        Assert.NotEmpty(HoconFile.Read(text, "x.conf"));
+    public void Accepts_text_that_resembles_HOCON_syntax_in_comments_strings_and_keys(string text) =>
+        Assert.NotEmpty(HoconFile.ParseText(text, "x.conf"));
 
     [Theory]
     [InlineData("a { b { c = 1 }, d = 2 }", "a.b.c=1 a.d=2")]
@@ -194,13 +194,13 @@ public sealed class HoconFileSpec : IDisposable
     [InlineData("a = { b = 1 }, c = 2", "a.b=1 c=2")]
     [InlineData("a = 1, b = ${a}, c = \"{ }, x\"", "a=1 b=1 c={ }, x")]
     public void Accepts_a_comma_after_a_section(string text, string settings) =>
-        Assert.Equal(settings, string.Join(' ', HoconFile.Read(text, "x.conf").Select(s => $"{s.Path}={s.Text}")));
+        Assert.Equal(settings, string.Join(' ', HoconFile.ParseText(text, "x.conf").Select(s => $"{s.Path}={s.Text}")));
 
     [Fact]
     public void Reads_lists_empty_lists_nulls_and_quoted_keys()
     {
         var settings = HoconFile
-            .Read("a = [1, \"x y\"], b = [], c = null, \"d.e\".f = 1, g { }", "x.conf")
+            .ParseText("a = [1, \"x y\"], b = [], c = null, \"d.e\".f = 1, g { }", "x.conf")
             .ToDictionary(s => s.Path);
 
         Assert.Equal(["1", "x y"], settings["a"].List!.Value);

@@ -13,10 +13,10 @@ public sealed class LimitsConfigSpec : IDisposable
     [Fact]
     public void Defaults_to_no_concurrency_limits_with_runaway_protection_on()
     {
-        var settings = DcronSettings.From(loading.WithConfig("single.conf").Load().Hocon);
+        var settings = DcronSettings.FromConfig(loading.WithConfig("single.conf").Load().Hocon);
 
-        Assert.Empty(settings.Limits.All);
-        Assert.Equal(new RunawayLimits(10, 1000), settings.Runaway);
+        Assert.Empty(settings.ConcurrencyLimits.AllLimits);
+        Assert.Equal(new RunawayLimits(10, 1000), settings.RunawayProtection);
     }
 
     [Fact]
@@ -24,23 +24,25 @@ public sealed class LimitsConfigSpec : IDisposable
     {
         var file = "dcron.limits { cluster = 40, labels { \"pool=db\" = 4, \"team=a.b\" = 7 } }";
 
-        var limits = DcronSettings.From(loading.WithConfig("single.conf").WithFile("a.conf", file).Load().Hocon).Limits;
+        var limits = DcronSettings
+            .FromConfig(loading.WithConfig("single.conf").WithFile("a.conf", file).Load().Hocon)
+            .ConcurrencyLimits;
 
         Assert.Equal(
-            [(SlotLimits.AllJobs, 40), ("pool=db", 4), ("team=a.b", 7)],
-            limits.All.OrderBy(l => l.Name, StringComparer.Ordinal)
+            [(SlotLimits.ClusterLimitName, 40), ("pool=db", 4), ("team=a.b", 7)],
+            limits.AllLimits.OrderBy(l => l.Name, StringComparer.Ordinal)
         );
-        Assert.Contains(limits.Labels, l => l.Label == new JobLabel("team", "a.b"));
+        Assert.Contains(limits.LabelLimits, l => l.Label == new JobLabel("team", "a.b"));
     }
 
     [Fact]
     public void Reads_a_label_limit_from_a_command_line_option()
     {
         var limits = DcronSettings
-            .From(loading.WithConfig("single.conf").Set("dcron.limits.labels.\"pool=db\"=4").Load().Hocon)
-            .Limits;
+            .FromConfig(loading.WithConfig("single.conf").Set("dcron.limits.labels.\"pool=db\"=4").Load().Hocon)
+            .ConcurrencyLimits;
 
-        Assert.Equal([("pool=db", 4)], limits.All);
+        Assert.Equal([("pool=db", 4)], limits.AllLimits);
     }
 
     [Fact]

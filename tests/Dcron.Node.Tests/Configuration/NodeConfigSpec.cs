@@ -15,13 +15,13 @@ public sealed class NodeConfigSpec : IDisposable
 
         Assert.True(config.IsStandalone);
         Assert.Equal(["scheduler", "executor", "api"], config.Roles);
-        Assert.Equal(new IPEndPoint(IPAddress.Loopback, 8080), config.Http);
+        Assert.Equal(new IPEndPoint(IPAddress.Loopback, 8080), config.HttpEndpoint);
         Assert.Equal(("127.0.0.1", 4053), (config.RemotingHost, config.RemotingPort));
         Assert.Equal(
             $"Data Source={Path.Combine(Environment.CurrentDirectory, "data", "journal.db")}",
-            config.Journal!.ConnectionString
+            config.JournalSqlStore!.ConnectionString
         );
-        Assert.Equal("SQLite.MS", config.Journal!.Provider);
+        Assert.Equal("SQLite.MS", config.JournalSqlStore!.Provider);
         Assert.Empty(config.Warnings);
     }
 
@@ -34,7 +34,7 @@ public sealed class NodeConfigSpec : IDisposable
         );
 
     [Fact]
-    public void Layers_files_then_environment_then_options()
+    public void Command_line_options_override_environment_variables_which_override_files()
     {
         loading
             .WithFile(
@@ -48,7 +48,7 @@ public sealed class NodeConfigSpec : IDisposable
 
         var config = loading.Load();
 
-        Assert.Equal(4, config.Http.Port);
+        Assert.Equal(4, config.HttpEndpoint.Port);
         Assert.Equal(Path.GetFullPath("/env"), config.DataDir);
         Assert.Equal("debug", config.LogLevel);
     }
@@ -117,10 +117,10 @@ public sealed class NodeConfigSpec : IDisposable
         "dcron.alerts.letters.morning.at",
         "07:30"
     )]
-    public void An_alias_sets_the_released_name(string text, string released, string value) =>
+    public void A_setting_alias_sets_the_value_under_the_original_key(string text, string released, string value) =>
         Assert.Equal(
             value,
-            loading.WithFile("own.conf", "dcron.cluster.alone = on\n" + text).Load().Given.Find(released)?.Text
+            loading.WithFile("own.conf", "dcron.cluster.alone = on\n" + text).Load().RawSettings.Find(released)?.Text
         );
 
     [Fact]
@@ -135,7 +135,7 @@ public sealed class NodeConfigSpec : IDisposable
         );
 
     [Fact]
-    public void Keeps_the_cluster_settings_for_a_file_that_includes_nothing()
+    public void Applies_the_default_Akka_cluster_settings_to_a_file_without_includes()
     {
         var akka = loading.WithFile("own.conf", "dcron.cluster.alone = on").Load().Hocon;
 
@@ -196,7 +196,7 @@ public sealed class NodeConfigSpec : IDisposable
     public void Ignores_unrelated_environment_variables() =>
         Assert.Equal(
             8080,
-            loading.WithVariable("DCRON_ENDPOINT", "http://x").WithVariable("PATH", "/bin").Load().Http.Port
+            loading.WithVariable("DCRON_ENDPOINT", "http://x").WithVariable("PATH", "/bin").Load().HttpEndpoint.Port
         );
 
     [Theory]
@@ -218,9 +218,9 @@ public sealed class NodeConfigSpec : IDisposable
             .Set("dcron.cluster.alone=on", "dcron.postgresql.connection-string=\"Host=h;Password=p;Database=d\"")
             .Load();
 
-        Assert.Equal("Host=h;Password=p;Database=d", config.Journal!.ConnectionString);
-        Assert.Equal("Host=h;Password=p;Database=d", config.History!.ConnectionString);
-        Assert.StartsWith("PostgreSQL", config.Journal!.Provider, StringComparison.Ordinal);
+        Assert.Equal("Host=h;Password=p;Database=d", config.JournalSqlStore!.ConnectionString);
+        Assert.Equal("Host=h;Password=p;Database=d", config.HistorySqlStore!.ConnectionString);
+        Assert.StartsWith("PostgreSQL", config.JournalSqlStore!.Provider, StringComparison.Ordinal);
         Assert.Equal(
             "Host=h;Password=p;Database=d",
             config.Hocon.GetString("akka.persistence.snapshot-store.sql.connection-string")

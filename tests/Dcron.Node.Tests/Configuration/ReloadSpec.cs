@@ -51,16 +51,16 @@ public sealed class ReloadSpec : IDisposable
     }
 
     [Fact]
-    public void Replaces_whole_sections_so_that_removed_keys_are_gone()
+    public void A_reload_replaces_whole_sections_so_deleted_keys_no_longer_apply()
     {
         var host = BuildHost();
 
         Reload("dcron.node.tags.dc = us\ndcron.executor.allow.kinds = [noop]");
 
         Assert.Equal(["dc=us"], host.Value.Tags.Select(tag => $"{tag.Key}={tag.Value}"));
-        Assert.Empty(DcronSettings.From(host.Value.Hocon).Limits.All);
+        Assert.Empty(DcronSettings.FromConfig(host.Value.Hocon).ConcurrencyLimits.AllLimits);
         Assert.Empty(RunnerSettings.Read(host.Value.Hocon).AllowByLabel);
-        Assert.Equal(["noop"], RunnerSettings.Read(host.Value.Hocon).Allow["kinds"]);
+        Assert.Equal(["noop"], RunnerSettings.Read(host.Value.Hocon).AllowListsByName["kinds"]);
     }
 
     [Fact]
@@ -81,9 +81,15 @@ public sealed class ReloadSpec : IDisposable
         );
         Assert.Equal(
             (7, "webhook"),
-            (DcronSettings.From(next.Hocon).Limits.Cluster, Assert.Single(next.Alerts.Policy.Channels).Name)
+            (
+                DcronSettings.FromConfig(next.Hocon).ConcurrencyLimits.ClusterLimit,
+                Assert.Single(next.Alerts.Policy.Channels).Name
+            )
         );
-        Assert.Equal(("adjusted", started.Name), (next.Hocon.GetString(key), DcronSettings.From(next.Hocon).NodeName));
+        Assert.Equal(
+            ("adjusted", started.Name),
+            (next.Hocon.GetString(key), DcronSettings.FromConfig(next.Hocon).NodeName)
+        );
     }
 
     [Fact]
@@ -109,8 +115,8 @@ public sealed class ReloadSpec : IDisposable
             lines
         );
         Assert.Equal(
-            (started.Http, TimeSpan.FromSeconds(15)),
-            (host.Value.Http, DcronSettings.From(host.Value.Hocon).ArmAhead)
+            (started.HttpEndpoint, TimeSpan.FromSeconds(15)),
+            (host.Value.HttpEndpoint, DcronSettings.FromConfig(host.Value.Hocon).ArmAhead)
         );
         Assert.Equal("15s", ConfigReload.GetAgreedSettings(host.Value)["dcron.scheduler.arm-ahead"]);
         Assert.Equal($"{pending}.", host.Value.ReloadProblem);
@@ -146,17 +152,17 @@ public sealed class ReloadSpec : IDisposable
     public void Refuses_a_restart_while_the_configuration_is_invalid()
     {
         var host = BuildHost();
-        Assert.True(reloader.AllowsRestart(loading.LoadOrFallBack));
+        Assert.True(reloader.ValidateConfigForRestart(loading.LoadOrFallBack));
 
         loading.Write("node.conf", "dcron.http.prot = 1");
 
-        Assert.False(reloader.AllowsRestart(loading.LoadOrFallBack));
+        Assert.False(reloader.ValidateConfigForRestart(loading.LoadOrFallBack));
         Assert.Matches("^Restart refused.*dcron.http.prot", Assert.Single(lines));
         Assert.Matches("^A restart was refused.*dcron.http.prot", host.Value.ReloadProblem);
     }
 
     [Fact]
-    public void Publishes_a_rejected_reload_across_host_rebuilds_until_a_reload_succeeds()
+    public void A_reload_error_is_still_reported_after_a_host_rebuild_until_a_reload_succeeds()
     {
         BuildHost();
         Reload(InitialSettings + "\ndcron.limits.cluster = \"password=SECRET\"");
@@ -164,14 +170,14 @@ public sealed class ReloadSpec : IDisposable
         var host = BuildHost();
         var built = host.Value;
 
-        ReloadHosting.Apply(built, built, actors);
+        ReloadHosting.ApplyReloadedConfig(built, built, actors);
         var rejected = actors.Profile.Value!;
         Assert.Contains("dcron.limits.cluster: is invalid", rejected.ReloadProblem, StringComparison.Ordinal);
         Assert.Same(started.Tags, rejected.Tags);
         Assert.Equal((null, null), (actors.Limits.Value, actors.Runners.Value));
 
         Reload(InitialSettings);
-        ReloadHosting.Apply(built, host.Value, actors);
+        ReloadHosting.ApplyReloadedConfig(built, host.Value, actors);
         Assert.Equal(
             (rejected.Revision + 1, null),
             (actors.Profile.Value!.Revision, actors.Profile.Value.ReloadProblem)
@@ -180,7 +186,7 @@ public sealed class ReloadSpec : IDisposable
     }
 
     [Fact]
-    public void Rejects_tags_that_are_too_large_for_a_link()
+    public void Rejects_tags_that_are_too_large_for_a_linked_executor_to_send()
     {
         Reload(
             string.Join('\n', Enumerable.Range(0, 130).Select(i => $"dcron.node.tags.t{i} = {new string('x', 128)}"))
@@ -193,11 +199,15 @@ public sealed class ReloadSpec : IDisposable
     public void Rejects_a_reload_that_loses_the_cluster_ID_from_node_conf()
     {
         var joined = loading.Load();
-        joined.Given.Set(TrustSettings.ClusterKey, "c1", "node.conf");
+        joined.RawSettings.Set(TrustSettings.ClusterIdKey, "c1", "node.conf");
 
         Assert.Equal(
-            TrustSettings.ClusterKey,
-            Assert.Single(Assert.Throws<ConfigException>(() => ConfigReload.Check(joined, started)).Problems).Field
+            TrustSettings.ClusterIdKey,
+            Assert
+                .Single(
+                    Assert.Throws<ConfigException>(() => ConfigReload.ValidateForRunningNode(joined, started)).Problems
+                )
+                .Field
         );
     }
 
@@ -206,12 +216,12 @@ public sealed class ReloadSpec : IDisposable
     {
         var loaded = started with { Tags = started.Tags.Add(ConnectorTag.Name, ConnectorTag.Value) };
 
-        Assert.Same(loaded.Tags, ConfigReload.Merge(loaded, started).Tags);
-        Assert.Same(started.Tags, ConfigReload.Merge(started, loaded).Tags);
+        Assert.Same(loaded.Tags, ConfigReload.MergeReloadableSettings(loaded, started).Tags);
+        Assert.Same(started.Tags, ConfigReload.MergeReloadableSettings(started, loaded).Tags);
     }
 
     [Fact]
-    public void Logs_a_level_change_in_either_direction()
+    public void Applies_and_logs_a_log_level_change_whether_it_is_raised_or_lowered()
     {
         Reload(InitialSettings + "\ndcron.log.level = error");
         Assert.Equal(
@@ -234,12 +244,15 @@ public sealed class ReloadSpec : IDisposable
         var host = BuildHost();
 
         Reload(InitialSettings + "\ndcron.log.level = debug");
-        ReloadHosting.Apply(started, host.Value, actors);
+        ReloadHosting.ApplyReloadedConfig(started, host.Value, actors);
         Assert.Equal((null, null, null), (actors.Profile.Value, actors.Limits.Value, actors.Runners.Value));
 
         Reload(InitialSettings + "\ndcron.limits.cluster = 7\ndcron.executor.limits.cpu-time = 9s");
-        ReloadHosting.Apply(started, host.Value, actors);
-        Assert.Equal(("7", 7), (actors.Profile.Value!.Settings["dcron.limits.cluster"], actors.Limits.Value!.Cluster));
+        ReloadHosting.ApplyReloadedConfig(started, host.Value, actors);
+        Assert.Equal(
+            ("7", 7),
+            (actors.Profile.Value!.Settings["dcron.limits.cluster"], actors.Limits.Value!.ClusterLimit)
+        );
         Assert.Equal(9, actors.Runners.Value!.Limits.CpuSeconds);
     }
 
@@ -251,7 +264,7 @@ public sealed class ReloadSpec : IDisposable
 
     private Reloadable<NodeConfig> BuildHost(NodeConfig? config = null)
     {
-        using var host = reloader.Build(config ?? started, current =>
+        using var host = reloader.BuildHost(config ?? started, current =>
         {
             var builder = Host.CreateEmptyApplicationBuilder(null);
             builder.Services.AddSingleton(new Reloadable<NodeConfig>(current));

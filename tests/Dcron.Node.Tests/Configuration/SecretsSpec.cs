@@ -24,7 +24,7 @@ public sealed class SecretsSpec : IDisposable
 
         Assert.DoesNotContain("hunter2", config.MaskedHocon, StringComparison.Ordinal);
         Assert.Contains("Host=h;Username=u;Password=***", config.MaskedHocon, StringComparison.OrdinalIgnoreCase);
-        Assert.Contains("hunter2", config.Journal!.ConnectionString, StringComparison.Ordinal);
+        Assert.Contains("hunter2", config.JournalSqlStore!.ConnectionString, StringComparison.Ordinal);
         Assert.Contains(
             "hunter2",
             config.Hocon.GetString("akka.persistence.journal.sql.connection-string"),
@@ -38,7 +38,7 @@ public sealed class SecretsSpec : IDisposable
         var printed = loading.Set("dcron.node.tags.dc=eu", "dcron.node.name=a").Load().MaskedHocon;
 
         var read = new Settings();
-        read.Set(HoconFile.Read(printed, "printed"));
+        read.Set(HoconFile.ParseText(printed, "printed"));
 
         Assert.Equal("eu", read.Find("dcron.node.tags.dc")?.Text);
         Assert.Equal(printed, read.ToHocon());
@@ -53,5 +53,5 @@ public sealed class SecretsSpec : IDisposable
     [InlineData("a.url", "https://u:x@h/p", "https://u:***@h/p")]
     [InlineData("a.seed", "akka.tcp://dcron@h:4053", "akka.tcp://dcron@h:4053")]
     public void Masks_only_secret_values(string path, string text, string shown) =>
-        Assert.Equal(shown, Secrets.Hide(new Setting(path, text, null, "x")).Text, ignoreCase: true);
+        Assert.Equal(shown, Secrets.MaskSecrets(new Setting(path, text, null, "x")).Text, ignoreCase: true);
 }

@@ -31,7 +31,7 @@ public sealed class ServiceUnitSpec
     [Fact]
     public void Does_not_restart_after_a_usage_or_configuration_error()
     {
-        var final = new[] { NodeExitCode.Usage, NodeExitCode.Configuration }.Select(code =>
+        var final = new[] { NodeExitCode.UsageError, NodeExitCode.ConfigurationError }.Select(code =>
             ((int)code).ToString(CultureInfo.InvariantCulture)
         );
 

@@ -31,13 +31,16 @@ public sealed class SettingsSpec
                 settings.Set(written);
 
                 var read = new Settings();
-                read.Set(HoconFile.Read(settings.ToHocon(), "x"));
+                read.Set(HoconFile.ParseText(settings.ToHocon(), "x"));
 
-                Assert.Equal(settings.All.Select(s => (s.Path, s.Show())), read.All.Select(s => (s.Path, s.Show())));
+                Assert.Equal(
+                    settings.All.Select(s => (s.Path, s.FormatValue())),
+                    read.All.Select(s => (s.Path, s.FormatValue()))
+                );
             });
 
     [Fact]
-    public void Replaces_a_section_by_a_value_and_a_value_by_a_section()
+    public void Setting_a_key_replaces_a_section_with_a_value_or_a_value_with_a_section()
     {
         var settings = new Settings();
         settings.Set("a.b", "1", "x");

@@ -13,7 +13,7 @@ public sealed class ShippedFilesSpec
     private const string DispatcherReference = "akka.actor.default-fork-join-dispatcher";
 
     public static TheoryData<string> Files =>
-        [.. Directory.GetFiles(HoconFile.ShippedFolder, "*.conf").Select(f => Path.GetFileName(f)).Order()];
+        [.. Directory.GetFiles(HoconFile.BundledConfigDirectory, "*.conf").Select(f => Path.GetFileName(f)).Order()];
 
     [Fact]
     public void The_expected_configuration_files_are_shipped() =>

@@ -11,7 +11,7 @@ public sealed class CertifySpec : IDisposable
     private string Folder => deployment.PathOf("certificates");
 
     [Fact]
-    public async Task A_second_run_renews_with_the_same_CA_and_key()
+    public async Task A_second_run_renews_the_certificate_with_the_same_CA_and_key()
     {
         await deployment.CertifyAsync("scheduler-1");
         var before = (await deployment.CreateComposeContainer("scheduler-1").LoadAsync()).Trust!;
@@ -20,7 +20,7 @@ public sealed class CertifySpec : IDisposable
 
         Assert.NotEqual(before.Certificate.SerialNumber, after.SerialNumber);
         Assert.Equal(NodeKeys.ExportPublicKey(before.Certificate), NodeKeys.ExportPublicKey(after));
-        Assert.Null(before.Check(after).Refusal);
+        Assert.Null(before.VerifyPeerCertificate(after).RefusalReason);
     }
 
     [Fact]
@@ -58,7 +58,10 @@ public sealed class CertifySpec : IDisposable
     [InlineData("--address=two words")]
     public async Task Writes_nothing_if_any_name_is_invalid(string wrong)
     {
-        Assert.Equal(NodeExitCode.Usage, (await Deployment.RunDcrondAsync(["certify", Folder, "good", wrong])).Code);
+        Assert.Equal(
+            NodeExitCode.UsageError,
+            (await Deployment.RunDcrondAsync(["certify", Folder, "good", wrong])).Code
+        );
         Assert.False(Directory.Exists(Folder));
     }
 
@@ -81,7 +84,7 @@ public sealed class CertifySpec : IDisposable
     }
 
     [Fact]
-    public async Task A_wildcard_covers_no_node_with_other_roles_and_never_applies_to_joined_nodes()
+    public async Task A_wildcard_certificate_is_not_valid_for_nodes_with_other_roles_or_for_joined_nodes()
     {
         await deployment.CertifyAsync("executor-*");
         var shared = (
@@ -113,7 +116,7 @@ public sealed class CertifySpec : IDisposable
     }
 
     [Fact]
-    public void Lists_the_newest_shared_certificate_regardless_of_report_order()
+    public void Keeps_the_newest_shared_certificate_when_a_node_later_reports_an_older_one()
     {
         var now = DateTimeOffset.UnixEpoch;
         var renewed = RecordCertificate(

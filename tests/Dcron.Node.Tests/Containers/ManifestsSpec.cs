@@ -15,7 +15,7 @@ namespace Dcron.Node.Tests.Containers;
 public sealed class ManifestsSpec
 {
     [Fact]
-    public async Task Pods_are_secured_nodes_with_matching_ports_and_grace_periods()
+    public async Task Pods_run_secured_nodes_whose_ports_and_grace_periods_match_the_manifest()
     {
         using var deployment = new Deployment("kubernetes");
         await deployment.RunDocumentedCertifyCommandsAsync();
@@ -34,8 +34,15 @@ public sealed class ManifestsSpec
         {
             var scheduler = await CheckAsync(Scheduler, $"{set.Name()}-{i}");
             Assert.True(scheduler is { UsesMembershipTable: true, DiscoversSeeds: false, Roles: ["scheduler", "api"] });
-            Assert.Equal($"{scheduler.Name}.{set.Spec.ServiceName}", NodeAddress.GetAdvertisedHost(scheduler.Given));
-            Assert.Null(executor.Trust!.Check(scheduler.Trust!.Certificate, host: "dcron.dcron.svc").Refusal);
+            Assert.Equal(
+                $"{scheduler.Name}.{set.Spec.ServiceName}",
+                NodeAddress.GetAdvertisedHost(scheduler.RawSettings)
+            );
+            Assert.Null(
+                executor
+                    .Trust!.VerifyPeerCertificate(scheduler.Trust!.Certificate, host: "dcron.dcron.svc")
+                    .RefusalReason
+            );
         }
 
         Assert.False(NodeCredentials.MatchesHost(executor.Trust!.Certificate, "dcron.dcron.svc"));
@@ -47,7 +54,7 @@ public sealed class ManifestsSpec
             CheckNode(config, pod.Spec.TerminationGracePeriodSeconds!.Value);
             (string, int)[] opened =
             [
-                ("https", config.Http.Port),
+                ("https", config.HttpEndpoint.Port),
                 ("remoting", config.RemotingPort),
                 ("probes", config.Hocon.GetInt("dcron.probes.port")),
             ];
@@ -133,7 +140,12 @@ public sealed class ManifestsSpec
     private static void CheckNode(NodeConfig config, long graceSeconds)
     {
         Assert.True(
-            config is { Trust: not null, Access: { Required: true, OpenMetrics: false }, AllowInsecure: false }
+            config
+                is {
+                    Trust: not null,
+                    Access: { IsAuthenticationRequired: true, AllowsAnonymousMetrics: false },
+                    AllowInsecure: false
+                }
         );
         Assert.Empty(config.Warnings);
         Assert.InRange((config.DrainTimeout + NodeHost.ShutdownMargin).TotalSeconds, 0, graceSeconds);

@@ -8,7 +8,7 @@ namespace Dcron.Node.Tests.Containers;
 public sealed class SeedFinderSpec
 {
     [Fact]
-    public async Task A_member_does_not_dial_a_pod_that_has_not_answered()
+    public async Task A_member_does_not_try_to_join_a_pod_that_has_not_responded()
     {
         // A 0.1.0 scheduler node closes link connections, so a member joins it by its pod address.
         using var listener = new TcpListener(IPAddress.Loopback, FreePorts.Next());
@@ -29,10 +29,10 @@ public sealed class SeedFinderSpec
         {
             while (listener.Pending())
                 listener.AcceptSocket().Dispose();
-            return !finder.Joinable().IsEmpty;
+            return !finder.GetJoinableSeeds().IsEmpty;
         });
 
-        Assert.Equivalent(new[] { old, starting }, finder.Latest(), strict: true);
-        Assert.DoesNotContain(starting, finder.Joinable());
+        Assert.Equivalent(new[] { old, starting }, finder.GetSeedsAndRefresh(), strict: true);
+        Assert.DoesNotContain(starting, finder.GetJoinableSeeds());
     }
 }

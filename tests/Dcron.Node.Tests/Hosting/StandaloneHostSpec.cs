@@ -30,14 +30,14 @@ public sealed class StandaloneHostSpec
         var reloader = new Reloader(config, () => config, new LogLevels(config), Logger.None);
         await using var host = new StandaloneHost(
             reloader,
-            new(() => new OutageState(config.Application, NullLogger<OutageState>.Instance)),
+            new(() => new OutageState(config.ApplicationLayerOptions, NullLogger<OutageState>.Instance)),
             Logger.None
         );
-        await host.ReportAsync(config, NodeExitCode.Configuration, "cluster.json cannot be used");
+        await host.ReportClusterFailureAsync(config, NodeExitCode.ConfigurationError, "cluster.json cannot be used");
 
         var (id, hash) = await AdminTokenFile.ReadAsync(
             machine.Data,
-            AdminTokenFile.ListPending(machine.Data)[0],
+            AdminTokenFile.ListPendingTokenIds(machine.Data)[0],
             CancellationToken.None
         );
         var now = TimeProvider.System.GetUtcNow();

@@ -9,21 +9,24 @@ public sealed class ConnectionRulesSpec
     [InlineData("akka.cluster.roles=executor,api", "a role other than executor")]
     [InlineData("akka.remote.dot-netty.tcp.port=4054", "is a seed node")]
     [InlineData("akka.remote.dot-netty.tcp.enable-ssl=on", "Akka's own transport or TLS")]
-    public void A_node_that_must_be_a_member_loads_but_rejects_link_mode(string setting, string why)
+    public void Settings_that_require_cluster_membership_are_valid_except_with_connection_link(
+        string setting,
+        string why
+    )
     {
         using var loading = new TestConfigLoader()
             .WithConfig("executor.conf")
             .Set("akka.cluster.seed-nodes=akka.tcp://dcron@127.0.0.1:4054", setting);
-        Assert.Contains(why, ConnectionRules.WhyMustBeMember(loading.Load().Given));
+        Assert.Contains(why, ConnectionRules.GetReasonLinkIsNotAllowed(loading.Load().RawSettings));
         Assert.Contains(why, Assert.Single(loading.Set("dcron.node.connection=link").Problems()));
     }
 
     [Theory]
     [InlineData("off", true)]
     [InlineData("on", false)]
-    public void A_scheduler_node_with_Akka_TLS_does_not_accept_links(string tls, bool takes)
+    public void A_scheduler_node_with_Akka_TLS_does_not_accept_linked_executors(string tls, bool takes)
     {
         using var loading = new TestConfigLoader().Set($"akka.remote.dot-netty.tcp.enable-ssl={tls}");
-        Assert.Equal(takes, DcronSettings.From(loading.Load().Hocon).AcceptsLinks);
+        Assert.Equal(takes, DcronSettings.FromConfig(loading.Load().Hocon).AcceptsLinkedExecutors);
     }
 }

@@ -36,7 +36,7 @@ public sealed class ManyNodesSpec : ApiSpec
     [InlineData("status=busy", "a")]
     [InlineData("role=api", "a")]
     [InlineData("q=nobody", "")]
-    public async Task Finds_nodes_among_thousands(string query, string names)
+    public async Task The_node_list_API_filters_thousands_of_nodes_by_query(string query, string names)
     {
         Client.Nodes = Client.Nodes.AddRange(ManyNodes);
         var found = (await Host.GetAsync($"/api/nodes?{query}"))

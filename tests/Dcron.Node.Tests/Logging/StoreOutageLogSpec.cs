@@ -21,7 +21,7 @@ public sealed class StoreOutageLogSpec
     );
 
     [Fact]
-    public async Task An_outage_is_one_line_and_other_faults_keep_their_stack_trace()
+    public async Task Logs_an_outage_as_one_line_and_other_errors_with_their_stack_trace()
     {
         var sink = new Sink();
         await using var log = new LoggerConfiguration().WriteTo.Sink(sink).CreateLogger();
@@ -59,7 +59,7 @@ public sealed class StoreOutageLogSpec
 
         var lines = Enumerable
             .Range(0, 90)
-            .Select(second => outages.Summarize(Refused, start.AddSeconds(second)))
+            .Select(second => outages.GetThrottledMessage(Refused, start.AddSeconds(second)))
             .OfType<string>()
             .ToList();
 

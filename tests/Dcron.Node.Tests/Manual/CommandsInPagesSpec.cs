@@ -17,7 +17,7 @@ public sealed partial class CommandsInPagesSpec
         _ => null,
         TimeProvider.System
     );
-    private static readonly RootCommand Dcron = global::Dcron.Cli.CommandLine.Build(NullTerminal);
+    private static readonly RootCommand Dcron = global::Dcron.Cli.CommandLine.BuildRootCommand(NullTerminal);
 
     // Response files are disabled as in the CLI, so that "@daily" is read as a schedule.
     private static readonly ParserConfiguration Parsing = new() { ResponseFileTokenReplacer = null };

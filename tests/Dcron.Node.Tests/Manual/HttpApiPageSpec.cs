@@ -22,7 +22,7 @@ public sealed partial class HttpApiPageSpec : ApiSpec
 
     [Fact]
     public void Documents_every_event_type() =>
-        Assert.All(UpdateJson.Types, type => Assert.Matches($@"(?m)^\| (`[\w-]+`, )*`{type}`", Text));
+        Assert.All(UpdateJson.EventTypeNames, type => Assert.Matches($@"(?m)^\| (`[\w-]+`, )*`{type}`", Text));
 
     /// <summary>
     /// The OpenAPI document includes only endpoints with a description. See "Add an endpoint" in

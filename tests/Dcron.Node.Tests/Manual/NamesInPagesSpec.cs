@@ -51,7 +51,7 @@ public sealed partial class NamesInPagesSpec
     public void Every_mentioned_setting_exists()
     {
         var settings = ConfigLayers
-            .LoadReferences()
+            .LoadReferenceDefaults()
             .Select(setting => setting.Path)
             .Concat(Hocon.Settings.Aliases.Keys)
             .ToList();

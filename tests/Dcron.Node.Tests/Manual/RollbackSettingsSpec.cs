@@ -14,7 +14,7 @@ public sealed class RollbackSettingsSpec
     [Theory]
     [InlineData("0.3.0")]
     [InlineData("0.2.0")]
-    public void Every_setting_that_a_release_lacks_is_listed(string release)
+    public void The_rollback_steps_list_every_setting_that_an_older_release_does_not_know(string release)
     {
         // Each section of the file lists the settings that one release added.
         var known = File.ReadLines(Repository.PathOf("tests/Dcron.Node.Tests/Manual/released-settings.txt"))
@@ -28,10 +28,10 @@ public sealed class RollbackSettingsSpec
             .SelectMany(cells => ParseListedSettings(cells[2].Trim('`'), cells[3]))
             .ToList();
         var current = ConfigLayers
-            .LoadReferences()
+            .LoadReferenceDefaults()
             .Select(setting => setting.Path)
             .Where(path => HoconPath.IsUnder(path, "dcron"))
-            .Concat(ChannelField.All.Select(field => $"{Channel}.{field.Key}"));
+            .Concat(ChannelField.All.Select(field => $"{Channel}.{field.ConfigurationKey}"));
 
         Assert.DoesNotContain(current, path =>
             !known.Contains(path) && !listed.Exists(entry => path == entry || HoconPath.IsUnder(path, entry))

@@ -26,7 +26,7 @@ public sealed class PortabilitySpec
     {
         using var loading = new TestConfigLoader().Write("libnative.so", $"\0GLIBC_2.2.5\0GLIBC_{version}\0");
 
-        var refusal = Record.Exception(() => GlibcVersions.Check(loading.Folder));
+        var refusal = Record.Exception(() => GlibcVersions.EnsureNoNewerVersionRequired(loading.Folder));
 
         Assert.Equal(
             isRefused,

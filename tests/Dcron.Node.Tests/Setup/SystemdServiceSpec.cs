@@ -80,7 +80,7 @@ public sealed class SystemdServiceSpec : IDisposable
     }
 
     [Fact]
-    public async Task Leaves_cron_alone_without_the_option_or_when_the_node_does_not_start()
+    public async Task Install_does_not_stop_cron_unless_asked_to_replace_it_and_the_node_starts()
     {
         machine.Units["crond.service"] = "Id=crond.service\nLoadState=loaded\nActiveState=active";
         Assert.DoesNotContain(
@@ -152,7 +152,9 @@ public sealed class SystemdServiceSpec : IDisposable
     private string ListFiles() =>
         string.Join(
             '\n',
-            Directory.GetFileSystemEntries(machine.Root, "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal)
+            Directory
+                .GetFileSystemEntries(machine.FileSystemRoot, "*", SearchOption.AllDirectories)
+                .Order(StringComparer.Ordinal)
         );
 
     private sealed class FakeMachine(string root)
@@ -164,7 +166,7 @@ public sealed class SystemdServiceSpec : IDisposable
 
         public string? FailingCommand { get; set; }
 
-        public override Task<string> RunAsync(string[] command, CancellationToken cancel)
+        public override Task<string> RunCommandAsync(string[] command, CancellationToken cancel)
         {
             if (command[1] == "show")
                 return Task.FromResult(Units.GetValueOrDefault(command[^1], "LoadState=not-found\nFragmentPath="));

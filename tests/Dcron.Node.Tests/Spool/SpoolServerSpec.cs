@@ -29,20 +29,20 @@ public sealed class SpoolServerSpec : IDisposable
 
     private string SocketPath => Path.Combine(folder, ".sock");
 
-    private SpoolFolder Folder => new(clock, folder, rules: folder);
+    private SpoolFolder Folder => new(clock, folder, accessRulesDirectory: folder);
 
     public void Dispose() => Directory.Delete(folder, recursive: true);
 
     [Fact]
     public void Like_cronie_admits_only_root_until_a_rule_file_exists()
     {
-        var spool = new SpoolFolder(clock, folder, rules: folder) { AllowsAllByDefault = false };
+        var spool = new SpoolFolder(clock, folder, accessRulesDirectory: folder) { AllowsAllByDefault = false };
         var user = currentUser with { Name = "ada" };
-        Assert.Equal(SpoolCode.NotAllowed, spool.Perform(user, new(SpoolCode.Check)).Code);
+        Assert.Equal(SpoolCode.NotAllowed, spool.HandleRequest(user, new(SpoolCode.Check)).Code);
 
         File.WriteAllText(Path.Combine(folder, "cron.deny"), "");
 
-        Assert.Equal(SpoolCode.Ok, spool.Perform(user, new(SpoolCode.Check)).Code);
+        Assert.Equal(SpoolCode.Ok, spool.HandleRequest(user, new(SpoolCode.Check)).Code);
     }
 
     [Fact]
@@ -104,7 +104,7 @@ public sealed class SpoolServerSpec : IDisposable
         await using var third = await ConnectAsync(SpoolCode.Busy);
         var waiting = SendAsync(new(SpoolCode.Replace, Line));
 
-        clock.Advance(SpoolServer.Timeout);
+        clock.Advance(SpoolServer.ConnectionTimeout);
 
         Assert.Equal(0, await first.ReadAsync(new byte[1], Cancel));
         Assert.Equal(SpoolCode.Ok, (await waiting).Code);
@@ -145,13 +145,13 @@ public sealed class SpoolServerSpec : IDisposable
 
         Assert.Equal(
             isAllowed ? SpoolCode.Ok : SpoolCode.NotAllowed,
-            Folder.Perform(currentUser with { Name = user }, new(SpoolCode.Replace, Line)).Code
+            Folder.HandleRequest(currentUser with { Name = user }, new(SpoolCode.Replace, Line)).Code
         );
         Assert.Equal(isAllowed, File.Exists(Path.Combine(folder, user)));
     }
 
     [Fact]
-    public void Keeps_the_first_comments_of_a_file_without_a_header()
+    public void Header_removal_keeps_the_leading_comments_of_a_crontab_that_has_no_header()
     {
         var content = Encoding.UTF8.GetBytes("# dcron: once\n" + Line);
 

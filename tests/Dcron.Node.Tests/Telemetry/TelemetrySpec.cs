@@ -145,7 +145,7 @@ public sealed class TelemetrySpec
     }
 
     [Fact]
-    public void The_shipped_query_check_detects_missing_metrics_and_labels()
+    public void The_check_of_shipped_Prometheus_queries_detects_missing_metrics_and_labels()
     {
         const string query = """sum by (job, kind) (rate(ends_total{job="$job", outcome=~"Lost|lost"}[5m])) / gone""";
 

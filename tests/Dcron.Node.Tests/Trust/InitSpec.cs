@@ -70,14 +70,14 @@ public sealed class InitSpec : IAsyncDisposable
                 word.Replace("/var/lib/dcron", machine.Data, StringComparison.Ordinal)
                     .Replace("/etc", machine.Home, StringComparison.Ordinal)
             );
-        Assert.Equal((int)NodeExitCode.Configuration, (await machine.DcrondAsync([.. args])).ExitCode);
+        Assert.Equal((int)NodeExitCode.ConfigurationError, (await machine.DcrondAsync([.. args])).ExitCode);
         AssertSucceeded(await machine.InitAsync());
 
         var config = await machine.LoadAsync([.. args, "--set", "dcron.http.host=0.0.0.0"]);
 
         Assert.Equal(
             ("a", IPAddress.Any, true, true),
-            (config.Name, config.Http.Address, config.ServesHttps, config.Access.Required)
+            (config.Name, config.HttpEndpoint.Address, config.ServesHttps, config.Access.IsAuthenticationRequired)
         );
     }
 
@@ -184,10 +184,10 @@ public sealed class InitSpec : IAsyncDisposable
     public void Does_not_share_a_loopback_store_address_with_other_machines(string host, string setting, bool isShared)
     {
         using var loading = new TestConfigLoader();
-        var own = loading.Set($"{NodeAddress.PublicKey}={host}", setting).Load();
+        var own = loading.Set($"{NodeAddress.PublicHostnameKey}={host}", setting).Load();
         var key = setting.Split('=')[0];
 
-        var shared = SharedSettings.For(
+        var shared = SharedSettings.SelectForNode(
             new TrustedNode("b", "key", ["scheduler"], "", ""),
             own,
             new ClusterTrust("c1", 1, "", [])

@@ -29,7 +29,12 @@ public sealed class ServerTrustSpec
         var shown = Pem.ReadCertificateWithKey(
             CertificateAuthority
                 .Create("Ours", now)
-                .IssuePem(new NodeIdentity("c1", "a", [role]), [], now, CertificateAuthority.Lifetime)
+                .IssuePem(
+                    new NodeIdentity("c1", "a", [role]),
+                    [],
+                    now,
+                    CertificateAuthority.DefaultNodeCertificateLifetime
+                )
         );
 
         Assert.Equal(

@@ -20,23 +20,26 @@ public sealed class CronHandoverSpec : IDisposable
     {
         using (StartCron())
         {
-            Assert.Single(machine.Start().Inactive);
+            Assert.Single(machine.Start().InactiveLines);
             Assert.Equal("app", machine.Settle());
             machine.AssertProblem("a cron daemon is running");
         }
 
-        Assert.True(machine.Scan() is { CronHasRun: true, Lines.Length: 2, RebootLines: [], Problems: [] });
+        Assert.True(
+            machine.Scan()
+                is { HasCronDaemonRunSinceLastLock: true, Lines.Length: 2, RebootJobsToStart: [], Problems: [] }
+        );
         Assert.Throws<IOException>(StartCron);
         Assert.Null(machine.Scan());
-        Assert.False(machine.Start().CronHasRun);
+        Assert.False(machine.Start().HasCronDaemonRunSinceLastLock);
 
         machine.Stop();
         StartCron().Dispose();
-        Assert.True(machine.Start() is { CronHasRun: true, RebootLines: [] });
+        Assert.True(machine.Start() is { HasCronDaemonRunSinceLastLock: true, RebootJobsToStart: [] });
     }
 
     [Fact]
-    public void Yields_to_a_cron_that_replaced_the_lock_file()
+    public void Stops_running_crons_crontabs_when_cron_has_replaced_the_lock_file()
     {
         machine.Start();
         File.Delete(machine.PathOf("run/crond.pid"));
@@ -63,19 +66,26 @@ public sealed class CronHandoverSpec : IDisposable
     [Fact]
     public void Runs_reboot_lines_once_per_boot_or_container_start()
     {
-        machine.Settings = machine.Settings with { File = machine.Write("crontab", "@reboot container\n") };
-        Assert.Equal(3, machine.Start().RebootLines.Length);
+        machine.Settings = machine.Settings with
+        {
+            StandaloneCrontabPath = machine.Write("crontab", "@reboot container\n"),
+        };
+        Assert.Equal(3, machine.Start().RebootJobsToStart.Length);
         machine.Write("app/more", "@reboot root late\n");
         Assert.Equal("app, container, late, system", machine.Settle());
-        Assert.Empty(machine.LastResult.RebootLines);
-        Assert.Empty(machine.Start().RebootLines);
+        Assert.Empty(machine.LastResult.RebootJobsToStart);
+        Assert.Empty(machine.Start().RebootJobsToStart);
 
-        machine.Facts = machine.Facts with { ContainerStart = -1 };
-        Assert.StartsWith("container-", Assert.Single(machine.Start().RebootLines).Value, StringComparison.Ordinal);
+        machine.Facts = machine.Facts with { InitProcessStartTicks = -1 };
+        Assert.StartsWith(
+            "container-",
+            Assert.Single(machine.Start().RebootJobsToStart).Value,
+            StringComparison.Ordinal
+        );
 
         machine.Facts = machine.Facts with { GetBootId = _ => "second" };
         File.Delete(machine.PathOf("run/crond.reboot"));
-        Assert.Equal(4, machine.Start().RebootLines.Length);
+        Assert.Equal(4, machine.Start().RebootJobsToStart.Length);
     }
 
     // FileShare.None is an exclusive flock.

@@ -19,7 +19,7 @@ public sealed class CrontabWatcherSpec : IDisposable
     public void Dispose() => machine.Dispose();
 
     [Fact]
-    public void Follows_a_file_that_is_created_replaced_edited_while_stopped_and_removed()
+    public void Detects_that_a_file_was_created_replaced_edited_during_downtime_or_removed()
     {
         Assert.Empty(machine.Start().Problems);
         var path = machine.Write(SystemCrontab, "@daily root a 1\n");
@@ -35,11 +35,11 @@ public sealed class CrontabWatcherSpec : IDisposable
 
         File.Delete(path);
         Assert.Equal("", machine.Settle());
-        Assert.True(machine.LastResult is { Inactive: [], Problems: [] });
+        Assert.True(machine.LastResult is { InactiveLines: [], Problems: [] });
     }
 
     [Fact]
-    public void Logs_misnamed_files_and_hints_without_reporting_problems()
+    public void Misnamed_files_and_syntax_hints_are_listed_but_do_not_count_as_problems()
     {
         machine.Write(SystemCrontab, "@daily root date +%F\n");
         foreach (var name in new[] { ".cron", ".dpkg-old", "~" })
@@ -77,7 +77,7 @@ public sealed class CrontabWatcherSpec : IDisposable
     }
 
     [Fact]
-    public void Like_cronie_runs_dotted_names_and_the_valid_lines_of_a_new_file()
+    public void Like_cronie_runs_files_with_a_dot_in_their_name_and_the_valid_lines_of_a_new_file()
     {
         machine.Settings = machine.Settings with { Flavor = CronFlavor.Cronie };
         machine.Write(SystemCrontab + ".cron", "broken\n@daily root a\n");
@@ -86,7 +86,7 @@ public sealed class CrontabWatcherSpec : IDisposable
 
         Assert.Equal("a", machine.Settle());
         Assert.Empty(machine.LastResult.MisnamedFiles);
-        Assert.Same(CronFlavor.Cronie, machine.LastResult.Lines[0].Launch.Flavor);
+        Assert.Same(CronFlavor.Cronie, machine.LastResult.Lines[0].LaunchOptions.Flavor);
         Assert.True(File.Exists(machine.PathOf("run/cron.reboot")));
     }
 
@@ -96,7 +96,7 @@ public sealed class CrontabWatcherSpec : IDisposable
         machine.Write(SystemCrontab, "@reboot root a\n");
         machine.Write("run/cron.reboot", "");
 
-        Assert.Empty(machine.Start().RebootLines);
+        Assert.Empty(machine.Start().RebootJobsToStart);
     }
 
     [Theory]
@@ -111,14 +111,14 @@ public sealed class CrontabWatcherSpec : IDisposable
         Assert.Equal("", machine.Settle());
         Assert.Contains(
             "app does not exist",
-            Assert.Single(machine.LastResult.Inactive).Cause,
+            Assert.Single(machine.LastResult.InactiveLines).Cause,
             StringComparison.Ordinal
         );
-        Assert.Single(machine.Start().Inactive);
+        Assert.Single(machine.Start().InactiveLines);
 
         await ShellAsync(remedy);
         Assert.Equal(commands, machine.Settle());
-        Assert.True(machine.LastResult is { Inactive: [], Problems: [] });
+        Assert.True(machine.LastResult is { InactiveLines: [], Problems: [] });
     }
 
     [Fact]
@@ -136,7 +136,7 @@ public sealed class CrontabWatcherSpec : IDisposable
     }
 
     [Fact]
-    public void Never_reports_a_file_that_is_half_written()
+    public void Never_loads_a_partially_written_file()
     {
         const string whole = "@daily root a\n@daily root rm -r /tmp/cache\n";
         var path = machine.Write(SystemCrontab, whole);
@@ -172,7 +172,10 @@ public sealed class CrontabWatcherSpec : IDisposable
     [InlineData("@daily root a\n", "a")]
     [InlineData("# dcron: once\n@hourly root a\n", "a")]
     [InlineData("@daily root b\n", "a, b")]
-    public void Briefly_keeps_a_missing_file_unless_its_lines_appear_in_another(string other, string commands)
+    public void Briefly_keeps_the_jobs_of_a_missing_file_unless_its_lines_appear_in_another_file(
+        string other,
+        string commands
+    )
     {
         var path = machine.Write(SystemCrontab, "@daily root a\n");
         var name = machine.Start().Lines[0].Job.Name;
@@ -194,22 +197,22 @@ public sealed class CrontabWatcherSpec : IDisposable
     {
         machine.Write("app/jobs", "@reboot root vpn\n");
         await ShellAsync(accident);
-        Assert.Empty(machine.Start().RebootLines);
-        Assert.Empty(machine.Start().RebootLines);
+        Assert.Empty(machine.Start().RebootJobsToStart);
+        Assert.Empty(machine.Start().RebootJobsToStart);
 
         await ShellAsync(repair);
 
         Assert.Single(RebootLinesOfNextScans());
-        Assert.Empty(machine.Start().RebootLines);
+        Assert.Empty(machine.Start().RebootJobsToStart);
     }
 
     [Fact]
-    public void Reboot_lines_wait_for_their_account()
+    public void Reboot_lines_run_only_after_their_user_account_exists()
     {
         machine.Write(UserCrontab, "@reboot a\n");
         machine.Write(SystemCrontab, "@reboot alice b\n");
         machine.Accounts.Remove("alice", out var uid);
-        Assert.Empty(machine.Start().RebootLines);
+        Assert.Empty(machine.Start().RebootJobsToStart);
 
         machine.Accounts["alice"] = uid;
 
@@ -227,7 +230,7 @@ public sealed class CrontabWatcherSpec : IDisposable
         machine.Write(SystemCrontab, "@hourly alice b\n");
         Assert.Equal("a, b", machine.Settle());
 
-        Assert.Equal(names[1], Assert.Single(machine.Start().Inactive).Job);
+        Assert.Equal(names[1], Assert.Single(machine.Start().InactiveLines).Job);
         machine.Accounts["alice"] = uid;
 
         machine.Settle();
@@ -255,7 +258,7 @@ public sealed class CrontabWatcherSpec : IDisposable
 
         Assert.Equal("a", machine.Settle());
         Assert.NotEmpty(machine.LastResult.Problems);
-        Assert.Equal(name, Assert.Single(machine.Start().Inactive).Job);
+        Assert.Equal(name, Assert.Single(machine.Start().InactiveLines).Job);
         await ShellAsync("rm app && mv away app");
         Assert.Equal("a", machine.Settle());
     }
@@ -284,11 +287,11 @@ public sealed class CrontabWatcherSpec : IDisposable
 
         Assert.Equal("", machine.Settle());
         machine.AssertProblem(problem);
-        Assert.Equal(name, Assert.Single(machine.LastResult.Inactive).Job);
+        Assert.Equal(name, Assert.Single(machine.LastResult.InactiveLines).Job);
     }
 
     [Fact]
-    public void Ignores_the_names_that_cron_ignores()
+    public void Ignores_the_file_names_that_cron_ignores()
     {
         string[] ignored =
         [
@@ -313,17 +316,18 @@ public sealed class CrontabWatcherSpec : IDisposable
         var lines = machine.Start().Lines;
 
         Assert.NotEqual(lines[0].Job.Name, lines[1].Job.Name);
-        Assert.True(lines[0] is { Job.Labels.Count: 1, Launch.MayUseSecrets: true });
+        Assert.True(lines[0] is { Job.Labels.Count: 1, LaunchOptions.MayUseSecrets: true });
         Assert.True(
-            lines[1] is { Job: { Labels.Count: 0, Work: ShellWork { User: "alice" } }, Launch.MayUseSecrets: false }
+            lines[1]
+                is { Job: { Labels.Count: 0, Work: ShellWork { User: "alice" } }, LaunchOptions.MayUseSecrets: false }
         );
     }
 
     [Fact]
     public async Task A_standalone_file_needs_neither_secure_permissions_nor_an_account()
     {
-        machine.Settings = new() { File = machine.Write("etc/crontab", "@daily a") };
-        machine.Facts = machine.Facts with { NodeUid = 54321, FindOwnName = () => null };
+        machine.Settings = new() { StandaloneCrontabPath = machine.Write("etc/crontab", "@daily a") };
+        machine.Facts = machine.Facts with { NodeUid = 54321, FindNodeUserName = () => null };
         await ShellAsync("chmod 666 etc/crontab; rmdir run");
         Assert.True(machine.Start() is { Lines: [{ Job.Work: ShellWork { User: "54321" } }], Problems: [] });
     }
@@ -332,7 +336,7 @@ public sealed class CrontabWatcherSpec : IDisposable
     public void Uses_the_machines_time_zone_and_reports_an_unknown_one()
     {
         machine.Write(UserCrontab, "@daily a\n");
-        machine.Facts = machine.Facts with { ZoneVariable = "CET-1CEST" };
+        machine.Facts = machine.Facts with { TimeZoneVariable = "CET-1CEST" };
         Assert.Null(machine.Start().Lines[0].Job.Schedule.TimeZone);
         machine.AssertProblem("crontabs use UTC");
 
@@ -346,14 +350,14 @@ public sealed class CrontabWatcherSpec : IDisposable
     {
         var obstacle = machine.Write("state", "");
         machine.Write("app/jobs", "@reboot root clean\n");
-        Assert.Single(machine.Start().RebootLines);
+        Assert.Single(machine.Start().RebootJobsToStart);
         machine.AssertProblem("cannot write");
-        Assert.Empty(machine.Start().RebootLines);
+        Assert.Empty(machine.Start().RebootJobsToStart);
 
         File.Delete(obstacle);
 
         Assert.Empty(machine.Scan()!.Problems);
-        Assert.Empty(machine.Start().RebootLines);
+        Assert.Empty(machine.Start().RebootJobsToStart);
     }
 
     [Theory]
@@ -370,7 +374,7 @@ public sealed class CrontabWatcherSpec : IDisposable
     }
 
     private List<JobId> RebootLinesOfNextScans() =>
-        [.. Enumerable.Range(0, 6).SelectMany(_ => machine.Scan()?.RebootLines ?? [])];
+        [.. Enumerable.Range(0, 6).SelectMany(_ => machine.Scan()?.RebootJobsToStart ?? [])];
 
     private async Task ShellAsync(string command) =>
         Assert.Equal(

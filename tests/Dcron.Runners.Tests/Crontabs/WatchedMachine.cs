@@ -27,12 +27,12 @@ internal sealed class WatchedMachine : IDisposable
         Accounts = new() { ["root"] = 0, ["alice"] = LibC.geteuid() + 1 };
         Facts = new()
         {
-            Root = root,
-            ZoneVariable = null,
+            RootDirectory = root,
+            TimeZoneVariable = null,
             FindUid = Accounts.GetValueOrDefault,
             GetBootId = _ => "first",
         };
-        Facts = Facts with { FallbackFor = folder => new(folder) { Parent = PathOf("run") } };
+        Facts = Facts with { CreateFallbackFolder = folder => new(folder) { Parent = PathOf("run") } };
     }
 
     public FakeTimeProvider Clock { get; } = new();

@@ -34,7 +34,7 @@ public sealed class HttpBodySpec
         Assert.True(worked);
         Assert.StartsWith("HTTP/1.1 200 OK\n\nfirst row\nyyy", run.Output.ToText(), StringComparison.Ordinal);
         Assert.EndsWith("yyy\nlast row", run.Output.ToText(), StringComparison.Ordinal);
-        Assert.Equal(run.Output.Written - OutputBuffer.DefaultCapacity, run.Output.OmittedBytes);
+        Assert.Equal(run.Output.BytesWritten - OutputBuffer.DefaultCapacity, run.Output.OmittedBytes);
     }
 
     [Fact]

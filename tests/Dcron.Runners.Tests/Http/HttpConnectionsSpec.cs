@@ -8,7 +8,7 @@ namespace Dcron.Runners.Tests.Http;
 
 public sealed class HttpConnectionsSpec
 {
-    private const int Requests = 4 * HttpConnections.BusyThreshold;
+    private const int Requests = 4 * HttpConnections.BusyRequestThreshold;
 
     private readonly HttpRunner runner = new();
     private readonly FakeTimeProvider clock = new();
@@ -26,7 +26,7 @@ public sealed class HttpConnectionsSpec
         for (var i = 0; i < 3; i++)
             await SendAsync(work);
 
-        Assert.InRange(whileBusy, HttpConnections.BusyThreshold, Requests / 2);
+        Assert.InRange(whileBusy, HttpConnections.BusyRequestThreshold, Requests / 2);
         Assert.Equal(whileBusy + 3, server.Connections);
     }
 
@@ -80,7 +80,7 @@ public sealed class HttpConnectionsSpec
     [InlineData("Upgrade=h2c", null)]
     [InlineData("Content-Length=0", null)]
     [InlineData("Authorization=Negotiate", "{}")]
-    public async Task No_header_makes_an_attempt_send_its_request_twice(string header, string? body)
+    public async Task A_request_is_sent_only_once_regardless_of_the_headers_of_the_job(string header, string? body)
     {
         await using var server = new OneAnswerServer((_, to) => to.DisposeAsync().AsTask());
 
@@ -101,10 +101,14 @@ public sealed class HttpConnectionsSpec
     [InlineData(HttpRequestError.ConnectionError, "could not connect to the proxy proxy:3128 for example.org")]
     [InlineData(HttpRequestError.NameResolutionError, "could not connect to the proxy proxy:3128 for example.org")]
     [InlineData(HttpRequestError.ProxyTunnelError, "(through the proxy proxy:3128)")]
-    public void A_failure_names_the_proxy(HttpRequestError error, string reason) =>
+    public void The_failure_reason_of_a_proxied_request_names_the_proxy(HttpRequestError error, string reason) =>
         Assert.Contains(
             reason,
-            HttpFailures.Explain(new Uri("https://example.org/"), "proxy:3128", new HttpRequestException(error)),
+            HttpFailures.DescribeFailure(
+                new Uri("https://example.org/"),
+                "proxy:3128",
+                new HttpRequestException(error)
+            ),
             StringComparison.Ordinal
         );
 

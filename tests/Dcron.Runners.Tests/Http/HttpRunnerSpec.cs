@@ -21,7 +21,7 @@ public sealed class HttpRunnerSpec
     }
 
     [Fact]
-    public async Task Begins_the_output_with_the_remark_of_the_job()
+    public async Task Writes_the_Remark_of_the_work_to_the_output_before_the_response()
     {
         await using var server = new OneAnswerServer(OneAnswerServer.FormatResponse("hallo"));
         var run = Runs.Create(
@@ -252,7 +252,7 @@ public sealed class HttpRunnerSpec
     [Theory]
     [InlineData("", "stopped before the answer came", null)]
     [InlineData("HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\nhalf", "stopped while the answer was being read", 200)]
-    public async Task Ends_when_it_is_stopped(string sent, string reason, int? status)
+    public async Task Aborts_the_request_when_the_attempt_is_stopped(string sent, string reason, int? status)
     {
         using var stop = new CancellationTokenSource();
         var waiting = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -267,7 +267,7 @@ public sealed class HttpRunnerSpec
         var run = Runs.Create(new HttpWork { Url = server.Url });
         var ending = Runs.RunToEndAsync(runner, run, stop.Token);
         await Runs.Until(
-            () => sent is "" ? server.Requests.Count > 0 : run.Output.Written > 0,
+            () => sent is "" ? server.Requests.Count > 0 : run.Output.BytesWritten > 0,
             "the request is under way"
         );
         await stop.CancelAsync();

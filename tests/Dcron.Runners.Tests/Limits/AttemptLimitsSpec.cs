@@ -91,7 +91,7 @@ public sealed class AttemptLimitsSpec : IDisposable
     [InlineData("0::/system.slice/dcrond.service/dcrond", "/sys/fs/cgroup/system.slice/dcrond.service")]
     [InlineData("0::/", "/sys/fs/cgroup")]
     public void Finds_the_same_cgroup_after_the_node_moved_into_a_child_cgroup(string line, string folder) =>
-        Assert.Equal(folder, Cgroups.Find(["1:cpu:/x", line]));
+        Assert.Equal(folder, Cgroups.ParseCgroupFolder(["1:cpu:/x", line]));
 
     [Theory]
     [InlineData("/sys/fs/cgroup/system.slice/dcrond.service", "", true)]
@@ -106,7 +106,7 @@ public sealed class AttemptLimitsSpec : IDisposable
     ) => Assert.Equal(isLeft, CgroupDelegation.IsUndelegatedUnit(folder, (_, name) => name == attribute));
 
     [Fact]
-    public async Task Enables_its_controllers_again_after_they_were_turned_off()
+    public async Task Enables_the_cgroup_controllers_again_after_they_were_disabled()
     {
         var rules = node.CreateRules(CgroupSettings);
         node.Write("cgroup.subtree_control", "\n");
@@ -129,7 +129,10 @@ public sealed class AttemptLimitsSpec : IDisposable
         using var stop = new CancellationTokenSource();
         var run = Runs.Create(ShellInDataDir($"cd attempt-* && : >cgroup.kill && echo ready && {command}"));
 
-        var ending = RunnerSet.All(node.CreateRules(CgroupSettings)).RunAsync(run, stop.Token).AsTask();
+        var ending = RunnerSet
+            .CreateWithAllRunners(node.CreateRules(CgroupSettings))
+            .RunAsync(run, stop.Token)
+            .AsTask();
         await Runs.Until(() => run.Output.ToText() == "ready\n", "it has started");
         if (isStopped)
             await stop.CancelAsync();

@@ -68,7 +68,7 @@ public sealed class MarkedLinesSpec
 
         lines.Append("key open\nses"u8);
         lines.Append("ame"u8);
-        lines.End();
+        lines.Complete();
         output.EndMasking();
 
         Assert.Equal("! key ***\n", output.ToText());
@@ -81,7 +81,7 @@ public sealed class MarkedLinesSpec
 
         foreach (var piece in Encoding.UTF8.GetBytes(new string('€', 30_000)).Chunk(7000))
             lines.Append(piece);
-        lines.End();
+        lines.Complete();
 
         Assert.Equal($"! {new string('€', 23_334)}\n! {new string('€', 6666)}\n", output.ToText());
     }

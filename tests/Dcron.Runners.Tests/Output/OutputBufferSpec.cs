@@ -13,7 +13,7 @@ public sealed class OutputBufferSpec
     public void Is_empty_when_nothing_was_written()
     {
         var buffer = new OutputBuffer();
-        Assert.Equal(("", 0L, 0L), (buffer.ToText(), buffer.OmittedBytes, buffer.Written));
+        Assert.Equal(("", 0L, 0L), (buffer.ToText(), buffer.OmittedBytes, buffer.BytesWritten));
     }
 
     [Fact]
@@ -81,7 +81,7 @@ public sealed class OutputBufferSpec
                     Assert.StartsWith(parts[0], text, StringComparison.Ordinal);
                     Assert.EndsWith(parts[2], text, StringComparison.Ordinal);
                     Assert.Equal(
-                        buffer.Written,
+                        buffer.BytesWritten,
                         buffer.OmittedBytes
                             + Encoding.UTF8.GetByteCount(parts[0])
                             + Encoding.UTF8.GetByteCount(parts[2])
@@ -110,7 +110,7 @@ public sealed class OutputBufferSpec
     {
         var buffer = new OutputBuffer(1000);
         Parallel.For(0, 1000, _ => buffer.Append("0123456789"));
-        Assert.Equal((10_000L, 9_000L), (buffer.Written, buffer.OmittedBytes));
+        Assert.Equal((10_000L, 9_000L), (buffer.BytesWritten, buffer.OmittedBytes));
         Assert.StartsWith("01234567890123456789", buffer.ToText(), StringComparison.Ordinal);
     }
 

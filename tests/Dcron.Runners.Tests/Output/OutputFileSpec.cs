@@ -49,7 +49,7 @@ public sealed class OutputFileSpec : IDisposable
     }
 
     [Fact]
-    public async Task The_history_has_only_the_file_path_if_output_is_not_kept_there() =>
+    public async Task The_history_holds_only_the_file_path_if_storing_output_in_the_history_is_disabled() =>
         Assert.Equal(LogFile, (await RunAsync(CreateShellRun("seq 200000", inHistory: false))).Output.ToText());
 
     [Fact]
@@ -153,7 +153,7 @@ public sealed class OutputFileSpec : IDisposable
     public async Task A_directory_that_became_a_symlink_after_the_check_is_not_written_to()
     {
         var run = CreateShellRun("echo output", inHistory: false);
-        var files = OutputFile.AllForAttempt(run.Attempt, node.CreateRules("allow.folders = [\"DATA/logs\"]").Allow);
+        var files = OutputFile.AllForAttempt(run.Attempt, node.CreateRules("allow.folders = [\"DATA/logs\"]").Policy);
         var other = node.Write($"other/{Path.GetFileName(LogFile)}", "as it was");
         Directory.CreateSymbolicLink(Folder, Path.GetDirectoryName(other)!);
 
@@ -212,7 +212,7 @@ public sealed class OutputFileSpec : IDisposable
     }
 
     [Fact]
-    public async Task A_full_disk_leaves_the_output_in_the_history()
+    public async Task The_history_keeps_the_output_if_the_disk_is_too_full_for_the_file()
     {
         var run = WithFileWriter(CreateShellRun("seq 200000", inHistory: false), (_, _) =>
             throw new IOException("No space left on device")
@@ -235,7 +235,7 @@ public sealed class OutputFileSpec : IDisposable
         var running = Runs.RunToEndAsync(new ShellRunner(), run);
 
         await UntilQueueIsFullAsync(run);
-        Assert.InRange(run.Output.Written, 0, 512 * 1024);
+        Assert.InRange(run.Output.BytesWritten, 0, 512 * 1024);
         diskReleased.Set();
         await CopyAsync(run, await running);
 
@@ -261,7 +261,7 @@ public sealed class OutputFileSpec : IDisposable
     }
 
     [Fact]
-    public async Task A_hung_disk_does_not_delay_a_stop()
+    public async Task A_hung_disk_does_not_delay_stopping_the_attempt()
     {
         using var stop = new CancellationTokenSource();
         var run = CreateRunOnHungDisk("yes");
@@ -276,12 +276,12 @@ public sealed class OutputFileSpec : IDisposable
     }
 
     [Fact]
-    public async Task The_file_of_a_shim_that_died_is_kept()
+    public async Task Keeps_the_output_file_when_the_shim_that_wrote_it_dies()
     {
         var run = CreateShellRun("", inHistory: false);
         node.Write(LogFile, "what the shim wrote");
 
-        var ended = await CopyAsync(run, new RunEnd(Outcome.Lost, null, "") { Files = [] });
+        var ended = await CopyAsync(run, new RunEnd(Outcome.Lost, null, "") { OutputFileResults = [] });
 
         Assert.Equal("what the shim wrote", File.ReadAllText(LogFile));
         Assert.StartsWith($"{NotCopied}{Folder}: the shim ended", ended.Output.ToText(), StringComparison.Ordinal);
@@ -294,7 +294,10 @@ public sealed class OutputFileSpec : IDisposable
     {
         var run = CreateRun(new ShellWork(), new OutputCopy(OutputPlace.File, "/logs", InHistory: false));
         run.Output.Append("output");
-        var end = RunEnd.Succeeded() with { Files = [new OutputFileResult("/logs", "/logs/a.log", failure)] };
+        var end = RunEnd.Succeeded() with
+        {
+            OutputFileResults = [new OutputFileResult("/logs", "/logs/a.log", failure)],
+        };
 
         Assert.Equal(
             expected,
@@ -302,7 +305,7 @@ public sealed class OutputFileSpec : IDisposable
                 .GetHistoryOutputAfterEarlierCopy(
                     run.Attempt,
                     run.Output,
-                    end.ToProto(1, default, null).ToRunEnd().Files
+                    end.ToProto(1, default, null).ToRunEnd().OutputFileResults
                 )
                 .ToText()
         );
@@ -313,7 +316,7 @@ public sealed class OutputFileSpec : IDisposable
     {
         var file = new OutputFile(CreateShellRun("").Attempt.Id.Execution.Job, "/a/", "/a/b.log", "/real")
         {
-            Limit = 1L << 40,
+            MaxBytes = 1L << 40,
             IsPrivate = true,
             Owner = (0, 2),
         };
@@ -337,7 +340,7 @@ public sealed class OutputFileSpec : IDisposable
             new Dictionary<string, string> { ["PATH"] = "/usr/bin:/bin" },
             null
         );
-        var files = OutputFile.AllForAttempt(CreateShellRun("").Attempt, NodeRules.Default.Allow);
+        var files = OutputFile.AllForAttempt(CreateShellRun("").Attempt, NodeRules.Default.Policy);
         var start = new Command(launch, Runners.Limits.AttemptLimits.None, TimeSpan.Zero)
         {
             OutputFiles = files,
@@ -349,7 +352,7 @@ public sealed class OutputFileSpec : IDisposable
         );
 
         Assert.Equal(Numbers, File.ReadAllText(LogFile));
-        Assert.Equal(new OutputFileResult(Folder, LogFile, null), Assert.Single(ended.ToRunEnd().Files!));
+        Assert.Equal(new OutputFileResult(Folder, LogFile, null), Assert.Single(ended.ToRunEnd().OutputFileResults!));
     }
 
     // The first batch hangs on the disk, so the queue behind it stays full.
@@ -371,7 +374,7 @@ public sealed class OutputFileSpec : IDisposable
     private static Run WithFileWriter(Run run, Action<FileStream, ReadOnlyMemory<byte>> write) =>
         run with
         {
-            OutputFiles = [OutputFile.AllForAttempt(run.Attempt, NodeRules.Default.Allow)[0] with { Write = write }],
+            OutputFiles = [OutputFile.AllForAttempt(run.Attempt, NodeRules.Default.Policy)[0] with { Write = write }],
         };
 
     private Run CreateShellRun(string command, bool inHistory = true) =>
@@ -393,7 +396,7 @@ public sealed class OutputFileSpec : IDisposable
         await CopyAsync(
             run,
             await RunnerSet
-                .All(node.CreateRules(settings))
+                .CreateWithAllRunners(node.CreateRules(settings))
                 .RunAsync(run, CancellationToken.None)
                 .AsTask()
                 .WaitAsync(Patience, TimeProvider.System)
@@ -403,10 +406,10 @@ public sealed class OutputFileSpec : IDisposable
     {
         var ended = new WorkEnded(run.Attempt, end.Outcome, end.ExitCode, end.Reason, default, run.Output)
         {
-            Files = end.Files,
+            OutputFiles = end.OutputFileResults,
         };
         return new OutputCopier(NoLogger.Instance, run.Clock, new SystemLog(Path.Combine(node.Data, "syslog")))
-            .CopyAsync(ended, NodeRules.Default.Allow, CancellationToken.None)
+            .CopyAsync(ended, NodeRules.Default.Policy, CancellationToken.None)
             .AsTask()
             .WaitAsync(Patience, TimeProvider.System);
     }

@@ -36,7 +36,7 @@ public sealed class OutputReplicaSpec
                 var pieces = original.GetChunksSince(sent);
                 foreach (var (offset, bytes) in pieces)
                 {
-                    replica.Replicate(offset, bytes);
+                    replica.AppendReplicatedChunk(offset, bytes);
                     sent = offset + bytes.Length;
                 }
 
@@ -45,12 +45,12 @@ public sealed class OutputReplicaSpec
                     $"seed {seed}: more was sent than is kept"
                 );
                 Assert.True(original.GetChunksSince(sent).Count == 0, $"seed {seed}: something would be sent twice");
-                var from = random.NextInt64(original.Written + 2);
+                var from = random.NextInt64(original.BytesWritten + 2);
                 Assert.Equal((seed, Snapshot(original, from)), (seed, Snapshot(replica, from)));
             }
         }
     }
 
     private static object Snapshot(OutputBuffer buffer, long from) =>
-        (buffer.Written, buffer.OmittedBytes, buffer.ToText(), buffer.Read(from, 1000, ended: false));
+        (buffer.BytesWritten, buffer.OmittedBytes, buffer.ToText(), buffer.Read(from, 1000, ended: false));
 }

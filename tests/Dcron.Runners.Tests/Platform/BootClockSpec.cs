@@ -8,7 +8,7 @@ public sealed class BootClockSpec
     private readonly BootClock clock = new();
 
     [Fact]
-    public async Task Advances_over_time()
+    public async Task The_clock_value_increases_over_time()
     {
         var start = clock.Milliseconds;
         await Runs.Until(() => clock.Milliseconds > start, "the clock moves");

@@ -9,7 +9,7 @@ public sealed class CountedTimeoutsSpec
     public async Task A_pause_of_the_process_does_not_use_up_the_timeout()
     {
         var clock = new PausableClock();
-        var waiting = new TaskCompletionSource().Task.WaitCountedAsync(TimeSpan.FromSeconds(1), clock);
+        var waiting = new TaskCompletionSource().Task.WaitWithPauseTolerantTimeoutAsync(TimeSpan.FromSeconds(1), clock);
 
         clock.Pause(TimeSpan.FromMinutes(1));
         clock.Advance(TimeSpan.FromSeconds(0.9));

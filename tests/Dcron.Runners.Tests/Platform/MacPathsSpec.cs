@@ -18,7 +18,7 @@ public sealed class MacPathsSpec
 {
     private static readonly Unix SimulatedMac = Unix.Current with
     {
-        HasProc = Unix.MacOS.HasProc,
+        HasProcFileSystem = Unix.MacOS.HasProcFileSystem,
         HasSetpriv = Unix.MacOS.HasSetpriv,
     };
 
@@ -55,7 +55,7 @@ public sealed class MacPathsSpec
         const string script = "trap 'sleep 0.3; echo clean; exit' TERM; echo ready; while :; do sleep 0.01; done";
         var run = Runs.Create(new ShellWork { Command = $"({script}); echo unreached" });
         var ending = Runs.RunToEndAsync(runner, run, stop.Token);
-        await Runs.Until(() => run.Output.Written > 0, "the script is ready");
+        await Runs.Until(() => run.Output.BytesWritten > 0, "the script is ready");
 
         await stop.CancelAsync();
 
@@ -77,7 +77,9 @@ public sealed class MacPathsSpec
             Unix = SimulatedMac,
         };
 
-        Assert.NotNull(orphans.Watch(attempt with { Process = identity with { Started = identity.Started - 1 } }));
+        Assert.NotNull(
+            orphans.Watch(attempt with { Process = identity with { StartTicks = identity.StartTicks - 1 } })
+        );
         Assert.Null(orphans.Watch(attempt with { Process = identity }));
 
         await Task.WhenAll(ending, ended.Task).WaitAsync(Patience, TimeProvider.System);
@@ -103,7 +105,10 @@ public sealed class MacPathsSpec
     {
         var work = new ShellWork { Command = "true" };
         var run = Runs.Create(work);
-        var limited = run with { Rules = run.Rules with { Limits = AttemptLimits.None with { Memory = 1 << 30 } } };
+        var limited = run with
+        {
+            Rules = run.Rules with { Limits = AttemptLimits.None with { MemoryBytes = 1 << 30 } },
+        };
 
         Assert.Contains("limits.memory cannot be held", (await Runs.RunToEndAsync(runner, limited)).Reason);
         Assert.Contains(
@@ -116,11 +121,11 @@ public sealed class MacPathsSpec
     public void Distinguishes_boots_by_wall_clock_and_uptime()
     {
         var clock = new FakeTimeProvider();
-        var first = BootId.Current(clock, new FixedBootClock(60_000), SimulatedMac);
+        var first = BootId.GetCurrent(clock, new FixedBootClock(60_000), SimulatedMac);
         clock.Advance(TimeSpan.FromHours(1));
 
-        Assert.True(BootId.AreSame(first, BootId.Current(clock, new FixedBootClock(3_662_000), SimulatedMac)));
-        Assert.False(BootId.AreSame(first, BootId.Current(clock, new FixedBootClock(60_000), SimulatedMac)));
+        Assert.True(BootId.AreSame(first, BootId.GetCurrent(clock, new FixedBootClock(3_662_000), SimulatedMac)));
+        Assert.False(BootId.AreSame(first, BootId.GetCurrent(clock, new FixedBootClock(60_000), SimulatedMac)));
     }
 
     [Fact]
@@ -131,7 +136,7 @@ public sealed class MacPathsSpec
 
         Assert.Equal(
             new Account("alice", 501, 20, "/Users/alice"),
-            Account.Read(MemoryMarshal.AsBytes(entry.AsSpan()), null, Unix.MacOS)
+            Account.ParsePasswdEntry(MemoryMarshal.AsBytes(entry.AsSpan()), null, Unix.MacOS)
         );
         Array.ForEach(texts, Marshal.FreeCoTaskMem);
     }
@@ -143,7 +148,7 @@ public sealed class MacPathsSpec
         long[] fields = [1, padding | 250_000, 2, padding | 500_000, 3 << 20, .. new long[29]];
         var used = MemoryMarshal.Read<Rusage>(MemoryMarshal.AsBytes(fields.AsSpan()));
 
-        Assert.Equal((TimeSpan.FromSeconds(3.75), 3L << 20), (used.Cpu, used.GetChildPeakMemory(Unix.MacOS)));
+        Assert.Equal((TimeSpan.FromSeconds(3.75), 3L << 20), (used.CpuTime, used.GetChildPeakMemory(Unix.MacOS)));
     }
 
     [Theory]
@@ -151,7 +156,7 @@ public sealed class MacPathsSpec
     [InlineData(2, true)]
     [InlineData(5, false)]
     public void Does_not_treat_a_suspended_child_as_exited(int code, bool isEnd) =>
-        Assert.Equal(isEnd, LibC.IsExit(MemoryMarshal.AsBytes(new[] { 20, 0, code, 4711 }.AsSpan())));
+        Assert.Equal(isEnd, LibC.IsExitSigInfo(MemoryMarshal.AsBytes(new[] { 20, 0, code, 4711 }.AsSpan())));
 
     private static async Task<(int, int)> ReadTwoPidsAsync(Run run)
     {

@@ -15,7 +15,7 @@ public sealed class ProcessStatSpec
 
         Assert.Equal(
             new ProcessStat(pid, "R", 70, 70, 555, pages),
-            ProcessStat.Read(pid, Encoding.ASCII.GetBytes(line))
+            ProcessStat.Parse(pid, Encoding.ASCII.GetBytes(line))
         );
     }
 }

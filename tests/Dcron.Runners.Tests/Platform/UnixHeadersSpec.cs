@@ -40,13 +40,13 @@ public sealed class UnixHeadersSpec
             $"(POSIX_SPAWN_SETSID | CLOSE_THE_REST) == {unix.SpawnFlags} && POSIX_SPAWN_SETSIGDEF == 4 && POSIX_SPAWN_SETSIGMASK == 8",
             "sizeof(posix_spawn_file_actions_t) <= 256 && sizeof(posix_spawnattr_t) <= 1024 && sizeof(sigset_t) <= 256",
             "sizeof(&posix_spawn_file_actions_addchdir_np)",
-            $"WNOWAIT == {unix.NoWait} && WNOHANG == {LibC.NoHang} && WEXITED == 4 && P_ALL == 0 && P_PID == 1",
-            $"offsetof(siginfo_t, si_pid) == {unix.PidOffset} && offsetof(siginfo_t, si_code) == 8 && sizeof(siginfo_t) <= 256",
+            $"WNOWAIT == {unix.WNoWait} && WNOHANG == {LibC.NoHang} && WEXITED == 4 && P_ALL == 0 && P_PID == 1",
+            $"offsetof(siginfo_t, si_pid) == {unix.SigInfoPidOffset} && offsetof(siginfo_t, si_code) == 8 && sizeof(siginfo_t) <= 256",
             "CLD_EXITED == 1 && CLD_KILLED == 2 && CLD_DUMPED == 3",
-            $"offsetof(struct passwd, pw_dir) == {unix.HomeOffset}",
+            $"offsetof(struct passwd, pw_dir) == {unix.PasswdHomeOffset}",
             "offsetof(struct passwd, pw_uid) == 16 && offsetof(struct passwd, pw_gid) == 20 && sizeof(struct passwd) <= 128",
             $"sizeof(struct rusage) <= {Unsafe.SizeOf<Rusage>()} && offsetof(struct rusage, ru_stime.tv_usec) == 24 && offsetof(struct rusage, ru_maxrss) == 32",
-            unix.HasProc ? "CLOCK_BOOTTIME == 7 && O_CLOEXEC == 0x80000" : "CLOCK_MONOTONIC_RAW == 4",
+            unix.HasProcFileSystem ? "CLOCK_BOOTTIME == 7 && O_CLOEXEC == 0x80000" : "CLOCK_MONOTONIC_RAW == 4",
         ];
 
     private static async Task<string> GetCompilerErrorsAsync(string compiler, Unix unix)
@@ -66,7 +66,7 @@ public sealed class UnixHeadersSpec
             "sys/wait",
         ];
         var call =
-            $"{compiler} -w -c -o /dev/null -D_GNU_SOURCE -DCLOSE_THE_REST={(unix.HasProc ? "0" : "POSIX_SPAWN_CLOEXEC_DEFAULT")} -x c -";
+            $"{compiler} -w -c -o /dev/null -D_GNU_SOURCE -DCLOSE_THE_REST={(unix.HasProcFileSystem ? "0" : "POSIX_SPAWN_CLOEXEC_DEFAULT")} -x c -";
         var start = new ProcessStartInfo("sh", ["-c", call])
         {
             RedirectStandardInput = true,

@@ -64,8 +64,8 @@ public sealed class WindowsTextSpec
             var text = new ConsoleText(codePage);
             byte[] read =
             [
-                .. written.Chunk(size).SelectMany(piece => text.Read(piece, isLast: false)).ToArray(),
-                .. text.Read([], isLast: true),
+                .. written.Chunk(size).SelectMany(piece => text.ConvertToUtf8(piece, isLast: false)).ToArray(),
+                .. text.ConvertToUtf8([], isLast: true),
             ];
             Assert.Equal($"{line}\r\n✓ 😀\n{line}", Encoding.UTF8.GetString(read));
         }

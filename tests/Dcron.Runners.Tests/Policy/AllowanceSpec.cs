@@ -171,7 +171,7 @@ public sealed class AllowanceSpec : IDisposable
     }
 
     [Fact]
-    public async Task Writes_no_output_through_a_link()
+    public async Task Replaces_a_symlink_at_the_output_path_instead_of_writing_to_its_target()
     {
         var other = node.Write("logs/other", "as it was");
         var run = WithOutputFile();
@@ -210,13 +210,13 @@ public sealed class AllowanceSpec : IDisposable
         var key = node.Write("own.key", "");
         var config = ConfigurationFactory
             .ParseString($"dcron.trust {{ certificate = own.pem, key = \"{key}\" }}")
-            .WithFallback(DcronSettings.Reference);
+            .WithFallback(DcronSettings.ReferenceConfig);
         var run = Runs.Create(
             new HttpWork { Url = "https://example.test", Tls = new HttpTls(false, null, "copy.pem", key) }
         );
 
         Assert.Throws<NotAllowedException>(() =>
-            NodeRules.Create(RunnerSettings.Read(config), _ => null, node.Warnings.Add).Allow.CheckWork(run.Attempt)
+            NodeRules.Create(RunnerSettings.Read(config), _ => null, node.Warnings.Add).Policy.CheckWork(run.Attempt)
         );
     }
 
@@ -232,7 +232,7 @@ public sealed class AllowanceSpec : IDisposable
         Assert.Equal(
             allowed ? null : typeof(NotAllowedException),
             Record
-                .Exception(() => node.CreateRules($"allow.urls = [\"{pattern}\"]").Allow.CheckUrl(new Uri(url)))
+                .Exception(() => node.CreateRules($"allow.urls = [\"{pattern}\"]").Policy.CheckUrl(new Uri(url)))
                 ?.GetType()
         );
 
@@ -270,7 +270,7 @@ public sealed class AllowanceSpec : IDisposable
         new OutputCopier(NoLogger.Instance, TimeProvider.System, new SystemLog(Path.Combine(node.Data, "log")))
             .CopyAsync(
                 new WorkEnded(run.Attempt, Outcome.Failed, null, "", default, run.Output),
-                rules.Allow,
+                rules.Policy,
                 CancellationToken.None
             )
             .AsTask();

@@ -27,7 +27,7 @@ public sealed class GrpcHostHeaderSpec : IDisposable
         var rules = node.CreateRules("""allow.urls = ["http://localhost:1/*", "nats://localhost:1"]""");
 
         var end = await RunnerSet
-            .All(rules, connector)
+            .CreateWithAllRunners(rules, connector)
             .RunAsync(Runs.Create(work), CancellationToken.None)
             .AsTask()
             .WaitAsync(Patience, TimeProvider.System);

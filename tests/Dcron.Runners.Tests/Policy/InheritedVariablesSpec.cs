@@ -28,7 +28,7 @@ public sealed class InheritedVariablesSpec
     [InlineData("executor.inherit-environment = [\"*\", \"!AWS_*\"]", "AWS_REGION", false)]
     [InlineData("executor.inherit-environment = [DCRON_SECRET_A]", "DCRON_SECRET_A", false)]
     [InlineData("executor.inherit-environment = [OTEL_EXPORTER_OTLP_HEADERS]", "OTEL_EXPORTER_OTLP_HEADERS", false)]
-    public void A_job_inherits_what_is_listed_except_the_credentials_of_the_node(
+    public void A_job_inherits_the_listed_variables_except_the_credentials_of_the_node(
         string settings,
         string name,
         bool inherited
@@ -38,7 +38,7 @@ public sealed class InheritedVariablesSpec
     [InlineData("", null, Programs.DefaultPath)]
     [InlineData("", "/opt/bin", "/opt/bin")]
     [InlineData("executor.inherit-environment = []", "/opt/bin", Programs.DefaultPath)]
-    public void A_job_always_has_a_path(string settings, string? ofNode, string expected)
+    public void A_job_always_has_a_PATH_variable(string settings, string? ofNode, string expected)
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "needs Unix");
         Assert.Equal(
@@ -48,17 +48,17 @@ public sealed class InheritedVariablesSpec
     }
 
     [Fact]
-    public void A_job_inherits_by_the_current_rules_and_nothing_from_an_earlier_job()
+    public void A_job_inherits_variables_by_the_current_rules_and_none_from_an_earlier_job()
     {
         var node = new NodeEnvironment(new Hashtable { ["A"] = "1", ["B"] = "2" });
-        var first = ParseRules("executor.inherit-environment = [A]").Inherited;
-        var second = ParseRules("executor.inherit-environment = [B]").Inherited;
+        var first = ParseRules("executor.inherit-environment = [A]").InheritedVariables;
+        var second = ParseRules("executor.inherit-environment = [B]").InheritedVariables;
 
-        node.Copy(first)["OF_A_JOB"] = "secret";
+        node.CopyInheritedVariables(first)["OF_A_JOB"] = "secret";
 
-        Assert.Equal(["A"], node.Copy(first).Keys);
-        Assert.Equal(["B"], node.Copy(second).Keys);
-        Assert.Equal(["A"], node.Copy(first).Keys);
+        Assert.Equal(["A"], node.CopyInheritedVariables(first).Keys);
+        Assert.Equal(["B"], node.CopyInheritedVariables(second).Keys);
+        Assert.Equal(["A"], node.CopyInheritedVariables(first).Keys);
     }
 
     private static IReadOnlyDictionary<string, string> BuildJobEnvironment(string settings, Hashtable ofNode)
@@ -73,7 +73,7 @@ public sealed class InheritedVariablesSpec
     {
         var config = ConfigurationFactory
             .ParseString($"dcron {{\nexecutor.limits.cgroup = off\n{settings}\n}}")
-            .WithFallback(DcronSettings.Reference);
+            .WithFallback(DcronSettings.ReferenceConfig);
         return NodeRules.Create(RunnerSettings.Read(config), _ => null, Assert.Fail);
     }
 }

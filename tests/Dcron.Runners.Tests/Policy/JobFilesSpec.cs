@@ -66,7 +66,7 @@ public sealed class JobFilesSpec : IDisposable
         );
 
     [Fact]
-    public async Task Gives_a_connector_the_text_without_its_byte_order_mark()
+    public async Task Passes_the_file_content_to_a_connector_without_the_byte_order_mark()
     {
         Assert.Equal("", await GetFailureReasonAsync("tls.caFile", node.Write("ca.pem", "\uFEFFtext")));
         Assert.Equal(
@@ -88,7 +88,7 @@ public sealed class JobFilesSpec : IDisposable
                 .With(field, path),
         };
         var running = RunnerSet
-            .All(node.CreateRules(settings), connector)
+            .CreateWithAllRunners(node.CreateRules(settings), connector)
             .RunAsync(Runs.Create(work), CancellationToken.None)
             .AsTask();
         return (await running.WaitAsync(Patience, TimeProvider.System)).Reason.Replace(

@@ -9,14 +9,14 @@ public sealed class RunnerOptionsSpec
     [Fact]
     public void The_defaults_are_those_of_the_reference_configuration()
     {
-        var configured = RunnerSettings.Read(DcronSettings.Reference);
+        var configured = RunnerSettings.Read(DcronSettings.ReferenceConfig);
 
-        Assert.All(configured.Allow.Values, list => Assert.Equal(["*"], list));
+        Assert.All(configured.AllowListsByName.Values, list => Assert.Equal(["*"], list));
         // A missing allow list also allows everything. The other three overridden options depend on the node's data
         // directory, store and telemetry.
         var own = configured with
         {
-            Allow = new Dictionary<string, string[]>(),
+            AllowListsByName = new Dictionary<string, string[]>(),
             ProtectedPaths = [],
             CredentialVariables = [],
             SecretsFolder = Path.GetFileName(configured.SecretsFolder),

@@ -81,7 +81,10 @@ public sealed class TeamRulesSpec : IDisposable
     )]
     [InlineData("secrets-require-rule = on, secrets.a = [\"team=a\"]", "")]
     [InlineData("secrets-require-rule = on, secrets.a = [\"*\"]", "")]
-    public async Task A_secret_without_a_rule_can_be_refused(string settings, string reason)
+    public async Task The_node_can_be_configured_to_refuse_secrets_that_have_no_access_rule(
+        string settings,
+        string reason
+    )
     {
         node.Variables["DCRON_SECRET_A"] = "some-value";
         Assert.Equal(reason, (await node.RunAsync(settings, Echo with { Stdin = "${secret:a}" }, "team=a")).Reason);
@@ -175,7 +178,7 @@ public sealed class TeamRulesSpec : IDisposable
             new SystemLog(Path.Combine(node.Data, "log"))
         ).CopyAsync(
             new WorkEnded(attempt, Outcome.Succeeded, 0, "", default, run.Output),
-            node.CreateRules(settings).Allow,
+            node.CreateRules(settings).Policy,
             CancellationToken.None
         );
         return Directory.GetFiles(node.Data, "*", SearchOption.AllDirectories);

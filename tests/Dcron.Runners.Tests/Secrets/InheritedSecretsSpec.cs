@@ -18,13 +18,13 @@ public sealed class InheritedSecretsSpec
             ["TOKEN_FILE"] = "/run/token-file",
             ["GREETING"] = "hello-world",
         };
-        var runners = new RunnerSet(new ShellRunner { Variables = new NodeEnvironment(variables) });
+        var runners = new RunnerSet(new ShellRunner { NodeVariables = new NodeEnvironment(variables) });
         var run = Runs.Create(new ShellWork { Command = "echo $DB_PASSWORD $TOKEN_FILE $GREETING" });
 
         await runners.RunAsync(
             run with
             {
-                Cron = isContainer ? new CronLaunch { InheritsEnvironment = true } : null,
+                CronLaunch = isContainer ? new CronLaunch { InheritsEnvironment = true } : null,
             },
             CancellationToken.None
         );

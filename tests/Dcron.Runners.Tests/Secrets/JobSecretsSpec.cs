@@ -142,16 +142,16 @@ public sealed class JobSecretsSpec : IDisposable
     [InlineData("cut: horse \"batt", @"^cut: \*{3}$")]
     [InlineData("a horse", "^a horse$")]
     public void Masks_encoded_multi_line_and_truncated_forms_of_a_secret(string text, string shown) =>
-        Assert.Matches(shown, SecretMask.Hide(SecretForms.Generate([SecretValue, "first\nsecond line\n"]), text));
+        Assert.Matches(shown, SecretMask.MaskText(SecretForms.Generate([SecretValue, "first\nsecond line\n"]), text));
 
     [Theory]
     [InlineData("")]
     [InlineData(":")]
     [InlineData("a:")]
-    public void Masks_base64_wherever_the_secret_begins(string before) =>
+    public void Masks_a_secret_at_any_offset_within_base64_encoded_text(string before) =>
         Assert.Matches(
             @"^.{0,3}\*{3}.{0,4}$",
-            SecretMask.Hide(
+            SecretMask.MaskText(
                 SecretForms.Generate([SecretValue]),
                 Convert.ToBase64String(Encoding.UTF8.GetBytes(before + SecretValue + "\n"))
             )
@@ -171,11 +171,11 @@ public sealed class JobSecretsSpec : IDisposable
                     var pieces = Encoding
                         .UTF8.GetBytes(text)
                         .Chunk(size)
-                        .SelectMany(piece => mask.Process(piece).ToArray())
+                        .SelectMany(piece => mask.MaskChunk(piece).ToArray())
                         .ToList();
                     var shown = Encoding.UTF8.GetString([.. pieces, .. mask.Flush()]);
 
-                    Assert.Equal(SecretMask.Hide(forms, text), shown);
+                    Assert.Equal(SecretMask.MaskText(forms, text), shown);
                     Assert.DoesNotMatch("abababab|ababcdcdä", shown);
                     Assert.Equal(text.Count(c => c == 'x'), shown.Count(c => c == 'x'));
                 }

@@ -33,7 +33,7 @@ public sealed class MaskingSpec : IDisposable
         "/bin/bash",
         "LC_ALL=C; set -x; : \"$S\"; set +x; declare -p S; printf '%q\\n' \"$S\"; env LC_ALL=C printf '%q\\n' \"$S\""
     )]
-    public async Task Masks_every_quoting_of_real_shells(string shell, string command)
+    public async Task Masks_a_secret_in_every_quoting_style_that_real_shells_print(string shell, string command)
     {
         Assert.SkipUnless(File.Exists(shell), $"needs {shell}");
         foreach (var secret in Secrets)
@@ -56,7 +56,7 @@ public sealed class MaskingSpec : IDisposable
     }
 
     [Fact]
-    public void Masks_nested_quoting_for_any_chunking()
+    public void Masks_a_secret_in_nested_quotes_however_the_output_is_chunked()
     {
         Func<string, string>[] quotings =
         [
@@ -73,7 +73,7 @@ public sealed class MaskingSpec : IDisposable
             var pieces = Encoding
                 .UTF8.GetBytes($"<{text}>")
                 .Chunk(random.Next(1, 10))
-                .SelectMany(piece => mask.Process(piece).ToArray())
+                .SelectMany(piece => mask.MaskChunk(piece).ToArray())
                 .ToList();
             Assert.Matches(@"^<\W*\*{3}\W*>$", Encoding.UTF8.GetString([.. pieces, .. mask.Flush()]));
         }
@@ -84,7 +84,7 @@ public sealed class MaskingSpec : IDisposable
         Assert.Equal(
             1001,
             new SecretMask(SecretForms.Generate(["password"]))
-                .Process(Encoding.UTF8.GetBytes("p" + new string('\'', 1000)))
+                .MaskChunk(Encoding.UTF8.GetBytes("p" + new string('\'', 1000)))
                 .Length
         );
 
@@ -109,7 +109,7 @@ public sealed class MaskingSpec : IDisposable
     public void Masks_the_password_inside_a_secret_and_not_its_host(string secret, string printed) =>
         Assert.Equal(
             "<***> <db.example.org>",
-            SecretMask.Hide(SecretForms.Generate([secret]), $"<{printed}> <db.example.org>")
+            SecretMask.MaskText(SecretForms.Generate([secret]), $"<{printed}> <db.example.org>")
         );
 
     [Theory]
@@ -147,7 +147,7 @@ public sealed class MaskingSpec : IDisposable
             node.CreateRules(""),
             run with
             {
-                Attempt = run.Attempt with { Request = new RunRequest(false, given.Masked()) },
+                Attempt = run.Attempt with { Request = new RunRequest(false, given.WithSecretsMasked()) },
             }
         );
 

@@ -30,7 +30,7 @@ public sealed class CronEnvironmentSpec : IDisposable
             work,
             Runs.Create(work) with
             {
-                Cron = DefaultCronLaunch,
+                CronLaunch = DefaultCronLaunch,
             },
             new NodeEnvironment(new Hashtable { ["LANG"] = "C", ["PATH"] = "/node" })
         );
@@ -46,7 +46,7 @@ public sealed class CronEnvironmentSpec : IDisposable
     }
 
     [Fact]
-    public void Passes_a_containers_environment_without_credentials_to_a_user_without_a_name()
+    public void A_container_job_under_a_numeric_uid_inherits_the_environment_except_credentials()
     {
         var work = new ShellWork
         {
@@ -72,7 +72,7 @@ public sealed class CronEnvironmentSpec : IDisposable
             work,
             Runs.Create(work) with
             {
-                Cron = DefaultCronLaunch with { InheritsEnvironment = true },
+                CronLaunch = DefaultCronLaunch with { InheritsEnvironment = true },
                 Rules = rules,
             },
             new NodeEnvironment(variables)
@@ -86,7 +86,7 @@ public sealed class CronEnvironmentSpec : IDisposable
     }
 
     [Fact]
-    public async Task Runs_only_watched_lines_on_a_node_that_cannot_open_PAM_sessions()
+    public async Task A_node_that_cannot_open_PAM_sessions_runs_watched_lines_but_fails_other_PAM_jobs()
     {
         var work = new ShellWork
         {
@@ -98,7 +98,7 @@ public sealed class CronEnvironmentSpec : IDisposable
 
         Assert.Equal(
             ("", "0022\n/usr\n"),
-            await node.RunAsync(node.CreateRules(""), Runs.Create(work) with { Cron = DefaultCronLaunch })
+            await node.RunAsync(node.CreateRules(""), Runs.Create(work) with { CronLaunch = DefaultCronLaunch })
         );
         Assert.StartsWith(
             "not started: node n1 cannot open a PAM session",
@@ -126,7 +126,7 @@ public sealed class CronEnvironmentSpec : IDisposable
                 node.CreateRules(""),
                 Runs.Create(work) with
                 {
-                    Cron = DefaultCronLaunch with { MayUseSecrets = mayUseSecrets },
+                    CronLaunch = DefaultCronLaunch with { MayUseSecrets = mayUseSecrets },
                 }
             )
         );

@@ -21,7 +21,7 @@ public sealed class CronMailSpec : IDisposable
     public CronMailSpec() =>
         cronLaunch = new CronLaunch
         {
-            Sendmail = WriteFakeSendmail("{ echo \"$@\"; cat; } >mail"),
+            SendmailProgram = WriteFakeSendmail("{ echo \"$@\"; cat; } >mail"),
             MayUseSecrets = true,
         };
 
@@ -31,7 +31,7 @@ public sealed class CronMailSpec : IDisposable
     public void Dispose() => node.Dispose();
 
     [Fact]
-    public async Task Mails_the_output_of_a_success_to_the_owner()
+    public async Task Mails_the_output_of_a_successful_run_to_the_crontab_owner()
     {
         Assert.Equal(("", "disk is full\n"), await RunAsync("echo disk is full", "HOME=/"));
         Assert.Equal(
@@ -84,7 +84,7 @@ public sealed class CronMailSpec : IDisposable
     }
 
     [Fact]
-    public void Sends_nothing_for_an_ordinary_job()
+    public void Sends_no_mail_for_a_job_that_is_not_a_crontab_line()
     {
         var work = new ShellWork { Command = "echo report", Environment = ConfiguredNode.ParsePairs("MAILTO=ops") };
         Assert.Null(CronMail.ForRun(work, Runs.Create(work)));
@@ -107,7 +107,7 @@ public sealed class CronMailSpec : IDisposable
     }
 
     [Fact]
-    public async Task Mails_more_than_the_history_keeps_up_to_the_limit()
+    public async Task Mails_more_output_than_the_history_keeps_up_to_the_mail_size_limit()
     {
         await RunAsync("seq 100000");
         Assert.EndsWith($"\n\n{string.Join('\n', Enumerable.Range(1, 100_000))}\n", Mail, StringComparison.Ordinal);
@@ -148,7 +148,7 @@ public sealed class CronMailSpec : IDisposable
             await RunAsync("echo report")
         );
 
-        File.Delete(cronLaunch.Sendmail!);
+        File.Delete(cronLaunch.SendmailProgram!);
         var (reason, output) = await RunAsync("echo report");
         Assert.Equal("", reason);
         Assert.Contains("sendmail does not exist; install a mail transfer agent", output, StringComparison.Ordinal);
@@ -164,7 +164,7 @@ public sealed class CronMailSpec : IDisposable
         await Runs.Until(
             () =>
             {
-                clock.Advance(MailDelivery.ResultWait / 10);
+                clock.Advance(MailDelivery.MaxResultDelay / 10);
                 return running.IsCompleted;
             },
             "the attempt ends"
@@ -176,7 +176,7 @@ public sealed class CronMailSpec : IDisposable
             (await running).Output,
             StringComparison.Ordinal
         );
-        clock.Advance(MailDelivery.Timeout);
+        clock.Advance(MailDelivery.SendmailTimeout);
         await Runs.Until(() => ProcessIdentity.Find(int.Parse(Mail!)) is null, "sendmail is killed");
     }
 
@@ -197,7 +197,7 @@ public sealed class CronMailSpec : IDisposable
             }
         ) with
         {
-            Cron = cronLaunch,
+            CronLaunch = cronLaunch,
             Clock = clock,
         };
 

@@ -41,7 +41,7 @@ public sealed class LaunchSpec
     }
 
     [Fact]
-    public void A_subdirectory_of_the_home_directory_has_no_fallback()
+    public void A_working_directory_under_the_home_directory_must_exist()
     {
         var work = new ShellWork { Command = "date", WorkingDirectory = "~/." };
 

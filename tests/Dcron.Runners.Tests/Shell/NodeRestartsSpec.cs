@@ -25,7 +25,7 @@ public sealed class NodeRestartsSpec
         Assert.Equal(pauseSeconds, (int?)restarts.GetRestartDelay(exitCode, ShortUptime, wasRequested)?.TotalSeconds);
 
     [Fact]
-    public void Gives_up_at_the_fifth_failure_in_a_row()
+    public void Stops_restarting_the_node_after_five_consecutive_failures()
     {
         for (var failure = 1; failure < 5; failure++)
             Assert.NotNull(restarts.GetRestartDelay(KilledExitCode, ShortUptime, wasRequested: false));
@@ -34,11 +34,11 @@ public sealed class NodeRestartsSpec
     }
 
     [Fact]
-    public void Never_gives_up_on_stable_nodes_or_requested_restarts()
+    public void Requested_restarts_and_failures_after_a_long_uptime_never_reach_the_restart_limit()
     {
         for (var round = 0; round < 20; round++)
         {
-            Assert.NotNull(restarts.GetRestartDelay(76, NodeRestarts.StableAfter, wasRequested: false));
+            Assert.NotNull(restarts.GetRestartDelay(76, NodeRestarts.MinStableUptime, wasRequested: false));
             for (var request = 0; request < 10; request++)
                 Assert.NotNull(restarts.GetRestartDelay(0, ShortUptime, wasRequested: true));
         }

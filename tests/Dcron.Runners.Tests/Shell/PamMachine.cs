@@ -21,7 +21,7 @@ internal sealed class PamMachine : IDisposable
         var services = Directory.CreateDirectory(Path.Combine(Node.Data, "pam.d")).FullName;
         Runner = new ShellRunner
         {
-            PamWrapper =
+            PamWrapperCommandLine =
             [
                 "/usr/bin/unshare",
                 "--mount",
@@ -30,7 +30,7 @@ internal sealed class PamMachine : IDisposable
                 Script,
                 services,
                 .. OwnProgram.CommandLine,
-                PamProgram.Verb,
+                PamProgram.SubcommandName,
             ],
         };
     }
@@ -59,7 +59,7 @@ internal sealed class PamMachine : IDisposable
     [ModuleInitializer]
     internal static void RunAsWrapper()
     {
-        if (OperatingSystem.IsLinux() && Environment.GetCommandLineArgs() is [_, PamProgram.Verb])
+        if (OperatingSystem.IsLinux() && Environment.GetCommandLineArgs() is [_, PamProgram.SubcommandName])
             Environment.Exit(PamProgram.Run());
     }
 }

@@ -35,7 +35,7 @@ public sealed class PamSessionSpec : IDisposable
     }
 
     [Fact]
-    public async Task Runs_under_limits_that_the_runtime_itself_exceeds()
+    public async Task Runs_a_command_under_PAM_limits_that_are_too_low_for_the_dotnet_runtime()
     {
         var limits = machine.Node.Write(
             "limits",
@@ -121,20 +121,20 @@ public sealed class PamSessionSpec : IDisposable
 
         Assert.Equal(
             RunEnd.Succeeded(0),
-            await Runs.RunToEndAsync(machine.Runner, Runs.Create(work) with { Cron = DefaultCronLaunch })
+            await Runs.RunToEndAsync(machine.Runner, Runs.Create(work) with { CronLaunch = DefaultCronLaunch })
         );
         var end = await Runs.RunToEndAsync(
             machine.Runner,
             Runs.Create(work) with
             {
-                Cron = DefaultCronLaunch with { Flavor = CronFlavor.Cronie },
+                CronLaunch = DefaultCronLaunch with { Flavor = CronFlavor.Cronie },
             }
         );
         Assert.Contains("/nonexistent", end.Reason, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task Names_the_missing_service_if_the_default_one_denies_everybody()
+    public async Task Advises_creating_a_PAM_service_file_if_the_default_service_denies_all_users()
     {
         machine.WriteService("account required pam_deny.so", "other");
 
@@ -156,7 +156,7 @@ public sealed class PamSessionSpec : IDisposable
             $"account required pam_access.so accessfile={machine.Node.Write("access", "-:daemon:cron\n")}",
             service
         );
-        var run = Runs.Create(PamWork("echo ran")) with { Cron = DefaultCronLaunch };
+        var run = Runs.Create(PamWork("echo ran")) with { CronLaunch = DefaultCronLaunch };
 
         var end = await Runs.RunToEndAsync(machine.Runner, run);
 
@@ -180,7 +180,7 @@ public sealed class PamSessionSpec : IDisposable
     }
 
     [Fact]
-    public async Task Runs_only_watched_lines_where_PAM_is_missing()
+    public async Task Without_PAM_installed_watched_lines_still_run_but_other_PAM_jobs_fail()
     {
         Assert.Contains(
             "install PAM or remove 'pam'",
@@ -282,7 +282,7 @@ public sealed class PamSessionSpec : IDisposable
             OnResourceUsage = used => usage = used,
         };
         var end = Runs.RunToEndAsync(machine.Runner, run, stop.Token);
-        await Runs.Until(() => run.Output.Written > 0, "the command runs");
+        await Runs.Until(() => run.Output.BytesWritten > 0, "the command runs");
         Assert.Equal(($"{pid}\n", pid), (run.Output.ToText(), LibC.getsid(pid)));
 
         await stop.CancelAsync();
@@ -320,7 +320,7 @@ public sealed class PamSessionSpec : IDisposable
     public async Task Reports_why_the_wrapper_did_not_start()
     {
         var end = await Runs.RunToEndAsync(
-            new ShellRunner { PamWrapper = ["/bin/sh", "-c", "echo no runtime >&2; exit 131"] },
+            new ShellRunner { PamWrapperCommandLine = ["/bin/sh", "-c", "echo no runtime >&2; exit 131"] },
             Runs.Create(PamWork("true"))
         );
         Assert.Matches("^not started: the PAM wrapper failed .* no runtime$", end.Reason);
@@ -341,11 +341,11 @@ public sealed class PamSessionSpec : IDisposable
         Runs.Until(() => machine.Read("log") == "open_session\nclose_session\n", "the session is closed");
 
     private Task<RunEnd> RunToEndAsync(ShellWork work, CronLaunch? cron = null) =>
-        Runs.RunToEndAsync(machine.Runner, Runs.Create(work) with { Cron = cron });
+        Runs.RunToEndAsync(machine.Runner, Runs.Create(work) with { CronLaunch = cron });
 
     private async Task<string> RunAndGetOutputAsync(ShellWork work, CronLaunch? cron = null)
     {
-        var run = Runs.Create(work) with { Cron = cron };
+        var run = Runs.Create(work) with { CronLaunch = cron };
         var end = await Runs.RunToEndAsync(machine.Runner, run);
         Assert.True(end == RunEnd.Succeeded(0), $"{end.Reason}: {run.Output.ToText()}");
         return run.Output.ToText();

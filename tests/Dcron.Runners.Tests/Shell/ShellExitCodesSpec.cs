@@ -40,7 +40,7 @@ public sealed class ShellExitCodesSpec
             }
         );
         var ending = new ShellRunner().RunAsync(run, stop.Token).AsTask();
-        await Until.TrueAsync("the trap is set", () => run.Output.Written > 0);
+        await Until.TrueAsync("the trap is set", () => run.Output.BytesWritten > 0);
 
         await stop.CancelAsync();
 

@@ -15,7 +15,7 @@ public sealed class ShellRunAsSpec
         Assert.SkipUnless(OperatingSystem.IsLinux() && Environment.UserName == "root", "needs root on Linux");
 
     [Fact]
-    public async Task Becomes_the_user_with_its_groups_and_environment()
+    public async Task Runs_the_command_as_the_user_with_that_users_groups_and_environment()
     {
         var run = Runs.Create(
             new ShellWork { Command = "id -un; id -gn; id -Gn; echo $HOME $USER $LOGNAME $SHELL; pwd", User = "daemon" }
@@ -44,7 +44,7 @@ public sealed class ShellRunAsSpec
     }
 
     [Fact]
-    public async Task Lets_the_user_open_its_streams_by_name()
+    public async Task Another_users_command_can_open_dev_stdin_dev_stdout_and_dev_stderr()
     {
         var run = Runs.Create(
             new ShellWork
@@ -78,14 +78,14 @@ public sealed class ShellRunAsSpec
     [InlineData(3)]
     [InlineData(126)]
     [InlineData(127)]
-    public async Task Keeps_the_jobs_exit_code(int code) =>
+    public async Task Reports_the_exit_code_of_another_users_command(int code) =>
         Assert.Equal(
             RunEnd.Failed($"exit code {code}", code),
             await Runs.RunToEndAsync(runner, Runs.Create(new ShellWork { Command = $"exit {code}", User = "nobody" }))
         );
 
     [Fact]
-    public async Task Keeps_the_jobs_signal() =>
+    public async Task Reports_the_signal_that_killed_another_users_command() =>
         Assert.Equal(
             RunEnd.Failed("killed by SIGABRT"),
             await Runs.RunToEndAsync(runner, Runs.Create(new ShellWork { Command = "kill -ABRT $$", User = "nobody" }))
@@ -141,7 +141,7 @@ public sealed class ShellRunAsSpec
         using var stop = new CancellationTokenSource();
         var run = Runs.Create(new ShellWork { Command = "echo ready; sleep 600", User = "nobody" });
         var ending = Runs.RunToEndAsync(runner, run, stop.Token);
-        await Runs.Until(() => run.Output.Written > 0, "the job is ready");
+        await Runs.Until(() => run.Output.BytesWritten > 0, "the job is ready");
         await stop.CancelAsync();
         Assert.Equal(RunEnd.Failed("killed by SIGTERM when it was stopped"), await ending);
     }

@@ -162,13 +162,13 @@ public sealed class ShellRunnerSpec
     }
 
     [Fact]
-    public async Task Keeps_up_with_a_flood_of_output_in_bounded_memory()
+    public async Task Reads_very_large_output_with_bounded_memory()
     {
         var run = Runs.Create(
             new ShellWork { Command = "echo first; head -c 300000000 /dev/zero | tr '\\0' x; echo; echo last" }
         );
         Assert.Equal(RunEnd.Succeeded(0), await Runs.RunToEndAsync(runner, run));
-        Assert.Equal(300_000_012, run.Output.Written);
+        Assert.Equal(300_000_012, run.Output.BytesWritten);
         Assert.Equal(300_000_012 - OutputBuffer.DefaultCapacity, run.Output.OmittedBytes);
         var text = run.Output.ToText();
         Assert.StartsWith("first\nxxx", text, StringComparison.Ordinal);
@@ -176,7 +176,7 @@ public sealed class ShellRunnerSpec
     }
 
     [Fact]
-    public async Task Starts_many_at_once_and_loses_no_exit_code()
+    public async Task Runs_many_commands_concurrently_and_reports_every_exit_code()
     {
         var ends = await Task.WhenAll(
             Enumerable

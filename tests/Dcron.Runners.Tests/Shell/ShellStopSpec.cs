@@ -168,7 +168,7 @@ public sealed class ShellStopSpec : IDisposable
         await stop.CancelAsync();
         var run = Runs.Create(new ShellWork { Command = "echo ran" });
         Assert.Equal(RunEnd.Failed("stopped before it was started"), await Runs.RunToEndAsync(runner, run, stop.Token));
-        Assert.Equal(0, run.Output.Written);
+        Assert.Equal(0, run.Output.BytesWritten);
     }
 
     [Fact]
@@ -207,7 +207,10 @@ public sealed class ShellStopSpec : IDisposable
             };
             var run = Runs.Create(work) with { Clock = clock };
             var ending = Runs.RunToEndAsync(runner, run);
-            await Runs.Until(() => ending.IsCompleted || !Advance(clock, Supervisor.OutputGrace), "the job has ended");
+            await Runs.Until(
+                () => ending.IsCompleted || !Advance(clock, Supervisor.OutputGracePeriod),
+                "the job has ended"
+            );
             Assert.Equal(RunEnd.Succeeded(0), await ending);
             GC.Collect();
             GC.WaitForPendingFinalizers();
@@ -233,7 +236,7 @@ public sealed class ShellStopSpec : IDisposable
         CancellationToken kill = default
     )
     {
-        var run = Runs.Create(new ShellWork { Command = command }) with { Kill = kill };
+        var run = Runs.Create(new ShellWork { Command = command }) with { KillToken = kill };
         if (clock is not null)
             run = run with { Clock = clock };
         var ending = Runs.RunToEndAsync(runner, run, stop.Token);

@@ -41,11 +41,11 @@ public sealed class ShimClockSpec : IDisposable
         clock.Step(TimeSpan.FromHours(hours));
         clock.Advance(TimeSpan.FromMilliseconds(59_999));
         command.EnforceTimeout();
-        Assert.Null(command.Stop.Reason);
+        Assert.Null(command.StopControl.Reason);
 
         clock.Advance(TimeSpan.FromMilliseconds(1));
         command.EnforceTimeout();
-        Assert.Equal(Outcome.TimedOut, command.Stop.Reason?.Outcome);
+        Assert.Equal(Outcome.TimedOut, command.StopControl.Reason?.Outcome);
     }
 
     [Fact]
@@ -61,7 +61,7 @@ public sealed class ShimClockSpec : IDisposable
         await File.WriteAllTextAsync(Path.Combine(folder, "gate"), "", TestContext.Current.CancellationToken);
         var end = await Assert
             .Single(successor.InheritedCommands)
-            .WaitAsync(run, CancellationToken.None)
+            .WaitForResultAsync(run, CancellationToken.None)
             .WaitAsync(Patience, TimeProvider.System);
         Assert.Equal(Outcome.Succeeded, end.Outcome);
         server.Terminate();
@@ -123,7 +123,7 @@ public sealed class ShimClockSpec : IDisposable
         );
         var start = new Command(launch, AttemptLimits.None, TimeSpan.Zero).ToProto(hasScope: false);
         start.Held = new Held { Attempt = run.Attempt.Id.ToString(), OutputLimit = 1024 };
-        node.Start(start, run);
+        node.StartCommand(start, run);
         await Runs.Until(() => run.Output.ToText() == "begun\n", "the command has begun");
         return (server, serving.WaitAsync(Patience, TimeProvider.System), node);
     }

@@ -13,7 +13,7 @@ public sealed class SystemdServiceSpec
     [InlineData("1:name=systemd:/system.slice/dcrond.service|0::/", "dcrond.service", false)]
     [InlineData("9:name=systemd:/|0::/system.slice/dcrond.service", "dcrond.service", false)]
     public void Finds_the_unit_in_the_cgroup_path(string lines, string unit, bool isOfUser) =>
-        Assert.Equal(new SystemdService(unit, isOfUser), SystemdService.Find(lines.Split('|')));
+        Assert.Equal(new SystemdService(unit, isOfUser), SystemdService.FindInCgroupLines(lines.Split('|')));
 
     [Theory]
     [InlineData("")]
@@ -21,5 +21,6 @@ public sealed class SystemdServiceSpec
     [InlineData("0::/user.slice/user-0.slice/session-3.scope")]
     [InlineData("0::/system.slice/docker-1a2b.scope")]
     [InlineData("5:memory:/system.slice/dcrond.service")]
-    public void Finds_no_unit_outside_a_service(string lines) => Assert.Null(SystemdService.Find(lines.Split('|')));
+    public void Finds_no_unit_outside_a_service(string lines) =>
+        Assert.Null(SystemdService.FindInCgroupLines(lines.Split('|')));
 }

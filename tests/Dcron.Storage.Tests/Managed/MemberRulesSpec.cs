@@ -55,7 +55,7 @@ public sealed class MemberRulesSpec
     public void A_voter_can_be_revoked_only_if_a_quorum_remains(string members, string expected) =>
         Assert.Contains(
             expected,
-            MemberRules.WhyNotRevocable(ParseMembers(members), "b") ?? "may",
+            MemberRules.FindRevocationBlocker(ParseMembers(members), "b") ?? "may",
             StringComparison.Ordinal
         );
 
@@ -69,7 +69,7 @@ public sealed class MemberRulesSpec
         Assert.Equal(expected, FormatStep(MemberRules.NextRelocationStep(ParseMembers(members), "n", at)));
 
     [Fact]
-    public void Members_defragment_in_turn()
+    public void Members_defragment_one_at_a_time()
     {
         int[] members = [0, 1, 2];
         var turns = Enumerable

@@ -21,7 +21,9 @@ public sealed class StoreAdviceSpec
     ) =>
         Assert.Equal(
             warns,
-            new EtcdProgram("etcd", EtcdProgram.ParseVersion(program)!).UpgradeWarning(EtcdProgram.ParseVersion(oldest))
+            new EtcdProgram("etcd", EtcdProgram.ParseVersion(program)!).GetUpgradeWarning(
+                EtcdProgram.ParseVersion(oldest)
+            )
                 is not null
         );
 
@@ -35,7 +37,11 @@ public sealed class StoreAdviceSpec
         string expected
     )
     {
-        var advice = StoreReport.CrashAdvice($"etcd crashes ({crashMessage}).", diskProblem, new StoreFolder("data"));
+        var advice = StoreReport.FormatCrashAdvice(
+            $"etcd crashes ({crashMessage}).",
+            diskProblem,
+            new StoreFolder("data")
+        );
 
         Assert.Contains(expected, advice, StringComparison.Ordinal);
         Assert.Equal(expected == "delete", advice.Contains("delete", StringComparison.Ordinal));
@@ -45,13 +51,13 @@ public sealed class StoreAdviceSpec
     public async Task The_client_certificate_is_loaded_once_per_renewal()
     {
         await using var node = new StoreNode("a");
-        StoreSetup.Write(node.Config.Storage, StoreSetup.CreateInitialGrant());
-        StoreCertificates.Renew(node.Folder, node.Settings.Host, node.GetUtcNow());
+        StoreSetup.SaveGrant(node.Config.Storage, StoreSetup.CreateInitialGrant());
+        StoreCertificates.RenewIfNeeded(node.Folder, node.Settings.Host, node.GetUtcNow());
         var select = StoreCertificates.CreateClientOptions(node.Folder).LocalCertificateSelectionCallback!;
         var first = select(this, "", [], null, []);
 
         Assert.Same(first, select(this, "", [], null, []));
-        StoreCertificates.Renew(node.Folder, node.Settings.Host, node.GetUtcNow().AddDays(70));
+        StoreCertificates.RenewIfNeeded(node.Folder, node.Settings.Host, node.GetUtcNow().AddDays(70));
         Assert.NotEqual(first!.GetSerialNumberString(), select(this, "", [], null, [])!.GetSerialNumberString());
     }
 }

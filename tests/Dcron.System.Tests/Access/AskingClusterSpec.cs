@@ -39,7 +39,7 @@ public sealed class AskingClusterSpec(AuthenticatedCluster cluster)
         Assert.Contains("'deploy' was revoked", (await DcronAsync(token.Text, "job list")).Error);
         Assert.DoesNotContain("deploy", (await DcronAsync(cluster.AdminToken, "token list")).Out);
         var stored = await ReadDataFilesAsync();
-        Assert.Equal((true, false), (stored.Contains(token.Hash), stored.Contains(token.Secret)));
+        Assert.Equal((true, false), (stored.Contains(token.SecretHash), stored.Contains(token.Secret)));
     }
 
     [Fact]
@@ -195,7 +195,7 @@ public sealed class AskingClusterSpec(AuthenticatedCluster cluster)
     [Fact]
     public async Task An_admin_token_file_in_the_data_directory_grants_access_immediately()
     {
-        var token = AdminTokenFile.Write(cluster.Data, fingerprint: null);
+        var token = AdminTokenFile.CreateTokenAndWriteHash(cluster.Data, fingerprint: null);
 
         var caller = (await cluster.SendAsync(token, $"GET {cluster.SchedulerEndpoint}/api/whoami")).Json;
 
@@ -203,7 +203,7 @@ public sealed class AskingClusterSpec(AuthenticatedCluster cluster)
             ("admin-2", "administrator"),
             (caller.GetProperty("name").GetString(), caller.GetProperty("role").GetString())
         );
-        await Until.TrueAsync("the file is gone", () => AdminTokenFile.ListPending(cluster.Data).Count == 0);
+        await Until.TrueAsync("the file is gone", () => AdminTokenFile.ListPendingTokenIds(cluster.Data).Count == 0);
     }
 
     [Fact]
@@ -228,7 +228,7 @@ public sealed class AskingClusterSpec(AuthenticatedCluster cluster)
     }
 
     [Fact]
-    public async Task Open_metrics_need_no_token() =>
+    public async Task A_node_configured_for_public_metrics_serves_them_without_a_token() =>
         Assert.Equal(200, (await cluster.SendAsync(token: null, $"GET {cluster.SchedulerEndpoint}/metrics")).Status);
 
     private Task<CliRun> DcronAsync(string token, string line) =>

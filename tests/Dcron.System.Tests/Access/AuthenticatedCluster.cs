@@ -37,7 +37,10 @@ public sealed class AuthenticatedCluster : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        AdminToken = AdminTokenFile.Write(Directory.CreateDirectory(Data).FullName, fingerprint: null);
+        AdminToken = AdminTokenFile.CreateTokenAndWriteHash(
+            Directory.CreateDirectory(Data).FullName,
+            fingerprint: null
+        );
         await StartAsync(
             "single.conf",
             "a",

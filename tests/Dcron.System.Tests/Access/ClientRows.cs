@@ -31,16 +31,16 @@ internal static class ClientRows
     public static readonly ClientRow[] All =
     [
         Row(Viewers, (c, run) => c.FindJobAsync(run.Job, None), (job, _) => job is not null),
-        Row(Viewers, (c, run) => c.ListEarlierAsync(run.Job, None), (earlier, _) => earlier is not null),
+        Row(Viewers, (c, run) => c.ListEarlierDefinitionsAsync(run.Job, None), (earlier, _) => earlier is not null),
         Row(
             Viewers,
             (c, _) => c.ListJobsAsync(null, 1000, None),
             (page, run) => page.Items.Any(job => job.Definition.Name == run.Job)
         ),
-        Row(Viewers, (c, run) => c.FindDeletedAsync(GetDeletedJobId(run.Job), None), (job, _) => job is not null),
+        Row(Viewers, (c, run) => c.FindDeletedJobAsync(GetDeletedJobId(run.Job), None), (job, _) => job is not null),
         Row(
             Viewers,
-            (c, _) => c.ListDeletedAsync(null, 1000, None),
+            (c, _) => c.ListDeletedJobsAsync(null, 1000, None),
             (page, run) => page.Items.Any(job => job.Name == GetDeletedJobId(run.Job))
         ),
         Row(Viewers, (c, run) => c.ListExecutionsAsync(run.Job, null, 10, None), (page, _) => !page.Items.IsEmpty),
@@ -52,7 +52,7 @@ internal static class ClientRows
         Row(Viewers, (c, run) => c.FindExecutionAsync(run, None), (found, _) => found is not null),
         Row(
             Viewers,
-            (c, run) => c.ChartAsync(run.Due, run.Due + Hour, Hour, run.Job, None),
+            (c, run) => c.GetHistoryChartAsync(run.Due, run.Due + Hour, Hour, run.Job, None),
             (chart, _) => chart.Steps[0].Total > 0
         ),
         Row(Viewers, (c, run) => AnyAsync(c.ReadOutputAsync(new AttemptId(run, "a", 1), 0, None)), (any, _) => any),
@@ -64,7 +64,7 @@ internal static class ClientRows
         ),
         Row(
             Viewers,
-            (c, run) => c.SummarizeAsync(run.Due - Hour, run.Due, None),
+            (c, run) => c.SummarizeExecutionsAsync(run.Due - Hour, run.Due, None),
             (jobs, run) => jobs!.Value.Any(one => one.Job == run.Job)
         ),
         Row(
@@ -78,14 +78,14 @@ internal static class ClientRows
             (plan, _) => plan is not null
         ),
         Row(Viewers, c => c.ListPausesAsync(None)),
-        Row(Viewers, c => c.ShowQueueAsync(10, None)),
-        Row(Viewers, c => c.FindCalendarAsync(CalendarId.Of("none"), None)),
+        Row(Viewers, c => c.GetQueueAsync(10, None)),
+        Row(Viewers, c => c.FindCalendarAsync(CalendarId.Parse("none"), None)),
         Row(Viewers, c => c.ListCalendarsAsync(None)),
-        Row(Viewers, c => c.ShowClusterAsync(None)),
-        Row(Viewers, c => c.CheckHistoryAsync(None)),
+        Row(Viewers, c => c.GetClusterStatusAsync(None)),
+        Row(Viewers, c => c.CheckHistoryHealthAsync(None)),
         Row(Viewers, c => c.ListNodesAsync(None)),
-        Row(Viewers, c => c.CompareMembersAsync(None)),
-        Row(Viewers, c => c.ShowAttemptsAsync("a", None)),
+        Row(Viewers, c => c.GetMembershipViewsAsync(None)),
+        Row(Viewers, c => c.GetNodeAttemptsAsync("a", None)),
         Row(Operators, (c, run) => c.SendAsync(new JobCommand.Pause(run.Job, ""), None), IsFound),
         Row(Operators, (c, run) => c.SendAsync(new JobCommand.Resume(run.Job), None), IsFound),
         Row(Operators, (c, run) => c.SendAsync(new JobCommand.Run(run.Job, "m1"), None), IsFound),
@@ -107,8 +107,8 @@ internal static class ClientRows
         ),
         Row(Operators, c => c.SendAsync(new JobCommand.Kill(ExecutionId.Parse("none.20261124T070000Z"), ""), None)),
         Row(Operators, c => c.PauseJobsAsync(new SetPause(Web, "", "", null), None)),
-        Row(Operators, c => c.LiftPauseAsync(PauseRule.GetId(Web), None)),
-        Row(OperatorsOfAll, c => c.LiftPauseAsync(PauseRule.GetId(new JobLabel("team", "db")), None)),
+        Row(Operators, c => c.RemovePauseAsync(PauseRule.GetId(Web), None)),
+        Row(OperatorsOfAll, c => c.RemovePauseAsync(PauseRule.GetId(new JobLabel("team", "db")), None)),
         Row(Editors, (c, run) => c.SendAsync(new JobCommand.ResetCounters(run.Job), None), IsFound),
         Row(Editors, (c, run) => c.DeleteOutputAsync(run.Job, run, None), (deleted, _) => deleted is not null),
         Row(Editors, (c, run) => c.DeleteHistoryAsync(run.Job, None), (deleted, _) => deleted),
@@ -125,16 +125,16 @@ internal static class ClientRows
         Row(Administrators, (c, run) => c.SendAsync(new JobCommand.ResetClock(run.Job), None), IsFound),
         Row(Editors, (c, run) => c.SendAsync(new JobCommand.Delete(run.Job), None), IsFound),
         Row(EditorsOfAll, c => c.PauseJobsAsync(new SetPause(null, "", "", null), None)),
-        Row(EditorsOfAll, c => c.LiftPauseAsync(PauseRule.AllJobs, None)),
-        Row(EditorsOfAll, c => c.SendAsync(new CalendarCommand.Delete(CalendarId.Of("none")), None)),
+        Row(EditorsOfAll, c => c.RemovePauseAsync(PauseRule.AllJobsRuleId, None)),
+        Row(EditorsOfAll, c => c.SendAsync(new CalendarCommand.Delete(CalendarId.Parse("none")), None)),
         Row(Administrators, c => c.DrainNodeAsync(new DrainNode("none", "", ""), None)),
         Row(Administrators, c => c.UndrainNodeAsync("none", None)),
-        Row(Administrators, c => c.LeaveAsync("none", rejoin: false, "", None)),
-        Row(Administrators, c => c.DownAsync([], "", None)),
+        Row(Administrators, c => c.RequestNodeLeaveAsync("none", rejoin: false, "", None)),
+        Row(Administrators, c => c.DownNodesAsync([], "", None)),
     ];
 
     /// <summary>The ID of a deleted job of the same team.</summary>
-    public static JobId GetDeletedJobId(JobId job) => JobId.Of($"{job}-old");
+    public static JobId GetDeletedJobId(JobId job) => JobId.Parse($"{job}-old");
 
     private static bool IsFound(JobReply reply, ExecutionId run) => reply != new JobReply.NotFound(run.Job);
 

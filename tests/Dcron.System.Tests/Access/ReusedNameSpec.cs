@@ -94,14 +94,14 @@ public sealed class ReusedNameSpec(AuthenticatedCluster cluster)
             await cluster.SendAsAdminAsync($"POST /api/executions/{old}/kill");
         }
 
-        var recent = $"GET /api/timeline?from={Instants.Text(due.AddMinutes(-90))}&step=1h";
+        var recent = $"GET /api/timeline?from={Instants.Format(due.AddMinutes(-90))}&step=1h";
         await UntilCountedAsync(recent, 1);
         await cluster.SendAsAdminAsync(
             "POST /api/jobs/shop/backfill",
-            $$"""{"from": "{{Instants.Text(missed.AddDays(-1))}}", "to": "{{Instants.Text(due)}}"}"""
+            $$"""{"from": "{{Instants.Format(missed.AddDays(-1))}}", "to": "{{Instants.Format(due)}}"}"""
         );
         var days =
-            $"GET /api/timeline?from={Instants.Text(due.AddDays(-4))}&to={Instants.Text(due.AddDays(1))}&step=1d";
+            $"GET /api/timeline?from={Instants.Format(due.AddDays(-4))}&to={Instants.Format(due.AddDays(1))}&step=1d";
         await UntilCountedAsync(days, 2);
         var own = (await cluster.SendAsAdminAsync("POST /api/jobs/shop/run")).GetProperty("executionId").GetString()!;
         await UntilCountedAsync(days, 3);
@@ -137,7 +137,7 @@ public sealed class ReusedNameSpec(AuthenticatedCluster cluster)
     }
 
     [Fact]
-    public async Task Deleting_a_job_keeps_the_trash_entry_and_history_of_its_predecessor()
+    public async Task Deleting_a_job_keeps_the_trash_entry_and_history_of_an_earlier_job_of_that_name()
     {
         var first = await cluster.CreateTokenAsync("owners", Role.Editor, "owners");
         var second = await cluster.CreateTokenAsync("tenants", Role.Editor, "tenants");
@@ -164,7 +164,7 @@ public sealed class ReusedNameSpec(AuthenticatedCluster cluster)
             taken = "is (used|taken) by a job";
         const string dkron =
             "{'name': 'JOB', 'metadata': {'team': 'finders'}, 'schedule': '@daily', 'executor': 'shell', 'executor_config': {'command': 'x'}}";
-        var job = JobId.Of("lost");
+        var job = JobId.Parse("lost");
         var token = await cluster.CreateTokenAsync("finders", Role.Editor, "finders");
         var run = await cluster.CreateJobWithRunAsync(job.Value, "losers");
         var own = AuthenticatedCluster.CreateJobJson(job.Value, "finders");
@@ -186,7 +186,7 @@ public sealed class ReusedNameSpec(AuthenticatedCluster cluster)
                 notFound,
                 InPage<GuardedClient>(
                     async (client, _) =>
-                        (await client.FindDeletedAsync(job, CancellationToken.None))?.ToString() ?? "null"
+                        (await client.FindDeletedJobAsync(job, CancellationToken.None))?.ToString() ?? "null"
                 )
             ),
             ("^200 (?!.*lost)", Native("GET /api/jobs:deleted")),

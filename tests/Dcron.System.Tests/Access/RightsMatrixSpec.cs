@@ -39,7 +39,7 @@ public sealed partial class RightsMatrixSpec(AuthenticatedCluster cluster)
         cluster.Services.GetRequiredService<EndpointDataSource>().Endpoints.OfType<RouteEndpoint>();
 
     [Fact]
-    public void Every_route_command_and_method_has_a_row()
+    public void The_matrix_covers_every_route_pbm_command_and_client_method()
     {
         // An unpublished build has a fallback route for files added after the build. It cannot carry access metadata,
         // so it is refused.
@@ -104,7 +104,7 @@ public sealed partial class RightsMatrixSpec(AuthenticatedCluster cluster)
         var client = cluster.Services.GetRequiredService<IDcronClient>();
         foreach (var row in ClientRows.All)
             Expect(
-                await Record.ExceptionAsync(() => row.Call(client, run)) is RefusalException { IsDenial: true },
+                await Record.ExceptionAsync(() => row.Call(client, run)) is RefusalException { IsAccessDenied: true },
                 row.Text
             );
         AssertNoViolations();
@@ -188,7 +188,7 @@ public sealed partial class RightsMatrixSpec(AuthenticatedCluster cluster)
                 }
                 catch (RefusalException denied)
                 {
-                    Expect(walk.IsAllowed(row.Who) != denied.IsDenial, $"{walk}, {row.Text}: {denied.Message}");
+                    Expect(walk.IsAllowed(row.Who) != denied.IsAccessDenied, $"{walk}, {row.Text}: {denied.Message}");
                 }
             }
         });
@@ -196,7 +196,7 @@ public sealed partial class RightsMatrixSpec(AuthenticatedCluster cluster)
     private async Task RunScenariosAsync(string interfaceName, Func<Scenario, string, ExecutionId, Task> act)
     {
         var runs = await Task.WhenAll(
-            Scenarios.Select((walk, i) => PrepareAsync(JobId.Of($"{interfaceName}-{i}-{walk.Team}"), walk.Team))
+            Scenarios.Select((walk, i) => PrepareAsync(JobId.Parse($"{interfaceName}-{i}-{walk.Team}"), walk.Team))
         );
         await cluster.SendAsAdminAsync("POST /api/pauses", """{"label": "team=none"}""");
         foreach (var (i, (walk, run)) in Scenarios.Zip(runs).Index())
@@ -223,10 +223,10 @@ public sealed partial class RightsMatrixSpec(AuthenticatedCluster cluster)
         var old = ClientRows.GetDeletedJobId(job);
         await cluster.SendAsAdminAsync($"PUT /api/jobs/{old}", AuthenticatedCluster.CreateJobJson(old.Value, team));
         await cluster.SendAsAdminAsync($"DELETE /api/jobs/{old}");
-        var client = cluster.Services.GetRequiredKeyedService<IDcronClient>(Unguarded.Key);
+        var client = cluster.Services.GetRequiredKeyedService<IDcronClient>(Unguarded.ServiceKey);
         var hour = TimeSpan.FromHours(1);
         await Until.TrueAsync($"{run} is counted", async () =>
-            (await client.ChartAsync(run.Due, run.Due + hour, hour, job, default)).Steps[0].Total > 0
+            (await client.GetHistoryChartAsync(run.Due, run.Due + hour, hour, job, default)).Steps[0].Total > 0
         );
         return run;
     }

@@ -15,7 +15,7 @@ namespace Dcron.SystemTests.Access;
 [Collection(AuthenticatedCollection.Name)]
 public sealed class TeamsSpec(AuthenticatedCluster cluster)
 {
-    private IDcronClient Client => cluster.Services.GetRequiredKeyedService<IDcronClient>(Unguarded.Key);
+    private IDcronClient Client => cluster.Services.GetRequiredKeyedService<IDcronClient>(Unguarded.ServiceKey);
 
     [Fact]
     public async Task A_token_cannot_impersonate_another_user()
@@ -50,7 +50,7 @@ public sealed class TeamsSpec(AuthenticatedCluster cluster)
     [InlineData("executions", "/api/executions?state=ended&limit=1")]
     [InlineData("of-job", "/api/jobs/paged-of-job/executions?limit=1")]
     [InlineData("audit", "/api/jobs/paged-audit/audit?limit=1")]
-    public async Task A_cursor_is_opaque_to_a_team_and_works_on_another_node(string name, string list)
+    public async Task A_pagination_cursor_is_encrypted_for_a_team_and_works_on_another_node(string name, string list)
     {
         var job = "paged-" + name;
         await cluster.CreateJobWithRunAsync(job, job);
@@ -81,7 +81,7 @@ public sealed class TeamsSpec(AuthenticatedCluster cluster)
     }
 
     [Fact]
-    public async Task Acknowledging_the_job_of_another_team_is_denied()
+    public async Task Acknowledging_an_alert_for_another_teams_job_is_denied()
     {
         await cluster.SendAsAdminAsync("PUT /api/jobs/theirs", AuthenticatedCluster.CreateJobJson("theirs", "theirs"));
         var token = await cluster.CreateTokenAsync("stranger", Role.Operator, "strangers");
@@ -116,7 +116,7 @@ public sealed class TeamsSpec(AuthenticatedCluster cluster)
             await cluster.SendAsync(caller, "POST /api/jobs/halted/pause");
             await cluster.SendAsync(caller, "POST /api/pauses", """{"label": "team=halted"}""");
 
-            Assert.Equal(expected, (await client.FindJobAsync(JobId.Of("halted"), default))!.Pause!.ByAdministrator);
+            Assert.Equal(expected, (await client.FindJobAsync(JobId.Parse("halted"), default))!.Pause!.ByAdministrator);
             Assert.Equal(
                 expected,
                 (await client.ListPausesAsync(default)).Single(rule => rule.Label == label).ByAdministrator
@@ -138,7 +138,7 @@ public sealed class TeamsSpec(AuthenticatedCluster cluster)
                 default
             )
         ).Rule!;
-        await client.LiftPauseAsync(rule.Id, default);
+        await client.RemovePauseAsync(rule.Id, default);
 
         Assert.Equal(began, rule.At);
     }

@@ -36,7 +36,7 @@ public sealed class ClusterAdoptionSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Commands_survive_a_handover_a_crash_and_the_loss_of_all_schedulers_and_sigterm_still_drains()
+    public async Task Commands_survive_handover_crash_and_loss_of_all_schedulers_but_SIGTERM_drains_the_node()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "needs /proc");
         string[] scheduler =

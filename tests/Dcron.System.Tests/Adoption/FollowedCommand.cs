@@ -16,11 +16,11 @@ internal sealed class FollowedCommand
         ending = perform(
             run with
             {
-                Kill = Stop.Killed,
-                StopReason = () => Stop.Reason,
+                KillToken = Stop.KillToken,
+                GetStopReason = () => Stop.Reason,
                 OnResourceUsage = used => Usage = used,
             },
-            Stop.Requested
+            Stop.StopToken
         );
     }
 

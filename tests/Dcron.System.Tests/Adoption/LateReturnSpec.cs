@@ -71,7 +71,7 @@ public sealed class LateReturnSpec : IAsyncDisposable
         await gates.UntilBegunAsync("revoked");
         await jobs.DcronAsync("node revoke worker --timeout 2m");
 
-        Assert.Equal((int)NodeExitCode.Configuration, await node.ExitCodeAsync());
+        Assert.Equal((int)NodeExitCode.ConfigurationError, await node.ExitCodeAsync());
         await node.Shims.UntilNoneAsync();
         Assert.False(gates.IsRunning("revoked"));
         Assert.Equal("Lost", $"{(await jobs.UntilEndedAsync("revoked"))["outcome"]}");

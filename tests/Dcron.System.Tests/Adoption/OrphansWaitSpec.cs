@@ -9,7 +9,7 @@ namespace Dcron.SystemTests.Adoption;
 public sealed class OrphansWaitSpec
 {
     [Fact]
-    public async Task A_printing_command_survives_a_node_crash_and_a_daemon_survives_a_stop()
+    public async Task A_command_that_writes_output_survives_a_node_crash_and_a_daemon_survives_a_shutdown()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "needs /proc");
         await using var one = await OneNode.StartAsync("dcron.executor.orphans=wait");

@@ -64,7 +64,7 @@ public sealed class RevokedWhileAwaySpec : IAsyncDisposable
 
         node.Restart();
 
-        Assert.True(await node.ExitCodeAsync() == (int)NodeExitCode.Configuration, node.Log);
+        Assert.True(await node.ExitCodeAsync() == (int)NodeExitCode.ConfigurationError, node.Log);
         Assert.Contains("The node worker was revoked", node.Log[logged..], StringComparison.Ordinal);
         await Gates.UntilEndedAsync(job);
         await Gates.UntilGoneAsync(Gates.ShimPid(job));

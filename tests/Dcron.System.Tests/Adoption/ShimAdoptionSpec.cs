@@ -45,13 +45,13 @@ public sealed class ShimAdoptionSpec : IAsyncDisposable
         var running = second.Follow("running");
 
         Assert.Equal((Outcome.Failed, 3, "before\nafter\n"), await ended.ResultAsync());
-        Assert.InRange((await ended.WaitForEndAsync()).At!.Value, openedAt, TimeProvider.System.Now());
+        Assert.InRange((await ended.WaitForEndAsync()).EndedAt!.Value, openedAt, TimeProvider.System.Now());
         Assert.NotNull(ended.Usage);
         await running.UntilOutputAsync("before\n");
         var held = second.Adopted["running"];
         Assert.Equal(
             (CreateRun("running", "").Attempt.Id, new Incarnation(1), Due),
-            (held.Id, held.Owner, held.StartedAt)
+            (held.Id, held.OwnerIncarnation, held.StartedAt)
         );
         Assert.Equal(ProcessIdentity.Find(Gates.Pid("running")), held.Process);
         Assert.Equal(
@@ -70,7 +70,7 @@ public sealed class ShimAdoptionSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Commands_unread_by_the_shim_at_a_crash_start_once_and_are_adopted()
+    public async Task Commands_sent_to_the_shim_just_before_a_node_crash_start_once_and_are_adopted()
     {
         var first = await machine.StartAsync();
         await first.Start("probe", Gates.RecordStartScript("probe")).WaitForEndAsync();
@@ -140,7 +140,7 @@ public sealed class ShimAdoptionSpec : IAsyncDisposable
             flood.Output.Read(8, 100, ended: true)
         );
         Assert.InRange(
-            ProcessStat.Find(Gates.ShimPid("flood"))!.Value.Pages * Environment.SystemPageSize,
+            ProcessStat.Find(Gates.ShimPid("flood"))!.Value.ResidentPages * Environment.SystemPageSize,
             1,
             gigabyte / 4
         );
@@ -219,12 +219,12 @@ public sealed class ShimAdoptionSpec : IAsyncDisposable
         var deaf = first.Start("deaf", Gates.IgnoringSigterm("deaf"));
         first.Start("plain", Gates.Command("plain"));
         await Gates.UntilBegunAsync("deaf", "plain");
-        deaf.Stop.Request(Outcome.Cancelled, "killed by ada");
+        deaf.Stop.RequestStop(Outcome.Cancelled, "killed by ada");
         await first.CrashAsync();
 
         var second = await machine.StartAsync();
         var plain = second.Follow("plain");
-        plain.Stop.Request(Outcome.Cancelled, "killed by grace");
+        plain.Stop.RequestStop(Outcome.Cancelled, "killed by grace");
         Assert.Equal((Outcome.Cancelled, "killed by grace"), await plain.ReasonAsync());
         Assert.True(Gates.IsRunning("deaf"));
         deaf = second.Follow("deaf");
@@ -288,7 +288,7 @@ public sealed class ShimAdoptionSpec : IAsyncDisposable
         string[] jobs = ["one", "two", "three"];
         Assert.Equal(jobs.Select(Gates.ShimPid).Order(), machine.Shims.Running.Order());
         var stopped = third.Follow("stopped");
-        stopped.Stop.Request(Outcome.Cancelled, "killed by ada");
+        stopped.Stop.RequestStop(Outcome.Cancelled, "killed by ada");
         foreach (var job in jobs)
             Gates.Open(job);
         Assert.Equal((Outcome.Cancelled, "killed by ada"), await stopped.ReasonAsync());
@@ -310,7 +310,7 @@ public sealed class ShimAdoptionSpec : IAsyncDisposable
     [InlineData(false)]
     public async Task A_leftover_daemon_can_write_after_a_node_crash_and_the_shim_exits_with_it(bool adopts)
     {
-        machine.Options = machine.Options with { Adopts = adopts };
+        machine.Options = machine.Options with { IsAdoptionEnabled = adopts };
         var node = await machine.StartAsync();
         Assert.Equal(
             (Outcome.Succeeded, 0, ""),
@@ -330,7 +330,7 @@ public sealed class ShimAdoptionSpec : IAsyncDisposable
     [Fact]
     public async Task Without_adoption_a_command_can_print_after_a_crash_but_is_not_adopted()
     {
-        machine.Options = machine.Options with { Adopts = false };
+        machine.Options = machine.Options with { IsAdoptionEnabled = false };
         var first = await machine.StartAsync();
         first.Start(
             "job",

@@ -28,7 +28,7 @@ internal sealed class ShimClient : IBootClock
     public ShimClient(ShimOptions options, NodeRules rules)
     {
         Shims = new Shims(options, Clock, this, Warnings.Enqueue);
-        Runners = RunnerSet.All(rules, [], Shims);
+        Runners = RunnerSet.CreateWithAllRunners(rules, [], Shims);
     }
 
     public Shims Shims { get; }
@@ -57,7 +57,7 @@ internal sealed class ShimClient : IBootClock
         var due = DueTimeByTest.GetOrAdd(TestContext.Current.Test!.UniqueID, _ =>
             Due.AddSeconds(-RandomNumberGenerator.GetInt32(1_000_000_000))
         );
-        var id = new AttemptId(ExecutionId.Scheduled(JobId.Of(job), due), Node, 1);
+        var id = new AttemptId(ExecutionId.Scheduled(JobId.Parse(job), due), Node, 1);
         var attempt = new ArmedAttempt(
             id,
             Due,
@@ -70,7 +70,7 @@ internal sealed class ShimClient : IBootClock
         );
         return new Run(attempt, Node, new OutputBuffer(), TimeProvider.System)
         {
-            Handover = new Handover(Encoding.UTF8.GetBytes(job), Due, Fence: null),
+            Handover = new Handover(Encoding.UTF8.GetBytes(job), Due, MaxNodeDowntime: null),
         };
     }
 
@@ -79,7 +79,9 @@ internal sealed class ShimClient : IBootClock
     public async Task OpenAsync()
     {
         await Shims.OpenAsync().WaitAsync(Until.Patience, TimeProvider.System);
-        Adopted = Shims.TakeAdopted().ToDictionary(command => Encoding.UTF8.GetString(command.Context.Span));
+        Adopted = Shims
+            .TakeAdoptedCommands()
+            .ToDictionary(command => Encoding.UTF8.GetString(command.HandoverContext.Span));
     }
 
     public FollowedCommand Start(string job, string command) => Start(CreateRun(job, command));
@@ -87,7 +89,7 @@ internal sealed class ShimClient : IBootClock
     public FollowedCommand Start(Run run) => new(run, (its, stop) => Runners.RunAsync(its, stop).AsTask());
 
     public FollowedCommand Follow(string job) =>
-        new(CreateRun(job, "") with { Output = Adopted[job].Output }, Adopted[job].WaitAsync);
+        new(CreateRun(job, "") with { Output = Adopted[job].Output }, Adopted[job].WaitForResultAsync);
 
     /// <summary>Waits until the start requests have been sent. The shim may not have read them yet.</summary>
     public Task UntilSentAsync(int commands) =>
@@ -99,7 +101,7 @@ internal sealed class ShimClient : IBootClock
     public void Settle(params string[] jobs)
     {
         foreach (var job in jobs)
-            Shims.Settle(CreateRun(job, "").Attempt.Id);
-        Shims.ForgetSettled();
+            Shims.MarkResultAcknowledged(CreateRun(job, "").Attempt.Id);
+        Shims.ReleaseAcknowledgedResults();
     }
 }

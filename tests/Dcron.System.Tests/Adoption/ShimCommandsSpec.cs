@@ -107,7 +107,7 @@ public sealed class ShimCommandsSpec : IAsyncDisposable
         Gates.Open("cgroup/cgroup.procs");
         machine.Rules = machine.Rules with
         {
-            Cgroup = cgroup,
+            ParentCgroup = cgroup,
             Limits = new AttemptLimits(64 << 20, 150, TimeSpan.Zero, 20_000),
         };
         var node = await machine.StartAsync();
@@ -170,7 +170,7 @@ public sealed class ShimCommandsSpec : IAsyncDisposable
             Gates.Signal(shim, signal);
         Gates.Open("job");
 
-        Assert.Equal((shim, shim), (Gates.ShimPid("job"), ProcessStat.Find(shim)?.Session));
+        Assert.Equal((shim, shim), (Gates.ShimPid("job"), ProcessStat.Find(shim)?.SessionId));
         Assert.Equal((Outcome.Succeeded, 0, "before\nafter\n"), await command.ResultAsync());
     }
 
@@ -179,7 +179,7 @@ public sealed class ShimCommandsSpec : IAsyncDisposable
     {
         var run = await ProgramRun.RunDcrondAsync("shim");
 
-        Assert.Equal((int)NodeExitCode.Usage, run.ExitCode);
+        Assert.Equal((int)NodeExitCode.UsageError, run.ExitCode);
         Assert.Contains("cannot be run directly", run.Error, StringComparison.Ordinal);
     }
 }

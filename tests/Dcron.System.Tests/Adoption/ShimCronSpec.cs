@@ -83,7 +83,7 @@ public sealed class ShimCronSpec : IAsyncDisposable
         var command = (await machine.StartAsync()).Start(CreateCronRun("echo full; exit 3"));
         await Gates.UntilBegunAsync("sendmail");
 
-        command.Stop.TimeOut();
+        command.Stop.StopForTimeout();
         Gates.Open("sendmail");
 
         var end = command.Stop.ApplyStopReason(await command.WaitForEndAsync());
@@ -99,7 +99,7 @@ public sealed class ShimCronSpec : IAsyncDisposable
         await Gates.UntilBegunAsync("job");
         Assert.Equal(Gates.Pid("job"), new UnrecordedProcessFinder().Find(run.Attempt.Id)?.Pid);
 
-        Gates.Signal(node.Shims.OwnPid!.Value, LibC.SigKill);
+        Gates.Signal(node.Shims.CurrentShimPid!.Value, LibC.SigKill);
 
         Assert.Equal(Outcome.Lost, (await command.WaitForEndAsync()).Outcome);
         await Gates.UntilEndedAsync("job");
@@ -117,6 +117,6 @@ public sealed class ShimCronSpec : IAsyncDisposable
             }
         ) with
         {
-            Cron = new CronLaunch { Sendmail = Gates.PathOf("sendmail") },
+            CronLaunch = new CronLaunch { SendmailProgram = Gates.PathOf("sendmail") },
         };
 }

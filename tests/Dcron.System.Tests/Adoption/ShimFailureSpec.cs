@@ -40,7 +40,7 @@ public sealed class ShimFailureSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_dead_shim_is_reported_for_an_hour_although_a_new_one_works()
+    public async Task A_shim_crash_is_reported_for_an_hour_even_if_the_replacement_shim_works()
     {
         var node = await machine.StartAsync();
         node.Start("job", Gates.Command("job"));
@@ -63,7 +63,9 @@ public sealed class ShimFailureSpec : IAsyncDisposable
     {
         var (node, command) = await FreezeShimDuringCommandAsync();
 
-        await AdvanceUntilAsync(node, TimeSpan.FromSeconds(ShimConnection.MaxUnanswered / 4), () => command.HasEnded);
+        await AdvanceUntilAsync(node, TimeSpan.FromSeconds(ShimConnection.MaxUnansweredPings / 4), () =>
+            command.HasEnded
+        );
 
         Assert.Equal(LostWithShim, await command.ReasonAsync());
         await Gates.UntilEndedAsync("job");
@@ -71,7 +73,7 @@ public sealed class ShimFailureSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_recovered_shim_finishes_its_commands_starts_no_others_and_exits()
+    public async Task A_shim_that_resumes_after_a_freeze_finishes_its_commands_starts_no_others_and_exits()
     {
         var (node, command) = await FreezeShimDuringCommandAsync();
 
@@ -230,7 +232,7 @@ public sealed class ShimFailureSpec : IAsyncDisposable
         var waiting = node.Start("waiting", "true");
         await Gates.UntilBegunAsync("hung");
 
-        stopped.Stop.Request(Outcome.Cancelled, "killed by ada");
+        stopped.Stop.RequestStop(Outcome.Cancelled, "killed by ada");
         Assert.Equal((Outcome.Failed, "stopped before it was started"), await stopped.ReasonAsync());
         await AdvanceUntilAsync(node, machine.Options.AttachTimeout, () => waiting.HasEnded);
 
@@ -261,7 +263,7 @@ public sealed class ShimFailureSpec : IAsyncDisposable
         await node.Start("quiet", Gates.Command("quiet")).UntilOutputAsync("before\n");
 
         Assert.False(flood.HasEnded);
-        flood.Stop.Request(Outcome.Cancelled, "enough");
+        flood.Stop.RequestStop(Outcome.Cancelled, "enough");
         await flood.WaitForEndAsync();
     }
 
@@ -293,7 +295,7 @@ public sealed class ShimFailureSpec : IAsyncDisposable
         await Gates.UntilBegunAsync("job");
         Gates.Signal(Gates.ShimPid("job"), Unix.Current.SigStop);
         await Until.TrueAsync("the shim is frozen", () => ProcessStat.Find(Gates.ShimPid("job"))?.State == "T");
-        node.Clock.Advance(TimeSpan.FromSeconds(ShimConnection.MaxUnansweredBeforeStart + 1));
+        node.Clock.Advance(TimeSpan.FromSeconds(ShimConnection.MaxUnansweredPingsForNewCommands + 1));
 
         var next = node.Start("next", Gates.RecordStartScript("next"));
 
@@ -304,7 +306,7 @@ public sealed class ShimFailureSpec : IAsyncDisposable
             Assert.Single(node.Warnings),
             StringComparison.Ordinal
         );
-        node.Shims.ForgetSettled();
+        node.Shims.ReleaseAcknowledgedResults();
         return (node, command);
     }
 

@@ -28,8 +28,11 @@ public sealed class ShimFenceSpec : IAsyncDisposable
     [InlineData(5_000, 3_750, 4_500)]
     [InlineData(40_000, 30_000, 38_000)]
     [InlineData(60_000, 50_000, 58_000)]
-    public void Sigterm_and_sigkill_come_before_the_grace_ends(long grace, long terminate, long kill) =>
-        Assert.Equal((terminate, kill), (new Fence(grace).TerminateAfter, new Fence(grace).KillAfter));
+    public void Fencing_sends_SIGTERM_and_SIGKILL_before_the_return_grace_period_ends(
+        long grace,
+        long terminate,
+        long kill
+    ) => Assert.Equal((terminate, kill), (new Fence(grace).TerminateAfterMs, new Fence(grace).KillAfterMs));
 
     [Fact]
     public async Task Fences_only_commands_that_forbid_overlap_and_ignores_their_kill_grace()
@@ -57,7 +60,7 @@ public sealed class ShimFenceSpec : IAsyncDisposable
         var command = node.Start(CreateExclusiveRun("job", CommandPrintingBetweenGates()));
         await Gates.UntilBegunAsync("job");
 
-        node.Shims.Confirm();
+        node.Shims.ConfirmAdoption();
 
         await AssertSurvivesAsync(command);
     }
@@ -70,7 +73,8 @@ public sealed class ShimFenceSpec : IAsyncDisposable
         await Gates.UntilBegunAsync("job");
         await CrashLongAgoAsync(
             first,
-            TimeSpan.FromMilliseconds(new Fence((long)Grace.TotalMilliseconds).TerminateAfter) - TimeSpan.FromSeconds(2)
+            TimeSpan.FromMilliseconds(new Fence((long)Grace.TotalMilliseconds).TerminateAfterMs)
+                - TimeSpan.FromSeconds(2)
         );
 
         var second = await machine.StartAsync();
@@ -93,7 +97,7 @@ public sealed class ShimFenceSpec : IAsyncDisposable
         var second = await machine.StartAsync();
 
         second.Lag = Grace;
-        second.Shims.Confirm();
+        second.Shims.ConfirmAdoption();
 
         await AssertSurvivesAsync(second.Follow("job"));
         Assert.True(Gates.IsRunning("longer"));
@@ -122,13 +126,13 @@ public sealed class ShimFenceSpec : IAsyncDisposable
     private static Run CreateExclusiveRun(string job, string command)
     {
         var run = CreateRun(job, command);
-        return run with { Handover = run.Handover! with { Fence = Grace } };
+        return run with { Handover = run.Handover! with { MaxNodeDowntime = Grace } };
     }
 
     private static Task CrashLongAgoAsync(ShimClient node, TimeSpan ago)
     {
         node.Lag = ago;
-        node.Shims.Confirm();
+        node.Shims.ConfirmAdoption();
         return node.CrashAsync();
     }
 
@@ -136,7 +140,7 @@ public sealed class ShimFenceSpec : IAsyncDisposable
     private async Task<ShimClient> StartWithBackdatedMessagesAsync()
     {
         var node = await machine.StartAsync();
-        node.Shims.Confirm();
+        node.Shims.ConfirmAdoption();
         node.Lag = Grace;
         return node;
     }

@@ -17,11 +17,11 @@ internal sealed class ShimMachine : IAsyncDisposable
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "needs /proc");
         Gates = new Gates(Directory.CreateTempSubdirectory("dcron-shim-").FullName);
-        Options = new ShimOptions([], ShimClient.Node, default, Gates.PathOf("n1.shims"), Adopts: true);
+        Options = new ShimOptions([], ShimClient.Node, default, Gates.PathOf("n1.shims"), IsAdoptionEnabled: true);
         Rules = new RunnerOptions
         {
             SecretsFolder = Directory.CreateDirectory(Gates.PathOf("secrets")).FullName,
-            Cgroup = "off",
+            ParentCgroup = "off",
         };
     }
 
@@ -46,8 +46,8 @@ internal sealed class ShimMachine : IAsyncDisposable
     {
         var options = Options with
         {
-            Program = ["/usr/bin/env", $"{TestShims.Variable}={Shims.Value}", .. Program],
-            Owner = new Incarnation(clients.Count + 1),
+            ShimCommandLine = ["/usr/bin/env", $"{TestShims.Variable}={Shims.Value}", .. Program],
+            OwnerIncarnation = new Incarnation(clients.Count + 1),
         };
         clients.Add(new ShimClient(options, NodeRules.Create(Rules, _ => null, _ => { })));
         return clients[^1];

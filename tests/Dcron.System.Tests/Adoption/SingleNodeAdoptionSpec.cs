@@ -50,7 +50,7 @@ public sealed class SingleNodeAdoptionSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Commands_survive_a_crash_and_a_restart_with_their_true_results()
+    public async Task Commands_survive_a_node_crash_and_a_restart_and_report_their_actual_results()
     {
         await node.UntilReadyAsync();
         await StartJobsAsync();
@@ -224,7 +224,7 @@ public sealed class SingleNodeAdoptionSpec : IAsyncDisposable
 
     private Task<int> KillProcessGroupAsync()
     {
-        Assert.Equal(node.Id, ProcessStat.Find(node.Id)?.Group);
+        Assert.Equal(node.Id, ProcessStat.Find(node.Id)?.ProcessGroupId);
         Gates.Signal(-node.Id, LibC.SigKill);
         return node.ExitCodeAsync();
     }

@@ -103,7 +103,7 @@ public sealed class JobAlertsSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_rejecting_channel_shows_as_failing_and_gets_the_alert_once_repaired()
+    public async Task A_channel_that_rejects_alerts_is_shown_as_failing_and_gets_the_alert_after_recovery()
     {
         await node.InitializeAsync();
         using var pager = new WebhookReceiver();

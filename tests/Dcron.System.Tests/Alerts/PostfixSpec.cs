@@ -26,7 +26,10 @@ public sealed class PostfixSpec : IDisposable
 
         var receipt = await SendAsync("");
 
-        Assert.Equal((DeliveryState.Delivered, "full@example.org"), (receipt.State, string.Concat(receipt.Deferred)));
+        Assert.Equal(
+            (DeliveryState.Delivered, "full@example.org"),
+            (receipt.State, string.Concat(receipt.DeferredRecipients))
+        );
         Assert.Contains("rejected for gone@example.org (550 5.1.1", receipt.Detail);
         await postfix.WaitForOutputAsync("status=sent");
         var mail = await File.ReadAllTextAsync(

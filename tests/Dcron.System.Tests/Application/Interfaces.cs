@@ -47,7 +47,7 @@ internal static class Interfaces
                 .ServiceProvider.GetRequiredService<CallerContext>()
                 .SetCaller(cluster.Services.GetRequiredService<TokenCopy>().Tokens.Find(id)!.Caller, "", "ui");
             var shown = await cluster
-                .Services.GetRequiredKeyedService<IDcronClient>(Unguarded.Key)
+                .Services.GetRequiredKeyedService<IDcronClient>(Unguarded.ServiceKey)
                 .FindJobAsync(job, CancellationToken.None);
             try
             {
@@ -65,13 +65,16 @@ internal static class Interfaces
     public static InterfaceCall PageForecast(Func<JobView, Proposal> propose) =>
         InPage<ChangeService>(
             async (changes, job) =>
-                string.Join(' ', (await changes.PreviewAsync(propose(job), CancellationToken.None)).Proposal.LeftOut)
+                string.Join(
+                    ' ',
+                    (await changes.PreviewAsync(propose(job), CancellationToken.None)).Proposal.SkippedJobs
+                )
         );
 
     public static async Task<string> GetRejectionsAsync(ChangeRun run)
     {
         await run.Completion;
-        return string.Join(' ', run.Refused);
+        return string.Join(' ', run.RejectedSteps);
     }
 
     private static InterfaceCall Http(string interfaceName, string request, string? body) =>

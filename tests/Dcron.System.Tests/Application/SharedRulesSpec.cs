@@ -124,7 +124,7 @@ public sealed class SharedRulesSpec(AuthenticatedCluster cluster)
             "uses the calendar",
             [
                 .. ApplyCalls(OwnTeam, "'schedule': '@daily', 'calendars': ['absent']"),
-                .. EditCalls(job => job with { Calendars = [CalendarId.Of("absent")] }),
+                .. EditCalls(job => job with { Calendars = [CalendarId.Parse("absent")] }),
             ]
         ),
         ["dependencies form no cycle"] = new(
@@ -190,7 +190,7 @@ public sealed class SharedRulesSpec(AuthenticatedCluster cluster)
     public async Task Every_interface_enforces_the_same_rules(string name)
     {
         var rule = Rules[name];
-        var job = JobId.Of($"rule-{StableHash.Compute(name):x}");
+        var job = JobId.Parse($"rule-{StableHash.Compute(name):x}");
         await cluster.SendAsAdminAsync(
             $"PUT /api/jobs/{job}",
             AuthenticatedCluster.CreateJobJson(job.Value, rule.Team)
@@ -230,7 +230,7 @@ public sealed class SharedRulesSpec(AuthenticatedCluster cluster)
     [Fact]
     public async Task Every_interface_accepts_a_tab_in_a_reason()
     {
-        var job = JobId.Of("rule-tab");
+        var job = JobId.Parse("rule-tab");
         var token = await cluster.CreateTokenAsync("rule-tab", Role.Operator, OwnTeam);
         await cluster.SendAsAdminAsync($"PUT /api/jobs/{job}", AuthenticatedCluster.CreateJobJson(job.Value, OwnTeam));
         var pauses = 0;
@@ -316,7 +316,7 @@ public sealed class SharedRulesSpec(AuthenticatedCluster cluster)
             await look.SendAsync(
                 cluster,
                 await cluster.CreateTokenAsync(name, Role.Editor, team),
-                JobId.Of("rule-import")
+                JobId.Parse("rule-import")
             );
     }
 

@@ -41,7 +41,7 @@ public sealed class AuditedNode : IAsyncLifetime
         One.Environment["DCRON_SECRET_API_KEY"] = EnvironmentSecret;
         One.Environment["http_proxy"] = $"http://{Proxy}";
         One.Environment["no_proxy"] = "127.0.0.0/31";
-        AdminToken = AdminTokenFile.Write(DataDirectory, fingerprint: null);
+        AdminToken = AdminTokenFile.CreateTokenAndWriteHash(DataDirectory, fingerprint: null);
         await One.InitializeAsync();
         One.Process.Http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", AdminToken);
     }

@@ -18,7 +18,7 @@ public sealed class ChangeStoriesSpec(UiCluster ui)
     private string Schedule => $"0 {dueHour.Hour} * * *";
 
     [Fact]
-    public async Task Bulk_edits_by_keyboard_and_undo_skips_jobs_changed_since()
+    public async Task A_bulk_edit_works_by_keyboard_and_its_undo_skips_jobs_that_changed_afterwards()
     {
         for (var i = 0; i < 5; i++)
             await PutJobAsync($"tally-{i}", "ledger");
@@ -116,7 +116,7 @@ public sealed class ChangeStoriesSpec(UiCluster ui)
     }
 
     [Fact]
-    public async Task Spreads_the_jobs_of_a_selected_hour_and_undoes_it()
+    public async Task Staggers_the_start_times_of_the_jobs_in_a_selected_hour_and_undoes_the_change()
     {
         for (var i = 0; i < 10; i++)
             await PutJobAsync($"crowd-{i}", "crowd");

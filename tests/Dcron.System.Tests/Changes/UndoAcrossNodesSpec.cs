@@ -52,7 +52,7 @@ public sealed class UndoAcrossNodesSpec(AuthenticatedCluster cluster)
     }
 
     [Fact]
-    public async Task A_caller_sees_and_undoes_only_within_their_role_and_labels()
+    public async Task A_caller_can_see_and_undo_only_the_changes_that_their_role_and_labels_allow()
     {
         var own = await cluster.CreateTokenAsync("undo-red", Role.Editor, "undo-red");
         var others = await cluster.CreateTokenAsync("undo-blue", Role.Editor, "undo-blue");

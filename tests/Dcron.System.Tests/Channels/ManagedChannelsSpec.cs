@@ -81,7 +81,7 @@ public sealed class ManagedChannelsSpec(SharedPostgres postgres) : IAsyncDisposa
     }
 
     [Fact]
-    public async Task New_nodes_use_a_channel_after_a_failover_and_without_store_or_scheduler()
+    public async Task Nodes_that_join_later_notify_a_channel_after_failover_and_with_store_or_scheduler_down()
     {
         var database = await postgres.CreateDatabaseAsync();
         var seed = FreePorts.Next();

@@ -97,7 +97,11 @@ public sealed class CrontabReimportSpec(AuthenticatedCluster cluster) : IDisposa
         var page = Interfaces.InPage<JobService>((jobs, _) => Interfaces.GetRejectionsAsync(jobs.ImportAll(lines)));
         Assert.Equal(
             "",
-            await page.SendAsync(cluster, await cluster.CreateTokenAsync(uniqueWord, Role.Editor), JobId.Of(uniqueWord))
+            await page.SendAsync(
+                cluster,
+                await cluster.CreateTokenAsync(uniqueWord, Role.Editor),
+                JobId.Parse(uniqueWord)
+            )
         );
         await AssertKeptAsync("third");
 
@@ -184,7 +188,7 @@ public sealed class CrontabReimportSpec(AuthenticatedCluster cluster) : IDisposa
     }
 
     [Fact]
-    public async Task A_job_without_a_source_is_pruned_only_after_it_is_adopted()
+    public async Task A_job_without_a_recorded_source_is_pruned_only_after_an_import_has_claimed_it()
     {
         // A job without a source, as imported by release 0.2.0 or created manually.
         await cluster.SendAsAdminAsync(
@@ -254,7 +258,7 @@ public sealed class CrontabReimportSpec(AuthenticatedCluster cluster) : IDisposa
     }
 
     [Fact]
-    public async Task A_token_that_sees_masked_values_is_refused()
+    public async Task Import_is_refused_for_a_token_that_can_read_only_masked_job_values()
     {
         await ImportSuccessfullyAsync($"- --source {uniqueWord}", input: "KEY=value\n" + Line("kept"));
         var token = await cluster.CreateTokenAsync(uniqueWord, Role.Operator);
@@ -275,7 +279,7 @@ public sealed class CrontabReimportSpec(AuthenticatedCluster cluster) : IDisposa
         CliRun.RunAsync(["crontab", "import", .. arguments.Split(' ')], input, cluster.Endpoint, terminal =>
             CliRun.WithVariables(("DCRON_TOKEN", token ?? cluster.AdminToken))(terminal) with
             {
-                HostName = () => host,
+                GetHostName = () => host,
             }
         );
 

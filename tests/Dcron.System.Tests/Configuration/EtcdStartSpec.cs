@@ -25,8 +25,8 @@ public sealed class EtcdStartSpec : IDisposable
     public void Keeps_journal_and_history_in_etcd()
     {
         var config = loading.Load();
-        Assert.Null(config.Journal);
-        Assert.Null(config.History);
+        Assert.Null(config.JournalSqlStore);
+        Assert.Null(config.HistorySqlStore);
         Assert.Equal(
             (true, true, 256L * 1024 * 1024, "dcron/"),
             (
@@ -49,12 +49,12 @@ public sealed class EtcdStartSpec : IDisposable
                 "dcron.postgresql.connection-string=Host=h"
             )
             .Load();
-        Assert.Equal("Host=h", config.History!.ConnectionString);
+        Assert.Equal("Host=h", config.HistorySqlStore!.ConnectionString);
         Assert.False(config.Etcd!.HasHistory);
 
         using var other = new TestConfigLoader().Set("dcron.history.store=etcd");
         var single = other.Load();
-        Assert.True(single.Journal!.IsSqlite);
+        Assert.True(single.JournalSqlStore!.IsSqlite);
         Assert.Equal((false, true), (single.Etcd!.HasJournal, single.Etcd.HasHistory));
     }
 
@@ -196,7 +196,7 @@ public sealed class EtcdStartSpec : IDisposable
         var refusal = await Assert.ThrowsAsync<StartException>(() =>
             StoreCheck.RunAsync(config.Storage, TestContext.Current.CancellationToken)
         );
-        Assert.Equal(NodeExitCode.Store, refusal.Code);
+        Assert.Equal(NodeExitCode.StoreUnavailable, refusal.Code);
         return refusal;
     }
 }

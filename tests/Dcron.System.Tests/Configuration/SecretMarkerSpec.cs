@@ -74,7 +74,7 @@ public sealed class SecretMarkerSpec : IDisposable
     public void Dispose() => loading.Dispose();
 
     [Fact]
-    public async Task No_error_log_record_or_response_quotes_a_credential()
+    public async Task Credentials_never_appear_in_errors_logs_records_or_responses()
     {
         var ports = FreePorts.Next(2);
         loading.Set(
@@ -106,14 +106,14 @@ public sealed class SecretMarkerSpec : IDisposable
 
     private static IEnumerable<string> SecretKeys() =>
         ConfigLayers
-            .LoadReferences()
+            .LoadReferenceDefaults()
             .Select(setting => setting.Path)
             .Concat(
                 ChannelField
-                    .All.Where(field => field is { IsCredential: true, Key: not "smtp.user" })
-                    .Select(field => $"dcron.alerts.channels.ops.{field.Key}")
+                    .All.Where(field => field is { IsCredential: true, ConfigurationKey: not "smtp.user" })
+                    .Select(field => $"dcron.alerts.channels.ops.{field.ConfigurationKey}")
             )
-            .Where(key => Secrets.Hide(new Setting(key, Marker, null, "")).Text != Marker);
+            .Where(key => Secrets.MaskSecrets(new Setting(key, Marker, null, "")).Text != Marker);
 
     private void BreakSetting(InProcessNode node, string key, int turn)
     {
@@ -181,7 +181,7 @@ public sealed class SecretMarkerSpec : IDisposable
                 await SendAsync(http, "/api/channels/a", $$"""{"type": "http", "{{field}}": {{form}} }""");
         }
 
-        foreach (var key in ChannelField.All.Where(field => field.IsCredential).Select(field => field.Key))
+        foreach (var key in ChannelField.All.Where(field => field.IsCredential).Select(field => field.ConfigurationKey))
         {
             string[][] calls =
             [

@@ -30,9 +30,9 @@ public sealed class StartChecksSpec(SharedPostgres postgres) : IDisposable
         var port = ((IPEndPoint)holder.LocalEndpoint).Port;
         var config = loading.Set("dcron.http.port=0", "akka.remote.dot-netty.tcp.port=0", $"{key}={port}").Load();
 
-        var refusal = Assert.Throws<StartException>(() => NodePorts.Check(config));
+        var refusal = Assert.Throws<StartException>(() => NodePorts.EnsureBindable(config));
 
-        Assert.Equal(NodeExitCode.Port, refusal.Code);
+        Assert.Equal(NodeExitCode.PortUnavailable, refusal.Code);
         Assert.StartsWith($"The {what} port 127.0.0.1:{port} is in use", refusal.Message, StringComparison.Ordinal);
         Assert.Contains(key, refusal.Message, StringComparison.Ordinal);
     }
@@ -45,7 +45,7 @@ public sealed class StartChecksSpec(SharedPostgres postgres) : IDisposable
         await StoreCheck.RunAsync(config.Storage, TestContext.Current.CancellationToken);
 
         Assert.True(File.Exists(Path.Combine(config.DataDir, "journal.db")));
-        await using var connection = new SqliteConnection(config.Journal!.ConnectionString);
+        await using var connection = new SqliteConnection(config.JournalSqlStore!.ConnectionString);
         await connection.OpenAsync(TestContext.Current.CancellationToken);
         Assert.Equal("wal", QueryScalar(connection, "PRAGMA journal_mode"));
         Assert.Equal("2", QueryScalar(connection, "PRAGMA synchronous"));
@@ -65,7 +65,7 @@ public sealed class StartChecksSpec(SharedPostgres postgres) : IDisposable
             StoreCheck.RunAsync(config.Storage, TestContext.Current.CancellationToken)
         );
 
-        Assert.Equal(NodeExitCode.Store, refusal.Code);
+        Assert.Equal(NodeExitCode.StoreUnavailable, refusal.Code);
         Assert.Contains("The journal cannot be opened", refusal.Message, StringComparison.Ordinal);
         Assert.Contains(loading.Folder, refusal.Message, StringComparison.Ordinal);
     }
@@ -92,7 +92,7 @@ public sealed class StartChecksSpec(SharedPostgres postgres) : IDisposable
             StoreCheck.RunAsync(config.Storage, TestContext.Current.CancellationToken)
         );
 
-        Assert.Equal(NodeExitCode.Store, refusal.Code);
+        Assert.Equal(NodeExitCode.StoreUnavailable, refusal.Code);
         Assert.Contains("database latin uses the encoding LATIN1", refusal.Message, StringComparison.Ordinal);
         Assert.Contains("createdb -E UTF8 -T template0 latin_utf8", refusal.Message, StringComparison.Ordinal);
 
@@ -123,7 +123,7 @@ public sealed class StartChecksSpec(SharedPostgres postgres) : IDisposable
             StoreCheck.RunAsync(config.Storage, TestContext.Current.CancellationToken)
         );
 
-        Assert.Equal(NodeExitCode.Store, refusal.Code);
+        Assert.Equal(NodeExitCode.StoreUnavailable, refusal.Code);
         Assert.DoesNotContain("hunter2", refusal.Message, StringComparison.Ordinal);
     }
 

@@ -15,7 +15,7 @@ public sealed class ContainerSpec : IAsyncDisposable
     private int initPid;
 
     [Fact]
-    public async Task Process_1_preserves_job_exit_codes_and_exits_with_its_node()
+    public async Task As_PID_1_dcrond_preserves_job_exit_codes_and_exits_when_its_node_exits()
     {
         await StartAsync();
         var node = await FindNodePidAsync();
@@ -31,7 +31,7 @@ public sealed class ContainerSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task With_adopt_process_1_restarts_its_node_and_keeps_commands_running()
+    public async Task As_PID_1_with_adoption_dcrond_restarts_its_node_and_keeps_commands_running()
     {
         await StartAsync("dcron.executor.orphans=adopt");
         var execution = await RunJobAsync(

@@ -113,29 +113,36 @@ public sealed class DisasterRecoverySpec : IAsyncDisposable
         Assert.Contains("none.db does not exist", (await machine.DcrondAsync(recover)).Error, StringComparison.Ordinal);
         var after = await machine.LoadAsync();
         Assert.Equal(
-            (before.Name, before.Trust!.Identity, before.RemotingPort, before.Http.Port, "127.0.0.2", "127.0.0.2"),
+            (
+                before.Name,
+                before.Trust!.Identity,
+                before.RemotingPort,
+                before.HttpEndpoint.Port,
+                "127.0.0.2",
+                "127.0.0.2"
+            ),
             (
                 after.Name,
                 after.Trust!.Identity,
                 after.RemotingPort,
-                after.Http.Port,
-                after.Etcd!.Managed!.Host,
-                after.Http.Address.ToString()
+                after.HttpEndpoint.Port,
+                after.Etcd!.ManagedSettings!.Host,
+                after.HttpEndpoint.Address.ToString()
             )
         );
     }
 
     [Fact]
-    public async Task Mark_restored_writes_a_rollback_file_for_the_scheduler()
+    public async Task The_mark_restored_command_writes_a_rollback_file_for_the_scheduler()
     {
         string[] mark = ["store", "mark-restored", "--data-dir", machine.Data, "--paused", "--catch-up"];
-        Assert.Equal((int)NodeExitCode.Configuration, (await machine.DcrondAsync(mark)).ExitCode);
+        Assert.Equal((int)NodeExitCode.ConfigurationError, (await machine.DcrondAsync(mark)).ExitCode);
         AssertSucceeded(await machine.InitAsync());
 
         AssertSucceeded(await machine.DcrondAsync(mark));
 
         Assert.True(
-            DcronSettings.From((await machine.LoadAsync()).Hocon).RollbackFile!.Read()
+            DcronSettings.FromConfig((await machine.LoadAsync()).Hocon).RollbackFile!.Read()
                 is { CatchUp: true, Paused: true }
         );
     }
@@ -158,17 +165,21 @@ public sealed class DisasterRecoverySpec : IAsyncDisposable
     {
         var settings = ManagedEtcdSettings.From((await machine.LoadAsync()).Storage);
         var cancel = TestContext.Current.CancellationToken;
-        using var admin = new EtcdAdmin(settings, EtcdAdmin.CommandTimeout);
+        using var admin = new EtcdAdmin(settings, EtcdAdmin.CliCommandTimeout);
         var elsewhere = new ManagedEtcdSettings(
             new StoreFolder(machine.Home),
             "etcd",
             settings.Host,
             settings.ClientPort,
             settings.PeerPort,
-            Snapshots: 1
+            SnapshotsToKeep: 1
         );
-        var upkeep = new EtcdMaintenance(elsewhere, quota: 0, admin, Serilog.Core.Logger.None);
-        await upkeep.SnapshotAsync((await admin.ListMembersAsync(cancel))!, TimeProvider.System.GetUtcNow(), cancel);
+        var upkeep = new EtcdMaintenance(elsewhere, quotaBytes: 0, admin, Serilog.Core.Logger.None);
+        await upkeep.TakeDailySnapshotAsync(
+            (await admin.ListMembersAsync(cancel))!,
+            TimeProvider.System.GetUtcNow(),
+            cancel
+        );
         return Assert.Single(EtcdMaintenance.ListSnapshots(elsewhere.Folder));
     }
 

@@ -61,7 +61,7 @@ public sealed class DkronOnOneNodeSpec(OneNode node) : IClassFixture<OneNode>
     [Fact]
     public async Task A_job_that_is_created_within_its_grace_period_runs_once()
     {
-        var schedule = $"@after {Instants.Text(TimeProvider.System.GetUtcNow().AddMinutes(-5))} <PT1H";
+        var schedule = $"@after {Instants.Format(TimeProvider.System.GetUtcNow().AddMinutes(-5))} <PT1H";
         var job =
             $$"""{"name":"late","schedule":"{{schedule}}","executor":"shell","executor_config":{"command":"true"} }""";
 
@@ -97,7 +97,7 @@ public sealed class DkronOnOneNodeSpec(OneNode node) : IClassFixture<OneNode>
     }
 
     [Fact]
-    public async Task Processors_redirect_the_output_and_the_history_can_be_deleted()
+    public async Task The_files_processor_writes_the_output_to_a_file_and_the_history_can_be_deleted()
     {
         var folder = Path.Combine(node.Directory, "outputs");
         var job =
@@ -143,7 +143,7 @@ public sealed class DkronOnOneNodeSpec(OneNode node) : IClassFixture<OneNode>
     }
 
     [Fact]
-    public async Task An_ephemeral_job_is_gone_after_its_first_success()
+    public async Task An_ephemeral_job_is_deleted_after_its_first_successful_run()
     {
         await PostAsync(
             "/v1/jobs",

@@ -177,7 +177,7 @@ public sealed class OneNodeSpec : IClassFixture<OneNode>
     }
 
     [Fact]
-    public async Task The_node_and_the_cluster_are_shown()
+    public async Task Node_list_and_cluster_show_print_the_node_and_the_active_scheduler()
     {
         var nodes = (await node.DcronAsync("node", "list", "-o", "json")).Json;
         Assert.Equal(
@@ -287,7 +287,7 @@ public sealed class OneNodeSpec : IClassFixture<OneNode>
     }
 
     [Fact]
-    public async Task Run_with_wait_survives_a_node_restart()
+    public async Task The_run_command_keeps_waiting_for_the_result_across_a_node_restart()
     {
         await using var own = await OneNode.StartInProcessAsync();
         await own.DcronAsync(
@@ -317,7 +317,7 @@ public sealed class OneNodeSpec : IClassFixture<OneNode>
     }
 
     [Fact]
-    public async Task Killing_a_job_ends_run_with_wait_and_the_log_stream()
+    public async Task Killing_a_job_ends_a_waiting_run_command_and_the_log_stream()
     {
         await node.DcronAsync("job", "create", "hung", "--schedule", ManualSchedule, "--", "echo started; sleep 600");
         var waiting = node.TryDcronAsync("run", "hung", "--wait");
@@ -334,7 +334,7 @@ public sealed class OneNodeSpec : IClassFixture<OneNode>
     }
 
     [Fact]
-    public async Task Run_with_follow_streams_the_output_and_exits_by_the_outcome()
+    public async Task Run_with_follow_streams_the_output_and_its_exit_code_reflects_the_outcome()
     {
         await PutJobAsync(
             "count",
@@ -417,7 +417,7 @@ public sealed class OneNodeSpec : IClassFixture<OneNode>
         );
 
     [Fact]
-    public async Task Doctor_and_pbm_inspect_the_node()
+    public async Task Doctor_reports_no_failure_and_pbm_shows_the_scheduler_the_actors_and_the_log()
     {
         Assert.DoesNotContain((await node.DcronAsync("doctor")).OutLines, line =>
             line.Contains(" fail ", StringComparison.Ordinal)

@@ -20,7 +20,7 @@ public sealed class StallSpec : IAsyncDisposable
     private string Gate => Path.Combine(folder, "gate");
 
     [Fact]
-    public async Task A_stalled_executor_shows_in_every_view_until_a_slot_is_free()
+    public async Task A_stalled_executor_is_reported_in_every_view_until_a_slot_is_free()
     {
         StartNode(
             "s",

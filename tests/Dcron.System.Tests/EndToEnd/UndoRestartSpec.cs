@@ -3,7 +3,7 @@ namespace Dcron.SystemTests.EndToEnd;
 public sealed class UndoRestartSpec
 {
     [Fact]
-    public async Task The_old_storage_format_keeps_undo_across_restarts_but_rejects_mark_succeeded()
+    public async Task With_the_old_storage_format_undo_survives_restarts_but_mark_succeeded_is_rejected()
     {
         await using var node = await OneNode.StartAsync("dcron.cluster.keep-way-back=on");
         await node.Process.PutJobAsync(

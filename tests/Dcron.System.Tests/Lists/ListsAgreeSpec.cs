@@ -27,7 +27,7 @@ public sealed class ListsAgreeSpec : IAsyncLifetime
 
     /// <summary>Tries new seeds for <c>CsCheck_Time</c> seconds. Run by <c>build.sh explore</c>.</summary>
     [Fact(Explicit = true)]
-    public async Task Lists_agree_whatever_happens()
+    public async Task Lists_match_the_jobs_fetched_by_name_with_new_seeds()
     {
         var until =
             TimeProvider.System.GetTimestamp()

@@ -68,7 +68,7 @@ public sealed class StartPagesSpec
     [InlineData("```bash\ndcron job list\n```\n")]
     [InlineData("```console\ndcron job list\n```\n")]
     [InlineData("1. List the jobs:\n\n   ```sh\n   dcron job list\n   ```\n")]
-    public void A_block_that_would_not_be_run_is_rejected(string text) =>
+    public void A_code_block_that_is_neither_runnable_nor_marked_is_rejected(string text) =>
         Assert.NotNull(Record.Exception(() => ParseSteps(new Page("page.md", text))));
 
     [Fact]
@@ -86,7 +86,7 @@ public sealed class StartPagesSpec
 
     /// <summary>Uses one session, because the other pages need the node that the first page starts.</summary>
     [Fact]
-    public Task The_first_job_and_both_migrations_work_as_shown()
+    public Task The_first_job_tutorial_and_the_cron_and_Dkron_migrations_produce_the_documented_output()
     {
         var readme = Page.Load("README.md");
         var ofReadme = readme
@@ -109,7 +109,7 @@ public sealed class StartPagesSpec
     }
 
     [Fact]
-    public Task The_first_cluster_fails_over_as_shown() =>
+    public Task The_first_cluster_tutorial_fails_over_with_the_documented_output() =>
         RunAsync([Setup("etcd --version"), .. ReadSteps(FirstCluster)]);
 
     private static IReadOnlyList<Step> ReadSteps(string page) => ParseSteps(Page.Load(page));

@@ -20,7 +20,7 @@ public sealed class LinkedExecutorSpec(SharedPostgres postgres) : IAsyncDisposab
     private TestNode Survivor => nodes[1];
 
     [Fact]
-    public async Task Linked_executors_keep_the_guarantees_through_failover_suspend_crash_and_operator_commands()
+    public async Task No_due_time_runs_twice_or_goes_unrecorded_across_failover_suspend_crash_and_admin_commands()
     {
         string[] scheduler =
         [

@@ -15,7 +15,7 @@ public sealed class ReloadedNodesSpec : IAsyncDisposable
     private TestNode Scheduler => nodes[0];
 
     [Fact]
-    public async Task Nodes_apply_a_changed_file_while_a_job_keeps_running()
+    public async Task Nodes_reload_a_changed_configuration_file_while_a_job_keeps_running()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "It sends SIGHUP and SIGUSR1, and reads /proc.");
         StartNode("s", "single.conf", "", "akka.cluster.roles=scheduler,api", "dcron.scheduler.no-node-grace=5m");

@@ -13,7 +13,8 @@ public sealed class ThreeMachinesSpec : IAsyncDisposable
 {
     private const string RejectionPattern = "Rejected (node|a (message|link|connection) from) | was rejected";
 
-    private static readonly TimeSpan LongDowntime = CertificateAuthority.Lifetime + TimeSpan.FromDays(10);
+    private static readonly TimeSpan LongDowntime =
+        CertificateAuthority.DefaultNodeCertificateLifetime + TimeSpan.FromDays(10);
 
     private readonly Machines network = new();
     private readonly Dictionary<Machine, TestNode> nodes = [];
@@ -115,7 +116,7 @@ public sealed class ThreeMachinesSpec : IAsyncDisposable
         // Validate with the nodes' clock, so that a certificate that was not renewed is rejected.
         var tls = new SocketsHttpHandler { UseProxy = false, ConnectCallback = network.ConnectAsync };
         tls.SslOptions.RemoteCertificateValidationCallback = (_, shown, _, _) =>
-            Chains.ValidateByFingerprint((X509Certificate2)shown!, token!.Fingerprint!, [], Now) is null;
+            CertificateChains.ValidateByFingerprint((X509Certificate2)shown!, token!.Fingerprint!, [], Now) is null;
         var http = new HttpClient(tls) { BaseAddress = new Uri($"https://{machine.Address}:8080") };
         http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", token!.Text);
         return nodes[machine] = TestNode.StartFromNodeConf(

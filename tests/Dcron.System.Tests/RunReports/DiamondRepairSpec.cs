@@ -18,7 +18,7 @@ public sealed class DiamondRepairSpec(UiCluster ui) : IAsyncDisposable
     private string FixMarkerPath => Path.Combine(ui.Cluster.Directory, team + ".fixed");
 
     [Fact]
-    public async Task Both_failed_branches_are_repaired_in_two_clicks_from_an_execution()
+    public async Task Two_clicks_on_the_execution_page_rerun_both_failed_workflow_branches()
     {
         var due = (await RunFailingWorkflowAsync("sales", times: 1))[0];
         await using var page = await ui.OpenAsync(
@@ -156,7 +156,7 @@ public sealed class DiamondRepairSpec(UiCluster ui) : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_phone_shows_the_causes_and_the_first_repair_on_the_first_screen()
+    public async Task On_a_phone_the_failure_causes_and_the_first_repair_action_are_visible_without_scrolling()
     {
         string[] causes =
         [

@@ -13,7 +13,7 @@ internal static class DueSoon
     {
         for (var seconds = 2; ; seconds *= 2)
         {
-            var due = Instants.Text(TimeProvider.System.GetUtcNow().AddSeconds(seconds));
+            var due = Instants.Format(TimeProvider.System.GetUtcNow().AddSeconds(seconds));
             if ((await put("@at " + due)).GetProperty("updatedAt").GetDateTimeOffset() < DateTimeOffset.Parse(due))
                 return due;
         }

@@ -11,7 +11,7 @@ public sealed class MarkAccessSpec(AuthenticatedCluster cluster)
     private const string Body = """{"reason": "loaded manually"}""";
 
     [Fact]
-    public async Task Marking_requires_the_jobs_operator_and_every_view_shows_author_and_reason()
+    public async Task Marking_as_succeeded_needs_operator_rights_and_every_view_shows_author_and_reason()
     {
         const string Report = "GET /api/night?when=1h&label=team%3Dmarks";
         await PutJobAsync("mark-read", "false", "@manually");
@@ -76,7 +76,7 @@ public sealed class MarkAccessSpec(AuthenticatedCluster cluster)
     }
 
     [Fact]
-    public async Task A_manual_run_cannot_be_marked_while_running_but_can_through_its_rerun()
+    public async Task A_manual_run_cannot_be_marked_succeeded_while_running_but_later_can_be_via_its_rerun()
     {
         var hold = Path.Combine(cluster.Data, "mark-hold");
         await File.WriteAllTextAsync(hold, "");
@@ -115,7 +115,7 @@ public sealed class MarkAccessSpec(AuthenticatedCluster cluster)
     }
 
     [Fact]
-    public async Task Marking_a_failed_backfill_run_starts_its_dependent_jobs()
+    public async Task Marking_a_failed_backfill_run_as_succeeded_starts_its_dependent_jobs()
     {
         await PutJobAsync("mark-yearly", "false", "0 0 1 1 *", team: "yearly");
         await PutJobAsync("mark-summary", "true", after: "mark-yearly", team: "yearly");

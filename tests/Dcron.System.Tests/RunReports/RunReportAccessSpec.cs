@@ -153,13 +153,13 @@ public sealed class RunReportAccessSpec(AuthenticatedCluster cluster)
         Assert.True(
             RunReportWindow.TryParse("1h", TimeProvider.System.GetUtcNow(), TimeZoneInfo.Utc, out var window, out _)
         );
-        var client = cluster.Services.GetRequiredKeyedService<IDcronClient>(Unguarded.Key);
+        var client = cluster.Services.GetRequiredKeyedService<IDcronClient>(Unguarded.ServiceKey);
         var audit = cluster.Services.GetRequiredService<IAudit>();
-        return RunReportDigest.WriteAsync(
+        return RunReportDigest.CreateAsync(
             client,
             audit,
             null,
-            new RunReportQuestion(window) { Label = new("team", "payroll") },
+            new RunReportQuery(window) { Label = new("team", "payroll") },
             null,
             TimeProvider.System,
             default

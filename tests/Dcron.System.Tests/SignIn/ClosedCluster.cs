@@ -37,9 +37,9 @@ public sealed class ClosedCluster : IAsyncLifetime
 
     public CompanyCertificateAuthority UserAuthority { get; } = new();
 
-    public string FirstUrl => $"https://{Config(0).Http}";
+    public string FirstUrl => $"https://{Config(0).HttpEndpoint}";
 
-    public string SecondUrl => $"https://{Config(1).Http}";
+    public string SecondUrl => $"https://{Config(1).HttpEndpoint}";
 
     public string AdminToken { get; private set; } = "";
 
@@ -119,7 +119,7 @@ public sealed class ClosedCluster : IAsyncLifetime
             [.. copy.Tokens.All.Select(token => token.Holder.Name == name ? token with { ExpiresAt = soon } : token)],
             []
         );
-        copy.TryApply(new TokensUpdate(copy.CreateReport().Version, all, copy.SharedKey));
+        copy.TryApply(new TokensUpdate(copy.CreateSyncRequest().Version, all, copy.SharedKey));
     }
 
     public Task UntilAuditedAsync(string query) =>
@@ -172,7 +172,7 @@ public sealed class ClosedCluster : IAsyncLifetime
 
     private NodeConfig Config(int node) => nodes[node].Services.GetRequiredService<NodeConfig>();
 
-    private SetupCall CreateSetupCall(string name)
+    private SetupArguments CreateSetupCall(string name)
     {
         var ports = FreePorts.Next(2);
         string[] settings =
@@ -182,7 +182,14 @@ public sealed class ClosedCluster : IAsyncLifetime
             $"akka.remote.dot-netty.tcp.port={ports[0]}",
             $"dcron.http.port={ports[1]}",
         ];
-        return new SetupCall([], settings, ["127.0.0.1"], new Hashtable(), new StringWriter(), TimeProvider.System);
+        return new SetupArguments(
+            [],
+            settings,
+            ["127.0.0.1"],
+            new Hashtable(),
+            new StringWriter(),
+            TimeProvider.System
+        );
     }
 
     private async Task StartAsync(string name, params string[] settings)
@@ -193,7 +200,7 @@ public sealed class ClosedCluster : IAsyncLifetime
         await nodes[^1].UntilReadyAsync();
         using var admin = CreateVisitor(bearer: AdminToken);
         await Until.TrueAsync($"{name} answers", async () =>
-            (await admin.GetAsync($"https://{config.Http}/api/jobs")).Status == 200
+            (await admin.GetAsync($"https://{config.HttpEndpoint}/api/jobs")).Status == 200
         );
     }
 

@@ -10,7 +10,7 @@ public sealed class JwtSpec(ClosedCluster cluster)
     private static readonly JsonWebTokenHandler Jwts = new() { SetDefaultTimesOnTokenCreation = false };
 
     [Fact]
-    public async Task A_machine_has_the_role_and_the_labels_of_its_client()
+    public async Task A_client_credentials_token_grants_the_role_and_labels_of_its_OAuth_client()
     {
         using var machine = cluster.CreateVisitor(bearer: await cluster.Provider.AccessTokenAsync("pipeline"));
 

@@ -58,7 +58,7 @@ public sealed class OidcProvidersSpec : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_first_sign_in_with_a_new_key_succeeds()
+    public async Task The_first_sign_in_after_a_signing_key_rotation_succeeds()
     {
         Assert.Equal("ada", await SignInAsync(CompleteClaims));
         provider.RotateKey();
@@ -67,7 +67,7 @@ public sealed class OidcProvidersSpec : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_first_calls_with_a_new_key_succeed_and_the_withdrawn_key_is_refused()
+    public async Task After_a_signing_key_rotation_API_calls_succeed_with_the_new_key_and_fail_with_the_old()
     {
         var old = provider.Sign(CompleteClaims, Audience);
         Assert.Equal("u1", await AuthenticateAsync(old));
@@ -92,20 +92,20 @@ public sealed class OidcProvidersSpec : IAsyncLifetime
         for (var call = 0; call < 5; call++)
             await AuthenticateAsync(old);
         Assert.Equal(2, provider.KeyRequests);
-        clock.Advance(OidcDiscovery.MinRefreshGap);
+        clock.Advance(OidcDiscovery.MinRefreshInterval);
         await AuthenticateAsync(old);
 
         Assert.Equal(3, provider.KeyRequests);
     }
 
     [Fact]
-    public async Task Cached_keys_serve_while_the_provider_hangs_or_fails()
+    public async Task Cached_signing_keys_are_used_while_the_provider_hangs_or_fails()
     {
         var token = provider.Sign(CompleteClaims, Audience);
         var answer = new TaskCompletionSource<bool>();
         await AuthenticateAsync(token);
         provider.KeysAvailable = answer.Task;
-        clock.Advance(OidcDiscovery.MaxAge);
+        clock.Advance(OidcDiscovery.MaxCacheAge);
 
         Assert.Equal("u1", await AuthenticateAsync(token));
         await Until.TrueAsync("the refresh hangs", () => provider.KeyRequests == 2);
@@ -125,7 +125,7 @@ public sealed class OidcProvidersSpec : IAsyncLifetime
         await AuthenticateAsync(old);
         provider.RotateKey();
 
-        clock.Advance(OidcDiscovery.MaxAge);
+        clock.Advance(OidcDiscovery.MaxCacheAge);
 
         await Until.TrueAsync("it is refused", async () =>
             (await AuthenticateAsync(old)).Contains("not signed", StringComparison.Ordinal)
@@ -133,7 +133,7 @@ public sealed class OidcProvidersSpec : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_token_of_another_issuer_is_refused_with_both_names()
+    public async Task A_token_of_another_issuer_is_rejected_naming_the_expected_and_the_actual_issuer()
     {
         var refusal = await AuthenticateAsync(provider.Sign("""{"iss": "https://sts.example/tenant/"}""", Audience));
 
@@ -210,7 +210,7 @@ public sealed class OidcProvidersSpec : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Reports_group_overage_in_a_machine_token() =>
+    public async Task Reports_that_a_machine_token_has_an_overage_link_instead_of_the_groups_claim() =>
         Assert.Contains(
             "sent a link in place of the claim 'groups'",
             await AuthenticateAsync(provider.Sign(GroupOverageClaims, Audience)),
@@ -223,14 +223,14 @@ public sealed class OidcProvidersSpec : IAsyncLifetime
         var http = Request("/api/whoami");
         http.Request.Headers.Authorization = "Bearer " + jwt;
         var proof = (await services.GetRequiredService<JwtAuthenticator>().AuthenticateAsync(http))!;
-        return proof.Refusal ?? proof.Caller!.Name;
+        return proof.FailureReason ?? proof.Caller!.Name;
     }
 
     /// <returns>The user's name, or the rejection message.</returns>
     private async Task<string> SignInAsync(string idToken)
     {
         var begin = Request("/sign-in/oidc");
-        Assert.Null(await services.GetRequiredService<OidcFlow>().BeginAsync(begin, "/", null));
+        Assert.Null(await services.GetRequiredService<OidcFlow>().RedirectToProviderAsync(begin, "/", null));
         var asked = HttpUtility.ParseQueryString(new Uri(begin.Response.Headers.Location!).Query);
         provider.IdToken = provider.Sign(idToken, Client, asked["nonce"]);
 
@@ -240,8 +240,8 @@ public sealed class OidcProvidersSpec : IAsyncLifetime
             "; ",
             begin.Response.Headers.SetCookie.Select(cookie => cookie!.Split(';')[0])
         );
-        var answer = await OidcFlow.FinishAsync(callback);
-        return answer.Refusal ?? Assert.Single(answer.Roles).Caller.Name;
+        var answer = await OidcFlow.HandleCallbackAsync(callback);
+        return answer.FailureReason ?? Assert.Single(answer.Roles).Caller.Name;
     }
 
     private DefaultHttpContext Request(string path) =>

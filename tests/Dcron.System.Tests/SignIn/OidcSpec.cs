@@ -100,7 +100,7 @@ public sealed class OidcSpec(ClosedCluster cluster) : IDisposable
 
         Assert.Contains(
             why,
-            await provider.WhyUnavailableAsync(TestContext.Current.CancellationToken),
+            await provider.GetUnavailableReasonAsync(TestContext.Current.CancellationToken),
             StringComparison.Ordinal
         );
     }

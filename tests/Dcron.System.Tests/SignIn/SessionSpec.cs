@@ -90,7 +90,7 @@ public sealed class SessionSpec(ClosedCluster cluster)
     }
 
     [Fact]
-    public async Task Failed_sign_ins_give_a_reason_and_ten_throttle_only_their_address()
+    public async Task A_failed_sign_in_gives_a_reason_and_ten_failures_throttle_only_that_client_address()
     {
         using var visitor = cluster.CreateVisitor();
         using var other = cluster.CreateVisitor();

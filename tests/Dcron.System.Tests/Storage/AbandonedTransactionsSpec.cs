@@ -38,7 +38,7 @@ public sealed class AbandonedTransactionsSpec(SharedPostgres postgres)
     }
 
     [Fact]
-    public async Task Plugins_auto_initialize_only_missing_tables()
+    public async Task Persistence_plugins_create_only_the_tables_that_do_not_exist()
     {
         var database = await postgres.CreateDatabaseAsync();
         await using var person = new NpgsqlConnection(database);
@@ -53,7 +53,7 @@ public sealed class AbandonedTransactionsSpec(SharedPostgres postgres)
     }
 
     [Fact]
-    public void Naming_sessions_preserves_the_password_and_an_explicit_application_name()
+    public void The_generated_connection_string_keeps_the_password_and_an_explicit_application_name()
     {
         var config = LoadStorageOptions("Host=h;Password=ä+<\\&;ApplicationName=dcrond-a");
 

@@ -12,7 +12,7 @@ public sealed class PostgreSqlAuditStoreSpec(SharedPostgres postgres) : AuditSto
     protected override async Task<Func<IAuditStore>> CreateStoreAsync()
     {
         var database = await postgres.CreateDatabaseAsync();
-        return () => SqlAuditStore.OnPostgreSql(database);
+        return () => SqlAuditStore.CreateForPostgreSql(database);
     }
 }
 
@@ -26,7 +26,7 @@ public sealed class EtcdAuditStoreSpec(EtcdExecutionStoreSpec.EtcdFixture shared
             $"{shared.Server.EndpointsSetting}\nakka.persistence.etcd.key-prefix = \"{Guid.NewGuid():n}/\""
         );
         return Task.FromResult<Func<IAuditStore>>(() =>
-            new EtcdAuditStore(EtcdStore.Read(config), TimeProvider.System)
+            new EtcdAuditStore(EtcdStore.ReadSettings(config), TimeProvider.System)
         );
     }
 }

@@ -63,7 +63,7 @@ public sealed class EtcdExecutionStoreSpec(EtcdExecutionStoreSpec.EtcdFixture sh
     }
 
     [Fact]
-    public async Task Measures_a_history_of_several_pages_whose_due_times_span_a_century()
+    public async Task Enforces_the_size_limit_on_a_multi_page_history_whose_due_times_span_a_century()
     {
         await using var store = CreateStore(maxBytes: 200_000);
         var dueTimes = Enumerable.Range(-4_500, 10_500).Select(i => Noon.AddDays(4 * i)).ToList();
@@ -75,10 +75,10 @@ public sealed class EtcdExecutionStoreSpec(EtcdExecutionStoreSpec.EtcdFixture sh
     }
 
     [Fact]
-    public async Task A_chatty_job_loses_its_old_output_and_no_other_job_loses_anything()
+    public async Task The_size_limit_evicts_only_the_old_output_of_the_job_with_the_most_output()
     {
         await using var store = CreateStore(maxBytes: 400_000);
-        var monthly = Attempt(Noon.AddDays(-20), JobId.Of("monthly"), output: new string('m', 5_000));
+        var monthly = Attempt(Noon.AddDays(-20), JobId.Parse("monthly"), output: new string('m', 5_000));
         await store.WriteAsync([monthly], [], Cancel);
         Assert.Null(store.LastEviction);
 
@@ -93,8 +93,8 @@ public sealed class EtcdExecutionStoreSpec(EtcdExecutionStoreSpec.EtcdFixture sh
         Assert.Equal(chatty.Count, (await store.ListAsync(Backup, null, 100, Cancel)).Items.Length);
         Assert.Equal(chatty[^1].Output, (await FindAsync(chatty[^1]))?.Output);
         const string removed = "[output removed: the history reached dcron.history.etcd.max-size]\n";
-        Assert.Equal(chatty[^6] with { Output = removed, OutputCut = 80_000 }, await FindAsync(chatty[^6]));
-        Assert.Equal("older output or runs of backup", store.LastEviction?.What);
+        Assert.Equal(chatty[^6] with { Output = removed, TruncatedOutputBytes = 80_000 }, await FindAsync(chatty[^6]));
+        Assert.Equal("older output or runs of backup", store.LastEviction?.Description);
 
         async Task<AttemptRecord?> FindAsync(AttemptRecord written) =>
             (await store.FindAsync(written.Id.Execution, Cancel))?.Attempts[0];
@@ -114,7 +114,7 @@ public sealed class EtcdExecutionStoreSpec(EtcdExecutionStoreSpec.EtcdFixture sh
     public async Task Can_be_read_while_etcd_has_no_space()
     {
         await using var full = await EtcdServers.StartAsync(1, "--quota-backend-bytes=2000000");
-        var settings = EtcdStore.Read(ConfigurationFactory.ParseString(full.EndpointsSetting));
+        var settings = EtcdStore.ReadSettings(ConfigurationFactory.ParseString(full.EndpointsSetting));
         await using (var store = new EtcdExecutionStore(settings, 100_000_000, TimeProvider.System))
         {
             await store.InitializeAsync(Cancel);
@@ -166,7 +166,7 @@ public sealed class EtcdExecutionStoreSpec(EtcdExecutionStoreSpec.EtcdFixture sh
         new(CreateSettings(), maxBytes, TimeProvider.System);
 
     private EtcdSettings CreateSettings(string? endpoint = null, string more = "") =>
-        EtcdStore.Read(
+        EtcdStore.ReadSettings(
             ConfigurationFactory.ParseString(
                 $$"""akka.persistence.etcd { endpoints = ["{{endpoint ?? shared.Server.Endpoint}}"], key-prefix = "history-{{Interlocked.Increment(ref prefixCount)}}/", {{more}} }"""
             )

@@ -24,18 +24,18 @@ public abstract class MemberStoreSpec
             Free = true,
         }
     );
-    private static readonly MemberList WithB = Founded.With(Change("2", ListChangeKind.Joined, B));
+    private static readonly MemberList WithB = Founded.WithChange(Change("2", ListChangeKind.Joined, B));
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Returns_the_last_written_table()
+    public async Task Returns_the_most_recently_written_membership_table()
     {
         await using var store = await OpenAsync();
         Assert.Equal(
             (null, true, 0),
             await store.HeartbeatAndReadAsync(null, Cancel) is var first
-                ? (first.List, first.IsNew, first.Beats.Length)
+                ? (first.Table, first.IsNewStore, first.Heartbeats.Length)
                 : default
         );
 
@@ -43,8 +43,8 @@ public abstract class MemberStoreSpec
         await store.HeartbeatAndReadAsync(null, Cancel);
         Assert.True(await store.TryReplaceAsync(WithB, [], Cancel));
 
-        var read = (await store.HeartbeatAndReadAsync(null, Cancel)).List!;
-        Assert.Equal(StoredList.Write(WithB), StoredList.Write(read));
+        var read = (await store.HeartbeatAndReadAsync(null, Cancel)).Table!;
+        Assert.Equal(StoredList.Serialize(WithB), StoredList.Serialize(read));
         Assert.Equal([A, B], read.Members);
         Assert.True(read.Changes[0].Free);
     }
@@ -63,14 +63,14 @@ public abstract class MemberStoreSpec
 
         var taken = await Task.WhenAll(
             others.Stores.Select(
-                (s, i) => s.TryReplaceAsync(Founded.With(Change($"by {i}", ListChangeKind.Joined, B)), [], Cancel)
+                (s, i) => s.TryReplaceAsync(Founded.WithChange(Change($"by {i}", ListChangeKind.Joined, B)), [], Cancel)
             )
         );
 
         Assert.Single(taken, t => t);
         Assert.Equal(
             $"by {Array.IndexOf(taken, true)}",
-            (await store.HeartbeatAndReadAsync(null, Cancel)).List!.Changes[^1].Id
+            (await store.HeartbeatAndReadAsync(null, Cancel)).Table!.Changes[^1].Id
         );
         Assert.False(await store.TryReplaceAsync(Founded, [], Cancel));
     }
@@ -85,12 +85,12 @@ public abstract class MemberStoreSpec
         var seen = await store.HeartbeatAndReadAsync(new StoreHeartbeat(A, 2, IsInCluster: true), Cancel);
         Assert.Equal(
             [new StoreHeartbeat(A, 2, true), new StoreHeartbeat(B, 7, true)],
-            seen.Beats.OrderBy(b => b.Node.Name, StringComparer.Ordinal)
+            seen.Heartbeats.OrderBy(b => b.Node.Name, StringComparer.Ordinal)
         );
-        Assert.Equal(2, seen.OwnBeats);
+        Assert.Equal(2, seen.OwnHeartbeatCount);
 
         Assert.True(await store.TryReplaceAsync(Founded, [B.Name], Cancel));
-        Assert.Equal([new StoreHeartbeat(A, 2, true)], (await store.HeartbeatAndReadAsync(null, Cancel)).Beats);
+        Assert.Equal([new StoreHeartbeat(A, 2, true)], (await store.HeartbeatAndReadAsync(null, Cancel)).Heartbeats);
     }
 
     /// <summary>Opens a new, empty store.</summary>
@@ -128,7 +128,7 @@ public sealed class EtcdMemberStoreSpec(EtcdExecutionStoreSpec.EtcdFixture share
 
     protected override Task<IMemberStore> ReopenAsync()
     {
-        var settings = EtcdStore.Read(
+        var settings = EtcdStore.ReadSettings(
             ConfigurationFactory.ParseString(
                 $"{shared.Server.EndpointsSetting}\nakka.persistence.etcd.key-prefix = \"members{prefix}/\""
             )
@@ -152,7 +152,7 @@ public sealed class PostgreSqlMemberStoreSpec(SharedPostgres postgres) : MemberS
         await using var command = source.CreateCommand("ALTER TABLE dcron_beats DROP COLUMN taken");
         await command.ExecuteNonQueryAsync(cancel);
 
-        Assert.Equal(2, (await store.HeartbeatAndReadAsync(own, cancel)).OwnBeats);
+        Assert.Equal(2, (await store.HeartbeatAndReadAsync(own, cancel)).OwnHeartbeatCount);
     }
 
     protected override async Task<IMemberStore> OpenAsync()

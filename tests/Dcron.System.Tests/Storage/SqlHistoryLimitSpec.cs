@@ -18,7 +18,7 @@ public sealed class SqlHistoryLimitSpec(SharedPostgres postgres) : IDisposable
 
     private static readonly AttemptRecord Monthly = Attempt(
         Noon.AddDays(-20),
-        JobId.Of("monthly"),
+        JobId.Parse("monthly"),
         output: new string('m', 5_000)
     );
 
@@ -31,7 +31,7 @@ public sealed class SqlHistoryLimitSpec(SharedPostgres postgres) : IDisposable
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    public async Task A_noisy_job_loses_its_old_output_and_no_other_job_loses_anything(string kind)
+    public async Task The_size_limit_evicts_only_the_old_output_of_the_job_with_the_most_output(string kind)
     {
         await using var store = await OpenAsync(kind, 400_000);
         await store.WriteAsync([Monthly], [], Cancel);
@@ -39,7 +39,7 @@ public sealed class SqlHistoryLimitSpec(SharedPostgres postgres) : IDisposable
         Assert.Null(store.LastEviction);
 
         // Each character takes two bytes, to prove that the limit counts bytes.
-        var noisy = CreateRuns(300, new string('é', 40_000)).ConvertAll(run => run with { OutputCut = 7 });
+        var noisy = CreateRuns(300, new string('é', 40_000)).ConvertAll(run => run with { TruncatedOutputBytes = 7 });
         await store.WriteAsync(noisy, [], Cancel);
         Assert.Equal(noisy[0], await FindAsync(store, noisy[0]));
         await store.RunMaintenanceAsync(Cancel);
@@ -48,7 +48,14 @@ public sealed class SqlHistoryLimitSpec(SharedPostgres postgres) : IDisposable
         foreach (var run in noisy[^3..])
             Assert.Equal(run, await FindAsync(store, run));
         foreach (var run in noisy[..^3])
-            Assert.Equal(run with { Output = RemovedNotice, OutputCut = 80_007 }, await FindAsync(store, run));
+            Assert.Equal(
+                run with
+                {
+                    Output = RemovedNotice,
+                    TruncatedOutputBytes = 80_007,
+                },
+                await FindAsync(store, run)
+            );
         Assert.Contains(
             "dcron.history.sql.max-size, and older output or runs of backup were",
             store.LastEviction?.Warning,
@@ -58,11 +65,11 @@ public sealed class SqlHistoryLimitSpec(SharedPostgres postgres) : IDisposable
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    public async Task Without_output_evicts_the_oldest_runs_and_skips_and_records_the_gap(string kind)
+    public async Task With_no_output_to_evict_removes_the_oldest_runs_and_skip_records_and_reports_the_gap(string kind)
     {
         await using var store = await OpenAsync(kind, 1_000_000);
         var runs = CreateRuns(25_000, "");
-        var skipper = JobId.Of("skipper");
+        var skipper = JobId.Parse("skipper");
         var lastRun = Attempt(Noon.AddSeconds(11_990), skipper, suffix: "m1");
         var skips = Enumerable
             .Range(0, 12_000)
@@ -132,7 +139,7 @@ public sealed class SqlHistoryLimitSpec(SharedPostgres postgres) : IDisposable
         await using var second = await OpenAsync("postgresql", 2_000_000);
         var runs = Enumerable
             .Range(0, 1_200)
-            .Select(s => Attempt(Noon.AddSeconds(s), JobId.Of($"job-{s % 3}"), output: new string('x', 20_000)))
+            .Select(s => Attempt(Noon.AddSeconds(s), JobId.Parse($"job-{s % 3}"), output: new string('x', 20_000)))
             .ToList();
         await first.WriteAsync([Monthly], [], Cancel);
 
@@ -145,12 +152,19 @@ public sealed class SqlHistoryLimitSpec(SharedPostgres postgres) : IDisposable
 
         Assert.Equal(Monthly, await FindAsync(second, Monthly));
         foreach (var run in runs[..1_000])
-            Assert.Equal(run with { Output = RemovedNotice, OutputCut = 20_000 }, await FindAsync(second, run));
+            Assert.Equal(
+                run with
+                {
+                    Output = RemovedNotice,
+                    TruncatedOutputBytes = 20_000,
+                },
+                await FindAsync(second, run)
+            );
     }
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    public async Task Evicts_rows_to_make_room_for_packs(string kind)
+    public async Task Evicts_uncompressed_rows_to_make_room_for_compressed_history(string kind)
     {
         await using var history = new PackedHistory(await OpenAsync(kind, 200_000), TimeProvider.System);
         await history.WriteAsync(CreateRuns(150, new string('x', 1_000)), [], Cancel);
@@ -160,7 +174,7 @@ public sealed class SqlHistoryLimitSpec(SharedPostgres postgres) : IDisposable
         history.Rule = new PackingRule(0, () => Task.FromResult(true), TimeProvider.System);
         var frequent = Enumerable
             .Range(0, 20_000)
-            .Select(s => Attempt(Noon.AddSeconds(s), JobId.Of("frequent"), output: ""))
+            .Select(s => Attempt(Noon.AddSeconds(s), JobId.Parse("frequent"), output: ""))
             .ToList();
         await history.WriteAsync(frequent, [], Cancel);
         await history.RunMaintenanceAsync(Cancel);
@@ -171,7 +185,7 @@ public sealed class SqlHistoryLimitSpec(SharedPostgres postgres) : IDisposable
         )[0];
         Assert.InRange(packed, 20_000, 100_000);
         Assert.InRange(packed + await MeasureSizeAsync(), 150_000, 200_000);
-        Assert.Equal("older output or runs of backup", history.LastEviction?.What);
+        Assert.Equal("older output or runs of backup", history.LastEviction?.Description);
         Assert.NotNull(await FindAsync(history, frequent[0]));
     }
 
@@ -233,8 +247,11 @@ public sealed class SqlHistoryLimitSpec(SharedPostgres postgres) : IDisposable
         return await database.ReadAsync(
             db =>
                 Task.FromResult(
-                    LinqToDB.DataExtensions.GetTable<AttemptRow>(db).AsEnumerable().Sum(SqlHistorySizes.Estimate)
-                        + LinqToDB.DataExtensions.GetTable<SkipRow>(db).AsEnumerable().Sum(SqlHistorySizes.Estimate)
+                    LinqToDB.DataExtensions.GetTable<AttemptRow>(db).AsEnumerable().Sum(SqlHistorySizes.EstimateBytes)
+                        + LinqToDB
+                            .DataExtensions.GetTable<SkipRow>(db)
+                            .AsEnumerable()
+                            .Sum(SqlHistorySizes.EstimateBytes)
                 ),
             Cancel
         );

@@ -21,7 +21,7 @@ namespace Dcron.SystemTests.Storage;
 /// <summary>Tests copying the data that a released version had stored when it was killed.</summary>
 public sealed class StoreCopySpec(SharedPostgres postgres) : IAsyncLifetime
 {
-    private static readonly JobId MovedJob = JobId.Of("moved");
+    private static readonly JobId MovedJob = JobId.Parse("moved");
     private static readonly string LongOutput = string.Concat(Enumerable.Repeat("größer 😀\n", 90_000));
 
     private ArchivedStore source = null!;
@@ -50,7 +50,11 @@ public sealed class StoreCopySpec(SharedPostgres postgres) : IAsyncLifetime
         ];
         Assert.Contains(
             "dcron store copy",
-            Assert.Throws<StartException>(() => SqliteFolder.CheckStart(LoadConfig(source, store).Storage)).Message,
+            Assert
+                .Throws<StartException>(() =>
+                    SqliteFolder.EnsureMigrationStateMatchesConfig(LoadConfig(source, store).Storage)
+                )
+                .Message,
             StringComparison.Ordinal
         );
 
@@ -85,7 +89,7 @@ public sealed class StoreCopySpec(SharedPostgres postgres) : IAsyncLifetime
 
         await node.SignalAsync("KILL");
         await Until.TrueAsync("the node is dead", () => node.HasExited);
-        Assert.NotNull(SidecarProcess.Find(new StoreFolder(source.DataDir).Pid));
+        Assert.NotNull(SidecarProcess.Find(new StoreFolder(source.DataDir).PidFile));
     }
 
     [Theory]
@@ -107,7 +111,7 @@ public sealed class StoreCopySpec(SharedPostgres postgres) : IAsyncLifetime
             StoreCheck.RunAsync(to.Storage, default)
         );
         await AssertFailsAsync("contains an incomplete copy of", () => CopyAsync(to with { Name = "other" }));
-        SqliteFolder.CheckStart(LoadConfig(source).Storage);
+        SqliteFolder.EnsureMigrationStateMatchesConfig(LoadConfig(source).Storage);
 
         var differs = new TriggerWriter("Verified the journal", () =>
             ExecuteSql("history.db", "UPDATE dcron_attempts SET output = output || '!' WHERE job = 'moved'")
@@ -121,12 +125,16 @@ public sealed class StoreCopySpec(SharedPostgres postgres) : IAsyncLifetime
         await AssertEdgeCasesCopiedAsync(to);
         Assert.Contains(
             "would run twice",
-            Assert.Throws<StartException>(() => SqliteFolder.CheckStart(LoadConfig(source).Storage)).Message,
+            Assert
+                .Throws<StartException>(() =>
+                    SqliteFolder.EnsureMigrationStateMatchesConfig(LoadConfig(source).Storage)
+                )
+                .Message,
             StringComparison.Ordinal
         );
         Assert.StartsWith($"{StoredJobs.Node} was migrated", await CopyAsync(to), StringComparison.Ordinal);
 
-        File.Delete(new SqliteFolder(source.DataDir).MovedMarker);
+        File.Delete(new SqliteFolder(source.DataDir).MigratedMarkerFile);
         await AssertFailsAsync("is not empty", () => CopyAsync(to));
         await StoreCheck.RunAsync(to.Storage, default);
     }
@@ -162,7 +170,7 @@ public sealed class StoreCopySpec(SharedPostgres postgres) : IAsyncLifetime
     }
 
     private static AttemptRecord PackedAttempt(int second) =>
-        Records.Attempt(Records.Noon.AddSeconds(second), JobId.Of("packed"), output: "");
+        Records.Attempt(Records.Noon.AddSeconds(second), JobId.Parse("packed"), output: "");
 
     private static async Task AssertFailsAsync(string words, Func<Task> act)
     {
@@ -173,14 +181,14 @@ public sealed class StoreCopySpec(SharedPostgres postgres) : IAsyncLifetime
     private static async Task AssertEdgeCasesCopiedAsync(NodeConfig to)
     {
         await using var journal = new TargetJournal(to.Storage);
-        var (events, highest) = await journal.ReadAsync("of/a later release", 0, long.MaxValue, default);
+        var (events, highest) = await journal.ReadEventsAsync("of/a later release", 0, long.MaxValue, default);
         Assert.Equal(Enumerable.Range(51, 450).Select(n => (long)n), events.Select(e => e.SequenceNr));
         Assert.All(events, e => Assert.True(new RawPayload("unknown", [0, 255]).IsSameAs(e.Payload)));
-        (events, highest) = await journal.ReadAsync("emptied", 0, long.MaxValue, default);
+        (events, highest) = await journal.ReadEventsAsync("emptied", 0, long.MaxValue, default);
         Assert.Equal((0, 7), (events.Count, highest));
         Assert.True(
             new RawPayload("large", new byte[2_000_000]).IsSameAs(
-                (await journal.LoadAsync("emptied", 7, default))?.Snapshot
+                (await journal.LoadSnapshotAsync("emptied", 7, default))?.Snapshot
             )
         );
 
@@ -191,7 +199,7 @@ public sealed class StoreCopySpec(SharedPostgres postgres) : IAsyncLifetime
             (await history.FindAsync(Records.Attempt(Records.Noon, MovedJob).Id.Execution, default))?.Attempts[0].Output
         );
         var packed = await history.ReadRangeAsync(
-            JobId.Of("packed"),
+            JobId.Parse("packed"),
             Records.Noon.AddDays(-1),
             Records.Noon.AddDays(1),
             default
@@ -235,7 +243,7 @@ public sealed class StoreCopySpec(SharedPostgres postgres) : IAsyncLifetime
         await packing.RunMaintenanceAsync(default);
         await packing.WriteAsync([PackedAttempt(2)], [], default);
         await packing.TrimAsync(
-            new Dictionary<JobId, HistoryPolicy> { [JobId.Of("packed")] = new(2, null) },
+            new Dictionary<JobId, HistoryPolicy> { [JobId.Parse("packed")] = new(2, null) },
             Records.Noon,
             1,
             default
@@ -249,7 +257,7 @@ public sealed class StoreCopySpec(SharedPostgres postgres) : IAsyncLifetime
         var entry = new AuditEntry(new AuditCaller("token", "admin", "", "", "api"), "job.put", "job/moved")
         {
             At = Records.Noon,
-        }.AsDone();
+        }.WithDoneOutcome();
         await audit.WriteAsync(
             [.. Enumerable.Range(10, 60).Select(n => entry with { Id = $"{AuditEntry.GetIdPrefix(entry.At)}-{n}" })],
             default

@@ -64,7 +64,7 @@ public sealed class StoredContentsSpec(SharedPostgres postgres)
         }
 
         await using var history = HistoryStore.Create(config.Storage);
-        var packed = JobId.Of(StoredFeatures.PackedJob);
+        var packed = JobId.Parse(StoredFeatures.PackedJob);
         var all = await history.ListAsync(packed, null, 100, Cancel);
         var inRows = await history.Rows.ListAsync(packed, null, 100, Cancel);
         Assert.Equal(format, await history.Rows.ReadFormatAsync(Cancel));
@@ -127,7 +127,7 @@ public sealed class StoredContentsSpec(SharedPostgres postgres)
         Assert.Empty(StoredFormat3.Names.Except(jobs.Select(job => job.Name.Value)));
         Assert.Contains(jobs, job => job.Definition.Crontab is { IsLocal: true } && job.Pause is not null);
         Assert.Contains(jobs, job => job.Definition.Crontab is { IsLocal: false });
-        Assert.Contains(snapshots.SelectMany(snapshot => snapshot.Adopting), process =>
+        Assert.Contains(snapshots.SelectMany(snapshot => snapshot.ReturnGraces), process =>
             process.Node == StoredJobs.Node
         );
         var events = (await ReadDecodedAsync<PartitionEvents>(journal, Partitions)).SelectMany(entry => entry.Events);
@@ -153,7 +153,7 @@ public sealed class StoredContentsSpec(SharedPostgres postgres)
         {
             var credentials = entries
                 .SelectMany(entry => entry.Saved)
-                .ToDictionary(channel => channel.Name, channel => ChannelKey.Open(channel, [key]));
+                .ToDictionary(channel => channel.Name, channel => ChannelKey.DecryptCredentials(channel, [key]));
             Assert.Equal(
                 (StoredFormat3.ChannelSecret, StoredFormat3.SmtpPassword),
                 (credentials["hook"]?["secret"], credentials["mail"]?["smtp.password"])
@@ -204,8 +204,8 @@ public sealed class StoredContentsSpec(SharedPostgres postgres)
     // Reads the latest snapshot and the events after it, as recovery does.
     private static async Task<List<RawPayload>> ReplayAsync(TargetJournal journal, string stream)
     {
-        var snapshot = await journal.LoadAsync(stream, long.MaxValue, Cancel);
-        var (events, _) = await journal.ReadAsync(
+        var snapshot = await journal.LoadSnapshotAsync(stream, long.MaxValue, Cancel);
+        var (events, _) = await journal.ReadEventsAsync(
             stream,
             (snapshot?.Metadata.SequenceNr ?? 0) + 1,
             long.MaxValue,

@@ -144,7 +144,9 @@ public sealed class StoredFolderMaker : IAsyncDisposable
         );
         await UntilAsync(node, "the revocation is in the file", () =>
             Task.FromResult(
-                TrustFolder.Read(TrustFiles.FolderIn(data)).Cluster.Nodes.Any(known => known.RevokedAt is not null)
+                TrustFolder
+                    .Read(TrustFiles.GetTrustDirectory(data))
+                    .Cluster.Nodes.Any(known => known.RevokedAt is not null)
             )
         );
         Assert.Equal(0, await node.TerminateAsync());
@@ -191,12 +193,14 @@ public sealed class StoredFolderMaker : IAsyncDisposable
             CreateClient(data, FirstPort + 1, admin, TimeProvider.System.GetUtcNow())
         );
         await node.UntilReadyAsync();
-        await UntilAsync(node, "the node votes", () => Task.FromResult(new KnownMembers(store).Last.Votes));
+        await UntilAsync(node, "the node votes", () =>
+            Task.FromResult(new KnownMembers(store).LastSavedMembership.Votes)
+        );
         await UntilAsync(node, "the store is healthy", async () =>
             $"{await node.GetAsync("/health/ready")}".Contains("\"store\"", StringComparison.Ordinal)
         );
 
-        var etcd = $"{SidecarProcess.Find(store.Pid)!.Pid}";
+        var etcd = $"{SidecarProcess.Find(store.PidFile)!.Pid}";
         await ProgramRun.RunAsync(["kill", "-STOP", etcd]);
         try
         {
@@ -212,7 +216,7 @@ public sealed class StoredFolderMaker : IAsyncDisposable
 
         var kept = new StoreFolder(Path.Combine(ArchiveDirectory, "managed"));
         Directory.CreateDirectory(kept.Root);
-        File.Copy(store.Members, kept.Members);
+        File.Copy(store.MembersFile, kept.MembersFile);
         File.Copy(outage, Path.Combine(ArchiveDirectory, "managed", "outage.json"));
     }
 }

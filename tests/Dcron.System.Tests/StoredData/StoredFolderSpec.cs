@@ -26,10 +26,10 @@ public sealed class StoredFolderSpec : IAsyncDisposable
     [Theory]
     [InlineData("2")]
     [InlineData("3")]
-    public async Task The_JSON_files_are_read_completely(string format)
+    public async Task Reads_the_JSON_state_files_that_earlier_releases_wrote(string format)
     {
         await ZipFile.ExtractToDirectoryAsync(PathOf(format, StoredFolderMaker.ZipName), folder, Cancel);
-        var nodes = TrustFolder.Read(TrustFiles.FolderIn(DataDir)).Cluster.Nodes;
+        var nodes = TrustFolder.Read(TrustFiles.GetTrustDirectory(DataDir)).Cluster.Nodes;
         Assert.Equal(
             [("bronze", "executor", true), ("golden", "api executor scheduler", false), ("silver", "executor", false)],
             nodes
@@ -40,7 +40,7 @@ public sealed class StoredFolderSpec : IAsyncDisposable
         );
 
         var managed = Path.Combine(folder, "managed");
-        var members = new KnownMembers(new StoreFolder(managed)).Last;
+        var members = new KnownMembers(new StoreFolder(managed)).LastSavedMembership;
         Assert.Equal(
             ($"https://127.0.0.1:{FirstPort + 2}", 1, true, false),
             (Assert.Single(members.Voters), members.Members, members.Votes, members.Founds)
@@ -48,10 +48,10 @@ public sealed class StoredFolderSpec : IAsyncDisposable
         Assert.NotNull(members.Version);
 
         var config = NodeConfig.Load(["single.conf"], [$"dcron.data-dir={managed}"], new Hashtable());
-        var outages = new OutageState(config.Application, NullLogger<OutageState>.Instance).State;
+        var outages = new OutageState(config.ApplicationLayerOptions, NullLogger<OutageState>.Instance).State;
         Assert.Contains(outages.Alerts.Values, alert => alert.Kind is AlertKind.StoreTrouble or AlertKind.NoScheduler);
         Assert.NotEmpty(outages.Deliveries);
-        Assert.Contains(outages.Watches.Values, watch => !watch.Open.IsEmpty);
+        Assert.Contains(outages.StatesBySubject.Values, watch => !watch.Open.IsEmpty);
 
         var contexts = await CliRun.RunAsync(["context", "list"], change: CliRun.WithVariables(("HOME", folder)));
         Assert.Contains($"https://127.0.0.1:{FirstPort + 1}", contexts.Out, StringComparison.Ordinal);

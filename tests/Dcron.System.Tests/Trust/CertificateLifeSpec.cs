@@ -85,9 +85,14 @@ public sealed class CertificateLifeSpec(SharedPostgres postgres) : IAsyncDisposa
         );
 
         var minted = Pem.ReadCertificateWithKey(
-            old.IssuePem(b.Config.Trust!.Identity, [], TimeProvider.System.GetUtcNow(), CertificateAuthority.Lifetime)
+            old.IssuePem(
+                b.Config.Trust!.Identity,
+                [],
+                TimeProvider.System.GetUtcNow(),
+                CertificateAuthority.DefaultNodeCertificateLifetime
+            )
         );
-        Assert.Matches("an untrusted CA", worker.Config.Trust!.Check(minted).Refusal);
+        Assert.Matches("an untrusted CA", worker.Config.Trust!.VerifyPeerCertificate(minted).RefusalReason);
         // The token that was issued under the old CA still works.
         Assert.Matches(
             $"a .*revoked.*\nb .*valid.*{b.Config.Trust.Fingerprint}",
@@ -132,7 +137,7 @@ public sealed class CertificateLifeSpec(SharedPostgres postgres) : IAsyncDisposa
             NodeIdentity.FromCertificate(own)!,
             [],
             TimeProvider.System.GetUtcNow().AddDays(-100),
-            CertificateAuthority.Lifetime
+            CertificateAuthority.DefaultNodeCertificateLifetime
         );
         File.WriteAllText(machine.TrustFile("node.pem"), Pem.ExportWithKey(expired, key));
     }

@@ -69,7 +69,7 @@ public sealed class FirstNodeSpec(FirstNode node) : IClassFixture<FirstNode>, IA
     [InlineData("node invite --roles boss --for 31d", "(?s)roles: must be.*for: must be")]
     [InlineData("node revoke first", "Send the request to another node")]
     [InlineData("node revoke nobody", "dcron node certificates")]
-    public async Task Explains_rejected_invite_and_revoke_commands(string line, string said) =>
+    public async Task Rejected_invite_and_revoke_commands_print_the_reason(string line, string said) =>
         Assert.Matches(said, (await first.DcronAsync(line)).Error);
 
     [Fact]
@@ -121,13 +121,13 @@ public sealed class FirstNodeSpec(FirstNode node) : IClassFixture<FirstNode>, IA
         AssertSucceeded(
             await JoinAsync(
                 await first.InviteAsync(),
-                chosen is null ? [] : ["--set", $"{InheritedVariables.Key}={chosen}"]
+                chosen is null ? [] : ["--set", $"{InheritedVariables.SettingKey}={chosen}"]
             )
         );
 
         Assert.Equal(
-            chosen is null ? InheritedVariables.Minimal : [chosen],
-            (await newcomer.LoadAsync()).Hocon.GetStringList(InheritedVariables.Key)
+            chosen is null ? InheritedVariables.MinimalPatterns : [chosen],
+            (await newcomer.LoadAsync()).Hocon.GetStringList(InheritedVariables.SettingKey)
         );
     }
 
@@ -150,19 +150,19 @@ public sealed class FirstNodeSpec(FirstNode node) : IClassFixture<FirstNode>, IA
         closed.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         var elsewhere = $"akka.remote.dot-netty.tcp.public-port={((IPEndPoint)closed.LocalEndPoint!).Port}";
 
-        AssertRejected(await JoinAsync(good[..40]), NodeExitCode.Usage, "truncated");
-        AssertRejected(await JoinAsync(node.Token), NodeExitCode.Usage, "not an invitation");
+        AssertRejected(await JoinAsync(good[..40]), NodeExitCode.UsageError, "truncated");
+        AssertRejected(await JoinAsync(node.Token), NodeExitCode.UsageError, "not an invitation");
         AssertRejected(
-            await JoinAsync(Token.New(Token.Join, Fingerprints.Compute("other"u8)).Text),
+            await JoinAsync(Token.New(Token.JoinKind, Fingerprints.Compute("other"u8)).Text),
             NodeExitCode.Refused,
             "another cluster.*Nothing was sent"
         );
         AssertRejected(
-            await JoinAsync(Token.New(Token.Join, first.Config.Trust!.Fingerprint).Text),
+            await JoinAsync(Token.New(Token.JoinKind, first.Config.Trust!.Fingerprint).Text),
             NodeExitCode.Refused,
             "Unknown invitation"
         );
-        AssertRejected(await newcomer.JoinAsync("127.0.0.1", good), NodeExitCode.Usage, "such as host1:8080");
+        AssertRejected(await newcomer.JoinAsync("127.0.0.1", good), NodeExitCode.UsageError, "such as host1:8080");
         AssertRejected(
             await newcomer.JoinAsync(closed.LocalEndPoint.ToString()!, good),
             NodeExitCode.Unreachable,
@@ -175,7 +175,7 @@ public sealed class FirstNodeSpec(FirstNode node) : IClassFixture<FirstNode>, IA
         );
         AssertRejected(
             await JoinAsync(good, "--set", $"dcron.http.port={first.HttpPort}"),
-            NodeExitCode.Port,
+            NodeExitCode.PortUnavailable,
             "in use.*dcron.http.port"
         );
         AssertRejected(
@@ -224,12 +224,14 @@ public sealed class FirstNodeSpec(FirstNode node) : IClassFixture<FirstNode>, IA
     {
         var token = await first.InviteAsync();
         var inTheWay = Directory.CreateDirectory(Path.Combine(newcomer.Data, "node.conf.new"));
-        Assert.Equal((int)NodeExitCode.Store, (await JoinAsync(token)).ExitCode);
+        Assert.Equal((int)NodeExitCode.StoreUnavailable, (await JoinAsync(token)).ExitCode);
         inTheWay.Delete();
 
         AssertSucceeded(await JoinAsync(token));
 
-        Assert.Null(first.Config.Trust!.Check((await newcomer.LoadAsync()).Trust!.Certificate).Refusal);
+        Assert.Null(
+            first.Config.Trust!.VerifyPeerCertificate((await newcomer.LoadAsync()).Trust!.Certificate).RefusalReason
+        );
     }
 
     [Fact]
@@ -249,7 +251,7 @@ public sealed class FirstNodeSpec(FirstNode node) : IClassFixture<FirstNode>, IA
         using var stranger = CertificateAuthority.NewKey();
         using var signer = new SignerClient(
             first.Address,
-            shown => first.Config.Trust!.Check(shown).Refusal,
+            shown => first.Config.Trust!.VerifyPeerCertificate(shown).RefusalReason,
             TimeSpan.FromMinutes(1)
         );
 
@@ -278,7 +280,12 @@ public sealed class FirstNodeSpec(FirstNode node) : IClassFixture<FirstNode>, IA
         await using var later = new TestMachine("later");
         AssertSucceeded(await JoinAsync(await first.InviteAsync()));
         var clock = new FakeTimeProvider(TimeProvider.System.GetUtcNow());
-        var folder = new TrustFolder(newcomer.TrustFile(""), [], CertificateAuthority.Lifetime, clock);
+        var folder = new TrustFolder(
+            newcomer.TrustFile(""),
+            [],
+            CertificateAuthority.DefaultNodeCertificateLifetime,
+            clock
+        );
         folder.ApplyUpdate(
             folder.Trust.Current.Cluster with
             {

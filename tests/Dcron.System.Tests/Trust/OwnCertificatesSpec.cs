@@ -68,7 +68,9 @@ public sealed class OwnCertificatesSpec : IAsyncDisposable
         await cron.UntilLoggedAsync("Node web-1 was downed");
         await web.UntilLoggedAsync("This node is no longer in the cluster: terminating its 0 running attempts");
         await cron.UntilAsync("refuses both", () =>
-            Task.FromResult(new[] { first, second }.All(c => cron.Config.Trust!.Check(c).Identity is null))
+            Task.FromResult(
+                new[] { first, second }.All(c => cron.Config.Trust!.VerifyPeerCertificate(c).Identity is null)
+            )
         );
     }
 
@@ -81,7 +83,11 @@ public sealed class OwnCertificatesSpec : IAsyncDisposable
         Assert.Matches("has no common name.*commonName: cron-1", await GetConfigErrorAsync());
         InstallCertificate(cron, "web-2");
         Assert.Matches("includes scheduler, which the node's certificate does not allow", await GetConfigErrorAsync());
-        InstallCertificate(cron, "cron", new X509EnhancedKeyUsageExtension([Chains.ServerAuthOid], critical: false));
+        InstallCertificate(
+            cron,
+            "cron",
+            new X509EnhancedKeyUsageExtension([CertificateChains.ServerAuthOid], critical: false)
+        );
         Assert.Matches("both server and client", await GetConfigErrorAsync());
         var own = InstallCertificate(cron, "cron");
         Assert.Matches(
@@ -116,17 +122,25 @@ public sealed class OwnCertificatesSpec : IAsyncDisposable
             )
         );
         var config = await cron.LoadAsync();
-        var listener = new HttpsListener(config.Trust, config.HttpsFiles, clock, NullLogger<HttpsListener>.Instance);
-        Assert.Equal([Intermediate], listener.CertificateFor("localhost").IntermediateCertificates);
+        var listener = new HttpsListener(
+            config.Trust,
+            config.HttpsCertificateFiles,
+            clock,
+            NullLogger<HttpsListener>.Instance
+        );
+        Assert.Equal([Intermediate], listener.SelectCertificate("localhost").IntermediateCertificates);
 
         foreach (var (file, shown) in new[] { ("chain.pem", first), ("key.pem", second) })
         {
             File.Copy(PathIn(web, file), PathIn(cron, file), overwrite: true);
             clock.Advance(TimeSpan.FromSeconds(1));
-            Assert.Equal(shown, listener.CertificateFor("localhost").TargetCertificate);
+            Assert.Equal(shown, listener.SelectCertificate("localhost").TargetCertificate);
         }
 
-        Assert.Equal(config.Trust!.Certificate, listener.CertificateFor(JoinProtocol.ServerName).TargetCertificate);
+        Assert.Equal(
+            config.Trust!.Certificate,
+            listener.SelectCertificate(JoinProtocol.TlsServerName).TargetCertificate
+        );
     }
 
     [Fact]

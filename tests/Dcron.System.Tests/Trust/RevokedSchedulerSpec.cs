@@ -11,7 +11,7 @@ public sealed class RevokedSchedulerSpec(SharedPostgres postgres) : IAsyncDispos
         revoked = new("revoked");
 
     [Fact]
-    public async Task It_exits_instead_of_founding_or_joining_a_cluster()
+    public async Task A_revoked_scheduler_exits_instead_of_forming_or_joining_a_cluster()
     {
         AssertSucceeded(
             await good.InitAsync(
@@ -57,7 +57,7 @@ public sealed class RevokedSchedulerSpec(SharedPostgres postgres) : IAsyncDispos
     {
         await using var node = TestNode.StartFromNodeConf("revoked", revoked.Data, new HttpClient());
 
-        Assert.True(await node.ExitCodeAsync() == (int)NodeExitCode.Configuration, node.Log);
+        Assert.True(await node.ExitCodeAsync() == (int)NodeExitCode.ConfigurationError, node.Log);
         Assert.Contains("The node revoked was revoked", node.Log, StringComparison.Ordinal);
         Assert.DoesNotContain("Forming a new cluster", node.Log, StringComparison.Ordinal);
         Assert.DoesNotContain("Joining the existing cluster", node.Log, StringComparison.Ordinal);

@@ -6,7 +6,7 @@ namespace Dcron.SystemTests.Ui;
 public sealed class CrontabImportSpec(UiCluster ui)
 {
     [Fact]
-    public async Task A_line_updates_the_job_that_an_earlier_release_named_after_its_shell()
+    public async Task Importing_a_line_updates_the_job_that_an_earlier_release_named_after_the_shell()
     {
         const string Line = "0 3 29 2 * /bin/bash -l -c 'rake db:clean'";
         var node = ui.Cluster.Nodes[0];

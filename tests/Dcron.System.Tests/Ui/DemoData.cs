@@ -132,7 +132,7 @@ internal sealed class DemoData(string directory, DateTimeOffset now)
         using var restored = await node.Http.PostAsJsonAsync(
             "/api/backup:restore?catchUp=true",
             backup,
-            BackupFile.Json
+            BackupFile.JsonOptions
         );
         Assert.True(restored.IsSuccessStatusCode, await restored.Content.ReadAsStringAsync());
         using var paused = await node.Http.PostAsJsonAsync(
@@ -176,7 +176,7 @@ internal sealed class DemoData(string directory, DateTimeOffset now)
             document["target"] = new { tags = new { gpu = "a100" } };
         var json = JsonSerializer.SerializeToElement(document);
         Assert.True(
-            JobDocument.TryRead(json, JobId.Of(name), out var job, out var problems),
+            JobDocument.TryRead(json, JobId.Parse(name), out var job, out var problems),
             string.Join(", ", problems)
         );
 
@@ -246,7 +246,7 @@ internal sealed class DemoData(string directory, DateTimeOffset now)
         var trigger = job.Schedule is AfterSchedule ? Trigger.After : Trigger.Schedule;
         return new AttemptRecord(id, trigger, 1, result, $"{error ?? job.Description + ": done"}\n", 0, job.History)
         {
-            ToStartAt = at,
+            ExpectedStartAt = at,
             PlannedAt = due,
         };
     }

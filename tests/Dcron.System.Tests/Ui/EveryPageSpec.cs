@@ -24,7 +24,7 @@ public sealed class EveryPageSpec(UiCluster ui)
         };
 
     [Theory, MemberData(nameof(Pages))]
-    public async Task Renders_and_is_accessible(string address, string name)
+    public async Task The_page_renders_without_errors_and_passes_the_accessibility_checks(string address, string name)
     {
         await using var page = await ui.OpenAsync(address, dark: true);
         await page.WaitForTextAsync(address is "" or "jobs" or "jobs/orders-extract" ? "code 2" : "Dcron");
@@ -35,7 +35,7 @@ public sealed class EveryPageSpec(UiCluster ui)
     }
 
     [Fact]
-    public async Task The_remaining_pages_are_usable_at_200_percent_zoom()
+    public async Task Pages_without_their_own_test_case_are_usable_at_200_percent_zoom()
     {
         await using var page = await ui.OpenAsync("nodes");
         await page.Page.SetViewportSizeAsync(720, 450);
@@ -73,11 +73,11 @@ public sealed class EveryPageSpec(UiCluster ui)
     [Fact]
     public void Navigation_links_lead_to_existing_pages_and_require_their_rights() =>
         Assert.All(SidebarSection.All.SelectMany(place => place.Pages), link =>
-            Assert.True(link.Needs >= PageRights.Rows["/" + link.Address.Split('?')[0]])
+            Assert.True(link.RequiredRight >= PageRights.Rows["/" + link.Url.Split('?')[0]])
         );
 
     [Fact]
-    public async Task Addresses_of_merged_pages_redirect_and_search_opens_pages()
+    public async Task Old_page_URLs_redirect_to_their_replacements_and_the_search_box_opens_pages()
     {
         await using var page = await ui.OpenAsync("cluster");
         await page.WaitForAddressAsync("nodes");

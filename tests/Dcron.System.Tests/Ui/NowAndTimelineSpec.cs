@@ -8,7 +8,7 @@ namespace Dcron.SystemTests.Ui;
 public sealed class NowAndTimelineSpec(UiCluster ui)
 {
     [Fact]
-    public async Task Each_task_of_an_incident_takes_two_clicks_from_the_overview()
+    public async Task Each_incident_response_action_takes_two_clicks_from_the_overview()
     {
         var node = ui.Cluster.Nodes[0];
         var labels = new { team = "now" };
@@ -99,7 +99,7 @@ public sealed class NowAndTimelineSpec(UiCluster ui)
     }
 
     [Fact]
-    public async Task Resumes_a_label_pause()
+    public async Task Shows_a_notice_for_a_paused_label_and_resumes_its_jobs()
     {
         await ui
             .Cluster.Nodes[0]

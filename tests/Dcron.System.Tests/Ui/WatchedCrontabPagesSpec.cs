@@ -8,7 +8,7 @@ public sealed class WatchedCrontabPagesSpec(UiCluster ui) : IDisposable
     private readonly string file = Path.Combine(ui.Crontabs, "sessions");
 
     [Fact]
-    public async Task Groups_a_line_of_three_nodes_runs_and_pauses_it_and_shows_a_broken_line()
+    public async Task Groups_a_crontab_line_shared_by_three_nodes_runs_and_pauses_it_and_flags_an_invalid_line()
     {
         var cancel = TestContext.Current.CancellationToken;
         await File.WriteAllTextAsync(

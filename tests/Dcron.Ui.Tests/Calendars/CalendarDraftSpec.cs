@@ -46,7 +46,7 @@ public sealed class CalendarDraftSpec
     [Fact]
     public void Marks_the_local_days_that_a_window_overlaps()
     {
-        var week = YearView.Days(2028).SkipWhile(day => day < new DateOnly(2028, 2, 29)).Take(8);
+        var week = YearView.GetDaysOfYear(2028).SkipWhile(day => day < new DateOnly(2028, 2, 29)).Take(8);
 
         Assert.Equal(
             "recurring single - partly - recurring partly partly",

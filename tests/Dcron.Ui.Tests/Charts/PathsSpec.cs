@@ -16,14 +16,14 @@ public sealed class PathsSpec
     [InlineData(40, "0 0 320 60")]
     [InlineData(50, "0 0 400 60")]
     public void Bars_keep_their_width_and_align_right_with_few_runs(int runs, string viewBox) =>
-        Assert.Equal(viewBox, LengthChart.ViewBox(runs));
+        Assert.Equal(viewBox, LengthChart.GetViewBox(runs));
 
     [Fact]
     public void Bars_are_stacked_and_a_single_failure_stays_visible()
     {
         var steps = new[] { Step(0, 0), Step(1, 5, (Outcome.Succeeded, 994), (Outcome.Failed, 1)) };
 
-        Assert.Equal(1_000, BarPaths.Max(steps));
+        Assert.Equal(1_000, BarPaths.GetScaleMaximum(steps));
         Assert.Equal(
             [("bad", "M1.12 0h.76v0.6h-.76z"), ("ok", "M1.12 0.6h.76v99.4h-.76z")],
             BarPaths.Build(steps, 1_000).Take(2)
@@ -31,7 +31,7 @@ public sealed class PathsSpec
     }
 
     [Fact]
-    public void The_bar_scale_has_a_minimum_of_four() => Assert.Equal(4, BarPaths.Max([Step(0, 1)]));
+    public void The_bar_scale_has_a_minimum_of_four() => Assert.Equal(4, BarPaths.GetScaleMaximum([Step(0, 1)]));
 
     [Theory]
     [InlineData(1, 1000, 1)]
@@ -54,7 +54,7 @@ public sealed class PathsSpec
     }
 
     [Fact]
-    public void Merged_steps_sum_their_counts_and_keep_the_worst_lateness()
+    public void Merged_time_buckets_sum_their_counts_and_keep_the_highest_lateness()
     {
         var late = new ChartLateness(TimeSpan.Zero, TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(2));
         var steps = new[]
@@ -63,12 +63,15 @@ public sealed class PathsSpec
             Step(1, 2, (Outcome.Succeeded, 3), (Outcome.Lost, 1)),
             Step(2, 4),
         };
-        steps[1] = steps[1] with { Past = steps[1].Past with { Lateness = late } };
+        steps[1] = steps[1] with { PastExecutions = steps[1].PastExecutions with { Lateness = late } };
 
         var joined = steps.MergeEvery(2);
 
-        Assert.Equal([(Noon, 3, 6), (Noon.AddMinutes(2), 4, 0)], joined.Select(s => (s.From, s.Planned, s.Past.Total)));
-        Assert.Equal(late, joined[0].Past.Lateness);
+        Assert.Equal(
+            [(Noon, 3, 6), (Noon.AddMinutes(2), 4, 0)],
+            joined.Select(s => (s.From, s.FutureDueTimeCount, s.PastExecutions.Total))
+        );
+        Assert.Equal(late, joined[0].PastExecutions.Lateness);
         Assert.Equal("5 succeeded, 1 lost, 3 planned", StepWords.DescribeCounts(joined[0]));
     }
 

@@ -14,16 +14,16 @@ namespace Dcron.Ui.Tests.Charts;
 public sealed class TimeWindowSpec
 {
     private static readonly DateTimeOffset Now = new(2026, 11, 24, 23, 30, 0, TimeSpan.Zero);
-    private static readonly Viewer Berlin = new("system", Dark: false, "Europe/Berlin");
+    private static readonly Viewer Berlin = new("system", IsDark: false, "Europe/Berlin");
 
     [Fact]
     public void Defaults_to_today_in_the_viewer_time_zone()
     {
         var today = TimeWindow.Parse(null, null, null, Now, Berlin)!;
 
-        Assert.Equal("Wednesday 25 November 2026", today.Title(Berlin));
+        Assert.Equal("Wednesday 25 November 2026", today.FormatTitle(Berlin));
         Assert.Equal((Now.AddMinutes(-30), Now.AddHours(23.5)), (today.From, today.To));
-        Assert.Null(today.ZoomOutAddress(Berlin));
+        Assert.Null(today.GetZoomOutUrl(Berlin));
     }
 
     [Theory]
@@ -34,12 +34,12 @@ public sealed class TimeWindowSpec
         Assert.Equal(TimeSpan.FromHours(hours), TimeWindow.Parse(day, null, null, Now, Berlin)!.Length);
 
     [Fact]
-    public void A_day_starts_at_one_when_DST_skips_midnight()
+    public void A_day_starts_at_1_am_when_DST_skips_midnight()
     {
-        var beirut = new Viewer("system", Dark: false, "Asia/Beirut");
+        var beirut = new Viewer("system", IsDark: false, "Asia/Beirut");
         var day = TimeWindow.Parse("2026-03-29", null, null, Now, beirut)!;
 
-        Assert.Equal("01:00", Times.Clock(day.From, beirut));
+        Assert.Equal("01:00", Times.FormatTimeOfDay(day.From, beirut));
         Assert.Equal(TimeSpan.FromHours(23), day.Length);
     }
 
@@ -47,26 +47,26 @@ public sealed class TimeWindowSpec
     public void Links_to_adjacent_narrower_and_wider_windows()
     {
         var day = TimeWindow.Parse("2026-11-24", null, null, Now, Berlin)!;
-        Assert.Equal(("timeline?day=2026-11-23", "timeline?day=2026-11-25"), (day.PreviousAddress, day.NextAddress));
+        Assert.Equal(("timeline?day=2026-11-23", "timeline?day=2026-11-25"), (day.PreviousUrl, day.NextUrl));
 
         var hour = TimeWindow.Parse(null, "2026-11-24T14:00Z", null, Now, Berlin)!;
         Assert.Equal(
             ("timeline?hour=2026-11-24T13:00Z", "timeline?hour=2026-11-24T15:00Z", "timeline?day=2026-11-24"),
-            (hour.PreviousAddress, hour.NextAddress, hour.ZoomOutAddress(Berlin))
+            (hour.PreviousUrl, hour.NextUrl, hour.GetZoomOutUrl(Berlin))
         );
         Assert.Equal(
             "timeline?minute=2026-11-24T14:05Z",
-            TimeWindow.StepAddress(hour.From.AddMinutes(5), hour.Step, Berlin)
+            TimeWindow.GetZoomInUrl(hour.From.AddMinutes(5), hour.StepDuration, Berlin)
         );
-        Assert.Equal("Tue 24 Nov 2026, 15:00 to 16:00", hour.Title(Berlin));
+        Assert.Equal("Tue 24 Nov 2026, 15:00 to 16:00", hour.FormatTitle(Berlin));
 
         var minute = TimeWindow.Parse(null, null, "2026-11-24T14:05Z", Now, Berlin)!;
         Assert.Equal(
-            ("timeline?minute=2026-11-24T14:04Z", "timeline?hour=2026-11-24T14:00Z", minute.Address),
+            ("timeline?minute=2026-11-24T14:04Z", "timeline?hour=2026-11-24T14:00Z", minute.Url),
             (
-                minute.PreviousAddress,
-                minute.ZoomOutAddress(Berlin),
-                TimeWindow.StepAddress(minute.From.AddSeconds(7), minute.Step, Berlin)
+                minute.PreviousUrl,
+                minute.GetZoomOutUrl(Berlin),
+                TimeWindow.GetZoomInUrl(minute.From.AddSeconds(7), minute.StepDuration, Berlin)
             )
         );
     }
@@ -74,16 +74,16 @@ public sealed class TimeWindowSpec
     [Fact]
     public void Aligns_hours_in_a_zone_with_a_half_hour_offset()
     {
-        var kolkata = Berlin with { Zone = "Asia/Kolkata" };
+        var kolkata = Berlin with { TimeZoneId = "Asia/Kolkata" };
         var day = TimeWindow.Parse("2026-11-24", null, null, Now, kolkata)!;
 
         Assert.Equal(
             "timeline?hour=2026-11-24T08:30Z",
-            TimeWindow.StepAddress(day.From.AddHours(14).AddMinutes(45), TimeSpan.FromMinutes(15), kolkata)
+            TimeWindow.GetZoomInUrl(day.From.AddHours(14).AddMinutes(45), TimeSpan.FromMinutes(15), kolkata)
         );
         Assert.Equal(
             "timeline?hour=2026-11-24T08:30Z",
-            TimeWindow.Parse(null, null, "2026-11-24T09:05Z", Now, kolkata)!.ZoomOutAddress(kolkata)
+            TimeWindow.Parse(null, null, "2026-11-24T09:05Z", Now, kolkata)!.GetZoomOutUrl(kolkata)
         );
     }
 
@@ -96,7 +96,7 @@ public sealed class TimeWindowSpec
             1,
             complete: true,
             staleSince: null,
-            Running("deleted", 60).Open
+            Running("deleted", 60).OpenExecutions
         );
 
         Assert.Equal(
@@ -104,11 +104,11 @@ public sealed class TimeWindowSpec
             hour.GetRunningExecutions(readModel, null).Select(r => r.Id.Job.Value)
         );
         foreach (var job in (string[])["first", "deleted"])
-            Assert.Equal([job], hour.GetRunningExecutions(readModel, JobId.Of(job)).Select(r => r.Id.Job.Value));
+            Assert.Equal([job], hour.GetRunningExecutions(readModel, JobId.Parse(job)).Select(r => r.Id.Job.Value));
 
         JobView Running(string name, int second)
         {
-            var job = JobId.Of(name);
+            var job = JobId.Parse(name);
             var due = hour.From.AddSeconds(second);
             var id = ExecutionId.Scheduled(job, due);
             return new JobView(

@@ -16,7 +16,7 @@ public sealed class DocumentChangesSpec
             Parse("""{"name":"a","schedule":"0 4 * * *","work":{"kind":"shell","command":"x","user":"ada"}}""")
         );
 
-        Assert.Equal(["schedule", "work.user", "retry"], changes.Select(c => c.Field));
+        Assert.Equal(["schedule", "work.user", "retry"], changes.Select(c => c.DottedPath));
         Assert.Equal("0 4 * * *", changes[0].After!.GetValue<string>());
         Assert.Null(changes[1].Before);
         Assert.Null(changes[2].After);

@@ -23,10 +23,10 @@ public sealed class DraftFieldSpec
             then,
             new() { ["Path"] = "timeout", ["Label"] = "Timeout" }
         );
-        Assert.Equal("10m", draft.Text("timeout"));
+        Assert.Equal("10m", draft.GetText("timeout"));
 
         draft = await TypeAsync<CrontabLine>((field, text) => field.HandleInput(text), "5 4 * * * backup", then, []);
-        Assert.Equal("5 4 * * *", draft.Text("schedule"));
+        Assert.Equal("5 4 * * *", draft.GetText("schedule"));
     }
 
     private static async Task<JobDraft> TypeAsync<TField>(

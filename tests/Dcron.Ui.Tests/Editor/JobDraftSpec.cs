@@ -38,9 +38,9 @@ public sealed class JobDraftSpec
 
         draft.SetYaml(Backup + "retry: {attempts: 3}\nlabels: {team: ops, on: 1}\n");
 
-        Assert.Equal("backup.sh", draft.Text("work.command"));
-        Assert.Equal("3", draft.Text("retry.attempts"));
-        Assert.Equal([new("team", "ops"), new("on", "1")], draft.Pairs("labels"));
+        Assert.Equal("backup.sh", draft.GetText("work.command"));
+        Assert.Equal("3", draft.GetText("retry.attempts"));
+        Assert.Equal([new("team", "ops"), new("on", "1")], draft.GetPairs("labels"));
         Assert.Equal("must be a string, not a number", draft.FindProblem("labels")!.Message);
     }
 
@@ -63,7 +63,7 @@ public sealed class JobDraftSpec
     [Theory]
     [InlineData("jitterPerNode: true\n")]
     [InlineData("overlap: skip\ncooldown: 10m\n")]
-    public void Keeps_a_field_that_is_only_edited_as_YAML(string field)
+    public void A_form_edit_preserves_a_field_that_can_only_be_edited_as_YAML(string field)
     {
         var draft = JobDraft.New();
         draft.SetYaml(Backup + field);
@@ -94,7 +94,7 @@ public sealed class JobDraftSpec
         draft.Set("after.jobs", (IReadOnlyList<string>)[]);
         draft.Set("after.on", "");
 
-        Assert.True(draft.Has("after"));
+        Assert.True(draft.HasField("after"));
         Assert.NotNull(draft.FindProblem("after"));
     }
 
@@ -105,13 +105,13 @@ public sealed class JobDraftSpec
         draft.SetYaml("name: [");
 
         draft.Set("description", "Nightly");
-        draft.SetMembers(new JsonObject { ["after"] = new JsonObject() });
+        draft.SetTopLevelFields(new JsonObject { ["after"] = new JsonObject() });
 
         Assert.Equal("name: [", draft.Yaml);
     }
 
     [Fact]
-    public void Finish_applies_only_the_latest_pending_input()
+    public void Flushing_pending_writes_applies_only_the_latest_input_of_each_field()
     {
         var draft = JobDraft.New();
         draft.SetPendingWrite("name", () => draft.Set("name", "back"));
@@ -121,7 +121,7 @@ public sealed class JobDraftSpec
 
         draft.FlushPendingWrites();
 
-        Assert.Equal(("backup", ""), (draft.Text("name"), draft.Text("description")));
+        Assert.Equal(("backup", ""), (draft.GetText("name"), draft.GetText("description")));
     }
 
     [Fact]
@@ -130,12 +130,12 @@ public sealed class JobDraftSpec
         var draft = JobDraft.New();
         draft.ApplyCrontabLine(Line("b"));
         draft.ApplyCrontabLine(Line("backup"));
-        Assert.Equal("backup", draft.Text("name"));
+        Assert.Equal("backup", draft.GetText("name"));
 
         draft.Set("name", "mine");
         draft.ApplyCrontabLine(Line("backup-all"));
 
-        Assert.Equal("mine", draft.Text("name"));
+        Assert.Equal("mine", draft.GetText("name"));
 
         static JobDefinition Line(string name) =>
             CrontabReader.Read($"# dcron:name={name}\n0 3 * * * backup\n", new CrontabOptions()).Jobs[0].Definition;
@@ -152,7 +152,7 @@ public sealed class JobDraftSpec
         draft.SetNumber("retry.attempts", typed);
 
         Assert.EndsWith(yaml, draft.Yaml, StringComparison.Ordinal);
-        Assert.Equal(typed, draft.Text("retry.attempts"));
+        Assert.Equal(typed, draft.GetText("retry.attempts"));
     }
 
     [Theory]
@@ -168,7 +168,7 @@ public sealed class JobDraftSpec
         draft.SetYaml(yaml);
 
         Assert.StartsWith(why, draft.YamlError, StringComparison.Ordinal);
-        Assert.Equal("backup.sh", draft.Text("work.command"));
+        Assert.Equal("backup.sh", draft.GetText("work.command"));
         Assert.Equal(yaml, draft.Yaml);
         Assert.Null(draft.Definition);
     }
@@ -221,7 +221,7 @@ public sealed class JobDraftSpec
         again.SetYaml(draft.Yaml);
 
         Assert.Null(again.YamlError);
-        Assert.Equal(text, again.Text("work.command"));
+        Assert.Equal(text, again.GetText("work.command"));
     }
 
     [Fact]
@@ -268,9 +268,9 @@ public sealed class JobDraftSpec
         var draft = JobDraft.New();
         draft.SetYaml(Backup);
 
-        var copy = JobDraft.CopyOf(draft.Definition!, JobId.Of("backup-2"));
+        var copy = JobDraft.CopyOf(draft.Definition!, JobId.Parse("backup-2"));
 
-        Assert.Equal("backup-2", copy.Text("name"));
-        Assert.Equal(draft.Definition! with { Name = JobId.Of("backup-2") }, copy.Definition);
+        Assert.Equal("backup-2", copy.GetText("name"));
+        Assert.Equal(draft.Definition! with { Name = JobId.Parse("backup-2") }, copy.Definition);
     }
 }

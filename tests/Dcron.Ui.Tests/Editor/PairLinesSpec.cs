@@ -15,7 +15,7 @@ public sealed class PairLinesSpec
     [InlineData("k8s:app=web", "k8s:app", "web")]
     [InlineData("note=see: wiki", "note", "see: wiki")]
     [InlineData("Authorization: Basic YQ==", "Authorization", "Basic YQ==")]
-    public void Reads_a_name_and_its_value(string line, string name, string value)
+    public void Parses_a_line_into_a_name_and_a_value(string line, string name, string value)
     {
         var draft = Draft(Job);
 
@@ -36,7 +36,7 @@ public sealed class PairLinesSpec
         draft.SetPairs(path, line);
         Assert.Null(draft.Definition);
         Assert.StartsWith($"Has no value for '{line}'", draft.ErrorFor(path));
-        Assert.Equal(line, draft.PairText(path));
+        Assert.Equal(line, draft.GetPairsAsText(path));
 
         draft.SetPairs(path, "a=b");
         Assert.NotNull(draft.Definition);
@@ -47,7 +47,7 @@ public sealed class PairLinesSpec
     {
         var draft = Draft(Job + "labels: {'team: ops': ''}\n");
 
-        draft.SetPairs("labels", draft.PairText("labels") + "\ncost: low");
+        draft.SetPairs("labels", draft.GetPairsAsText("labels") + "\ncost: low");
 
         Assert.Equal([new("cost", "low"), new("team: ops", "")], draft.Definition!.Labels.ToList());
     }

@@ -16,12 +16,12 @@ public sealed class PastedLineSpec
         string note
     )
     {
-        var pasted = PastedLine.Read(line, "Europe/Berlin");
+        var pasted = PastedLine.Parse(line, "Europe/Berlin");
 
         var work = Assert.IsType<ShellWork>(pasted.Job?.Work);
         Assert.Equal(
             (user, command, note, null, "Europe/Berlin"),
-            (work.User, work.Command, pasted.Note, pasted.AmbiguousWord, pasted.Job.Schedule.TimeZone)
+            (work.User, work.Command, pasted.Message, pasted.PossibleUserName, pasted.Job.Schedule.TimeZone)
         );
     }
 
@@ -29,17 +29,17 @@ public sealed class PastedLineSpec
     public void Asks_when_a_word_could_be_the_user_or_the_command()
     {
         const string line = "0 3 * * * joe /srv/run.sh";
-        var asking = PastedLine.Read(line, "UTC");
+        var asking = PastedLine.Parse(line, "UTC");
 
         Assert.Equal(
             ("joe", "0 3 * * *", new ShellWork()),
-            (asking.AmbiguousWord, asking.Job?.Schedule.Text, asking.Job?.Work)
+            (asking.PossibleUserName, asking.Job?.Schedule.Text, asking.Job?.Work)
         );
         Assert.Equal(("joe", "/srv/run.sh"), Answered(true));
         Assert.Equal((null, "joe /srv/run.sh"), Answered(false));
 
         static (string? User, string? Command) Answered(bool namesAccount) =>
-            PastedLine.Read(line, "UTC", namesAccount) is { AmbiguousWord: null, Job.Work: ShellWork work }
+            PastedLine.Parse(line, "UTC", namesAccount) is { PossibleUserName: null, Job.Work: ShellWork work }
                 ? (work.User, work.Command)
                 : default;
     }
@@ -51,15 +51,15 @@ public sealed class PastedLineSpec
     [InlineData("MAILTO=joe", "it has no command")]
     public void Explains_why_a_line_is_not_a_valid_job(string line, string note)
     {
-        var pasted = PastedLine.Read(line, "UTC");
+        var pasted = PastedLine.Parse(line, "UTC");
 
         Assert.Null(pasted.Job);
-        Assert.Contains(note, pasted.Note);
+        Assert.Contains(note, pasted.Message);
     }
 
     [Theory]
     [InlineData("0 3 * * * joe /srv/run.sh\n61 * * * * x")]
     [InlineData("@daily a\n@daily b\n")]
-    public void Counts_multiple_lines_instead_of_creating_a_job(string text) =>
-        Assert.Equal(new PastedLine(null, 2, null), PastedLine.Read(text, "UTC"));
+    public void Pasting_several_lines_returns_their_count_and_no_job(string text) =>
+        Assert.Equal(new PastedLine(null, 2, null), PastedLine.Parse(text, "UTC"));
 }

@@ -14,7 +14,7 @@ public sealed class ScheduleAheadSpec
     public void Marks_days_with_a_DST_change(string at, string? mark) =>
         Assert.Equal(
             mark,
-            ScheduleAhead.ClockChange(
+            ScheduleAhead.DescribeDstChange(
                 DateTimeOffset.Parse(at, System.Globalization.CultureInfo.InvariantCulture),
                 "Europe/Berlin"
             )

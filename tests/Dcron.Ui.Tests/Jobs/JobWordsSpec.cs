@@ -20,7 +20,7 @@ public sealed class JobWordsSpec
     [InlineData(Outcome.Lost, "bad")]
     public void Status_is_bad_only_if_the_last_run_failed(Outcome last, string kind)
     {
-        var name = JobId.Of("a");
+        var name = JobId.Parse("a");
         var job = new JobView(
             new JobDefinition
             {
@@ -38,7 +38,7 @@ public sealed class JobWordsSpec
             [new LastOutcome(ExecutionId.Scheduled(name, Noon), last, "overlap: a@1 was still open", Noon)]
         );
 
-        Assert.Equal(kind, JobWords.Status(job).Kind);
+        Assert.Equal(kind, JobWords.GetStatusBadge(job).Kind);
         Assert.Equal(
             last == Outcome.Cancelled ? "killed; listed until a run succeeds" : "",
             JobWords.DescribeActivity(job, Noon)
@@ -51,7 +51,7 @@ public sealed class JobWordsSpec
     [InlineData("fsfsf", false)]
     [InlineData("sffffff", false)]
     [InlineData("s-s-s-s-", false)]
-    public void A_job_flaps_when_it_has_recovered_three_times(string latestFirst, bool flaps) =>
+    public void A_job_is_shown_as_flapping_after_three_recoveries(string latestFirst, bool flaps) =>
         Assert.Equal(
             flaps,
             RecentOutcomes
@@ -71,7 +71,7 @@ public sealed class JobWordsSpec
     [Fact]
     public void A_job_that_cannot_run_is_not_shown_as_healthy()
     {
-        var name = JobId.Of("a");
+        var name = JobId.Parse("a");
         var job = new JobView(
             new JobDefinition
             {
@@ -91,13 +91,13 @@ public sealed class JobWordsSpec
 
         Assert.Equal(
             ("warn", "Cannot run"),
-            JobWords.Status(job, new JobProblem(MissReason.NoNode, "none of 3 executors has gpu=a100"))
+            JobWords.GetStatusBadge(job, new JobProblem(MissReason.NoNode, "none of 3 executors has gpu=a100"))
         );
-        Assert.Equal(("ok", "Scheduled"), JobWords.Status(job));
-        Assert.Equal(("stopped", "Upstream job paused"), JobWords.Status(job, isUpstreamPaused: true));
+        Assert.Equal(("ok", "Scheduled"), JobWords.GetStatusBadge(job));
+        Assert.Equal(("stopped", "Upstream job paused"), JobWords.GetStatusBadge(job, isUpstreamPaused: true));
         Assert.Equal(
             ("bad", "Missed deadline"),
-            JobWords.Status(job with { Alerts = [new JobAlert("overdue", Noon, "")] })
+            JobWords.GetStatusBadge(job with { Alerts = [new JobAlert("overdue", Noon, "")] })
         );
     }
 }

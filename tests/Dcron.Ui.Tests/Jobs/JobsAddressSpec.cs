@@ -12,7 +12,7 @@ public sealed class JobsAddressSpec
     [InlineData("jobs?label=team%3Dbilling%3Deu&state=paused&outcome=failed&node=n%2F1")]
     [InlineData("jobs?sort=next&order=desc")]
     [InlineData("jobs?order=desc")]
-    public void Round_trips_a_URL(string address) =>
+    public void A_URL_is_unchanged_after_parsing_and_formatting(string address) =>
         Assert.Equal(address, JobsAddress.FromQuery(JobsAddress.Parse("https://example.org/cron/" + address)));
 
     [Fact]

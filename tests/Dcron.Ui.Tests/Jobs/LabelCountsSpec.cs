@@ -27,11 +27,11 @@ public sealed class LabelCountsSpec
         Assert.Equal(found, string.Join(", ", Counts.Find(text, most).Select(l => $"{l.Label} {l.Count}")));
 
     [Fact]
-    public void Counts_each_label_once() => Assert.Equal(4, Counts.Total);
+    public void Counts_each_label_once() => Assert.Equal(4, Counts.DistinctLabelCount);
 
     private static JobView Job(string name, params string[] labels)
     {
-        var job = JobId.Of(name);
+        var job = JobId.Parse(name);
         var definition = new JobDefinition
         {
             Name = job,

@@ -22,7 +22,7 @@ public sealed class ManyJobsSpec
         var commands = await ApplyAsync(Proposal.Pause(jobs, "maintenance", "", null));
 
         Assert.True(commands.Completion.IsCompleted);
-        Assert.Equal((3, 0), (commands.Answered, commands.Refused.Count));
+        Assert.Equal((3, 0), (commands.CompletedCount, commands.RejectedSteps.Count));
         foreach (var job in jobs)
             Assert.Equal("maintenance", (await FindAsync(job))!.Pause!.Reason);
     }
@@ -39,23 +39,23 @@ public sealed class ManyJobsSpec
 
         var commands = await ApplyAsync(Proposal.Delete(jobs));
 
-        Assert.Equal(["b", "c"], commands.Refused.Select(r => r.Thing));
+        Assert.Equal(["b", "c"], commands.RejectedSteps.Select(r => r.Thing));
         Assert.Contains(
             "was changed by someone else in the meantime",
-            commands.Refused[0].Text,
+            commands.RejectedSteps[0].Text,
             StringComparison.Ordinal
         );
-        Assert.Equal("it has been deleted", commands.Refused[1].Text);
+        Assert.Equal("it has been deleted", commands.RejectedSteps[1].Text);
         Assert.Null(await FindAsync(jobs[0]));
         Assert.NotNull(await FindAsync(jobs[1]));
     }
 
     [Fact]
-    public async Task Changes_one_label_and_nothing_else()
+    public async Task A_bulk_label_edit_changes_only_the_named_labels()
     {
         var jobs = await PutAsync("a");
 
-        await ApplyAsync(Proposal.Edit(jobs, new EditForm { ["labels"] = "team=ops, -old" }.Edit!));
+        await ApplyAsync(Proposal.Edit(jobs, new EditForm { ["labels"] = "team=ops, -old" }.ParsedEdit!));
 
         var job = (await FindAsync(jobs[0]))!.Definition;
         Assert.Equal(
@@ -89,15 +89,15 @@ public sealed class ManyJobsSpec
 
         Assert.Equal(
             "no response, so the change may or may not have been applied: no scheduler within 10 s",
-            Assert.Single(commands.Refused).Text
+            Assert.Single(commands.RejectedSteps).Text
         );
     }
 
     [Fact]
     public async Task Lists_the_dependent_jobs_that_a_deletion_orphans()
     {
-        var load = (await PutAsync("load"))[0] with { Dependents = [JobId.Of("stock"), JobId.Of("report")] };
-        var report = (await PutAsync("report"))[0] with { Dependents = [JobId.Of("mail")] };
+        var load = (await PutAsync("load"))[0] with { Dependents = [JobId.Parse("stock"), JobId.Parse("report")] };
+        var report = (await PutAsync("report"))[0] with { Dependents = [JobId.Parse("mail")] };
 
         Assert.Equal(["report", "stock"], OrphanedDependents.Find([load]).Select(j => j.Value));
         Assert.Equal(["mail", "stock"], OrphanedDependents.Find([load, report]).Select(j => j.Value));
@@ -120,7 +120,7 @@ public sealed class ManyJobsSpec
             var draft = JobDraft.New();
             draft.SetYaml($"name: {name}\nschedule: 0 3 * * *\nlabels: {{old: '1'}}\nwork: {{kind: noop}}");
             await client.SendAsync(new JobCommand.Put(draft.Definition!), CancellationToken.None);
-            jobs.Add((await client.FindJobAsync(JobId.Of(name), CancellationToken.None))!);
+            jobs.Add((await client.FindJobAsync(JobId.Parse(name), CancellationToken.None))!);
         }
 
         return jobs;

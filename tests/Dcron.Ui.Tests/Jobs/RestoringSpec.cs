@@ -16,27 +16,27 @@ public sealed class RestoringSpec
             await PutAsync(name, "0 3 * * *");
         var jobs = new List<JobView>();
         foreach (var name in new[] { "backup", "taken" })
-            jobs.Add((await client.FindJobAsync(JobId.Of(name), CancellationToken.None))!);
+            jobs.Add((await client.FindJobAsync(JobId.Parse(name), CancellationToken.None))!);
         foreach (var job in jobs)
             await client.SendAsync(new JobCommand.Delete(job.Definition.Name), CancellationToken.None);
         await PutAsync("taken", "0 5 * * *");
 
         var undo = new JobService(client.CreateGuardedClient(), client.AnonymousCaller()).RestoreAll([
-            JobId.Of("forgotten"),
+            JobId.Parse("forgotten"),
             .. jobs.Select(job => job.Definition.Name),
         ]);
         await undo.Completion;
 
         Assert.Equal(
             jobs[0].Definition,
-            (await client.FindJobAsync(JobId.Of("backup"), CancellationToken.None))!.Definition
+            (await client.FindJobAsync(JobId.Parse("backup"), CancellationToken.None))!.Definition
         );
         Assert.Equal(
             [
                 ("forgotten", "the deleted job is no longer retained"),
                 ("taken", "another job with this name now exists"),
             ],
-            undo.Refused.Select(r => (r.Thing, r.Text))
+            undo.RejectedSteps.Select(r => (r.Thing, r.Text))
         );
     }
 

@@ -7,7 +7,7 @@ namespace Dcron.Ui.Tests.Layout;
 public sealed class SharedWatchSpec
 {
     [Fact]
-    public async Task Restarts_after_an_exception()
+    public async Task The_update_loop_restarts_after_an_exception()
     {
         var clock = new FakeTimeProvider();
         using var watch = new FailingWatch(clock);

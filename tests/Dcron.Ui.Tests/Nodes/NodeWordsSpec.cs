@@ -13,9 +13,9 @@ public sealed class NodeWordsSpec
     {
         var node = Node("n1") with { Drain = new Drain("n1", "new disk", "Ada", Noon) };
 
-        Assert.Equal(("stopped", "drained"), (NodeWords.Kind(node), NodeWords.State(node)));
-        Assert.Equal(("ok", "up"), (NodeWords.Kind(Node("n2")), NodeWords.State(Node("n2"))));
-        Assert.Equal("unreachable", NodeWords.State(node with { Status = NodeStatus.Unreachable }));
+        Assert.Equal(("stopped", "drained"), (NodeWords.GetCssClass(node), NodeWords.GetStateLabel(node)));
+        Assert.Equal(("ok", "up"), (NodeWords.GetCssClass(Node("n2")), NodeWords.GetStateLabel(Node("n2"))));
+        Assert.Equal("unreachable", NodeWords.GetStateLabel(node with { Status = NodeStatus.Unreachable }));
     }
 
     private static NodeView Node(string name) =>

@@ -25,8 +25,8 @@ public sealed class NowViewSpec
             Job("c", [], Attempt("c", AttemptState.Unplaced, 30, "no node has the tag dc=eu"))
         );
 
-        Assert.Equal(["b", "a"], view.Running.Select(r => r.Execution.Job.Value));
-        Assert.Equal("no node has the tag dc=eu", Assert.Single(view.Waiting).Reason);
+        Assert.Equal(["b", "a"], view.RunningAttempts.Select(r => r.Execution.Job.Value));
+        Assert.Equal("no node has the tag dc=eu", Assert.Single(view.WaitingAttempts).Reason);
         Assert.Equal((2, 1), (view.RunningTotal, view.WaitingTotal));
     }
 
@@ -42,11 +42,11 @@ public sealed class NowViewSpec
             Job("d", [2])
         );
 
-        var next = view.Next[0];
-        Assert.Equal("late", Assert.Single(view.Next[^1].Jobs).Value);
-        Assert.Equal((Noon.AddMinutes(2), 4), (next.Due, next.Total));
+        var next = view.NextDueTimes[0];
+        Assert.Equal("late", Assert.Single(view.NextDueTimes[^1].Jobs).Value);
+        Assert.Equal((Noon.AddMinutes(2), 4), (next.Due, next.JobCount));
         Assert.Equal(["a", "b", "c"], next.Jobs.Select(j => j.Value));
-        Assert.Equal(4, view.NextTotal);
+        Assert.Equal(4, view.JobsDueSoonCount);
     }
 
     [Fact]
@@ -60,7 +60,7 @@ public sealed class NowViewSpec
 
         Assert.Equal(
             (NowView.MaxShown, 100, NowView.MaxShown, 100),
-            (view.Running.Length, view.RunningTotal, view.Next.Length, view.NextTotal)
+            (view.RunningAttempts.Length, view.RunningTotal, view.NextDueTimes.Length, view.JobsDueSoonCount)
         );
     }
 
@@ -75,9 +75,9 @@ public sealed class NowViewSpec
             [Attempt("deleted", AttemptState.Running, 60)]
         );
 
-        var view = NowView.Create(readModel.Jobs, readModel.OpenOfDeletedJobs, Noon);
+        var view = NowView.Create(readModel.Jobs, readModel.OpenExecutionsOfDeletedJobs, Noon);
 
-        Assert.Equal(["deleted", "a"], view.Running.Select(r => r.Execution.Job.Value));
+        Assert.Equal(["deleted", "a"], view.RunningAttempts.Select(r => r.Execution.Job.Value));
     }
 
     [Fact]
@@ -101,7 +101,7 @@ public sealed class NowViewSpec
         var groups = ProblemGroup
             .GroupByCause(failing)
             .Select(group =>
-                $"{string.Join('+', group.Jobs.Select(one => one.Job.Definition.Name))}>{string.Join('+', group.Blocked.Select(job => job.Definition.Name))}"
+                $"{string.Join('+', group.Jobs.Select(one => one.Job.Definition.Name))}>{string.Join('+', group.BlockedDependents.Select(job => job.Definition.Name))}"
             );
 
         Assert.Equal(["stopped>", "root>child+grandchild", "a+b>", "alone>", "also-alone>"], groups);
@@ -111,7 +111,10 @@ public sealed class NowViewSpec
     {
         var job = Job(name, []) with
         {
-            Last = [new LastOutcome(ExecutionId.Scheduled(JobId.Of(name), Noon), Outcome.Failed, "exit code 1", Noon)],
+            LastOutcomes =
+            [
+                new LastOutcome(ExecutionId.Scheduled(JobId.Parse(name), Noon), Outcome.Failed, "exit code 1", Noon),
+            ],
         };
         if (after is not null)
         {
@@ -123,7 +126,7 @@ public sealed class NowViewSpec
         return new FailingJob(
             job,
             code,
-            new Finding("jobs", after is null ? code : MissReason.Upstream.Code(), Severity.Warning, cause, "")
+            new Finding("jobs", after is null ? code : MissReason.Upstream.ToCode(), Severity.Warning, cause, "")
         );
     }
 
@@ -131,7 +134,7 @@ public sealed class NowViewSpec
 
     private static JobView Job(string name, int[] next, params ExecutionView[] open)
     {
-        var job = JobId.Of(name);
+        var job = JobId.Parse(name);
         return new JobView(
             new JobDefinition
             {
@@ -153,7 +156,7 @@ public sealed class NowViewSpec
     private static ExecutionView Attempt(string job, AttemptState state, int secondsAgo, string reason = "")
     {
         var since = Noon.AddSeconds(-secondsAgo);
-        var id = ExecutionId.Scheduled(JobId.Of(job), since);
+        var id = ExecutionId.Scheduled(JobId.Parse(job), since);
         var attempt = new AttemptView(
             new AttemptId(id, "n1", 1),
             state,

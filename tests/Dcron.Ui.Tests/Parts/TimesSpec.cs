@@ -12,7 +12,10 @@ public sealed class TimesSpec
     [InlineData(250, "in 4 min")]
     [InlineData(7100, "in 2 h")]
     public void Formats_relative_time_in_a_single_unit(double seconds, string words) =>
-        Assert.Equal(words, Times.Relative(DateTimeOffset.UnixEpoch.AddSeconds(seconds), DateTimeOffset.UnixEpoch));
+        Assert.Equal(
+            words,
+            Times.FormatRelative(DateTimeOffset.UnixEpoch.AddSeconds(seconds), DateTimeOffset.UnixEpoch)
+        );
 
     [Theory]
     [InlineData(
@@ -25,5 +28,5 @@ public sealed class TimesSpec
     )]
     [InlineData("backup.20261224T030000Z has not started", "backup.20261224T030000Z has not started")]
     public void Converts_timestamps_in_messages_to_the_viewer_time_zone(string message, string expected) =>
-        Assert.Equal(expected, Times.LocalizeTimestamps(message, Viewer.Unknown with { Zone = "Europe/Berlin" }));
+        Assert.Equal(expected, Times.LocalizeTimestamps(message, Viewer.Default with { TimeZoneId = "Europe/Berlin" }));
 }

@@ -14,12 +14,14 @@ public sealed class RunBadgeSpec
     [InlineData(AttemptState.Running)]
     [InlineData(AttemptState.Armed)]
     [InlineData(AttemptState.Revoking)]
-    public async Task Shows_awaiting_its_node_regardless_of_attempt_state(AttemptState state)
+    public async Task An_attempt_waiting_for_a_node_restart_is_shown_as_awaiting_its_node_in_any_state(
+        AttemptState state
+    )
     {
         var id = ExecutionId.Parse("backup.20261124T120000Z");
         var attempt = new AttemptView(new AttemptId(id, "n1", 1), state, id.Due, null, null)
         {
-            AwaitedUntil = id.Due.AddMinutes(1),
+            NodeRestartDeadline = id.Due.AddMinutes(1),
         };
         var run = new ExecutionView(id, Trigger.Schedule, 1, [attempt]);
         await using var services = new ServiceCollection().BuildServiceProvider();

@@ -22,6 +22,6 @@ public sealed class RunWordsSpec
             (state, i) => new AttemptView(new AttemptId(Id, "n1", i + 1), state, null, null, null)
         );
 
-        Assert.Equal(expected, RunWords.State(new ExecutionView(Id, Trigger.Schedule, 1, [.. shown])));
+        Assert.Equal(expected, RunWords.GetMostAdvancedState(new ExecutionView(Id, Trigger.Schedule, 1, [.. shown])));
     }
 }

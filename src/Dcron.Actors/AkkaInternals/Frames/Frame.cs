@@ -27,7 +27,7 @@ internal sealed record NodeProcessId(Address Address, Incarnation Incarnation);
 internal abstract record Content(string Name)
 {
     /// <summary>A Dcron message that is not yet deserialized.</summary>
-    public sealed record Message(WireType Row, ReadOnlyMemory<byte> Body) : Content(Row.Type.Name);
+    public sealed record Message(WireType MessageType, ReadOnlyMemory<byte> Body) : Content(MessageType.Type.Name);
 
     public sealed record Join(NodeProcessId Process, IReadOnlyCollection<string> Roles) : Content("Join");
 

@@ -5,7 +5,8 @@ using Google.Protobuf;
 namespace Dcron.Actors.AkkaInternals.Frames;
 
 /// <summary>An Akka association handle that exposes frames as plain bytes instead of Protobuf byte strings.</summary>
-internal abstract class FrameHandle(Address local, Address remote) : AssociationHandle(local, remote)
+internal abstract class FrameHandle(Address localAddress, Address remoteAddress)
+    : AssociationHandle(localAddress, remoteAddress)
 {
     public sealed override bool Write(ByteString payload) => TrySend(payload.Memory);
 

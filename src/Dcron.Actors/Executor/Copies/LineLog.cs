@@ -20,39 +20,39 @@ internal sealed partial class LineLog(ILogger log)
     // A blocked log pipe must not delay the result.
     private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(10);
 
-    private readonly ConcurrentDictionary<AttemptId, Source> running = [];
+    private readonly ConcurrentDictionary<AttemptId, Source> runningAttempts = [];
 
     /// <returns>A callback that logs the result, or null if the run is not logged live. At log level <c>warning</c>, a
     /// failure's output is then copied when it ends, as for any job.</returns>
-    public Func<RunEnd, Task>? Begin(Run run)
+    public Func<RunEnd, Task>? BeginLoggingRun(Run run)
     {
-        if (run.Cron?.LogLocation is not var (file, line) || !log.IsEnabled(LogLevel.Information))
+        if (run.CronLaunch?.CrontabLocationForLog is not var (file, line) || !log.IsEnabled(LogLevel.Information))
             return null;
-        var source = running[run.Attempt.Id] = new Source(run.Attempt.Id, file, line);
+        var source = runningAttempts[run.Attempt.Id] = new Source(run.Attempt.Id, file, line);
         var ending = new TaskCompletionSource<RunEnd>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var logging = Task.Run(() => WriteAsync(source, run, ending.Task));
+        var logging = Task.Run(() => LogRunAsync(source, run, ending.Task));
         return async end =>
         {
-            running.TryRemove(source.Attempt, out _);
+            runningAttempts.TryRemove(source.Attempt, out _);
             ending.SetResult(end);
             await logging.WaitAsync(WriteTimeout, run.Clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         };
     }
 
     /// <summary>A container runtime may kill the process long before the drain ends, so log up front.</summary>
-    public void ReportStop()
+    public void LogRunningJobsAtShutdown()
     {
-        foreach (var source in running.Values)
+        foreach (var source in runningAttempts.Values)
         {
-            using var scope = log.BeginScope(source.Fields);
-            StillRunning(log, source.Job, source.File, source.Line);
+            using var scope = log.BeginScope(source.LogScopeFields);
+            LogStillRunning(log, source.Job, source.File, source.Line);
         }
     }
 
-    private async Task WriteAsync(Source source, Run run, Task<RunEnd> ending)
+    private async Task LogRunAsync(Source source, Run run, Task<RunEnd> ending)
     {
-        using var scope = log.BeginScope(source.Fields);
-        Started(log, source.Job, source.File, source.Line);
+        using var scope = log.BeginScope(source.LogScopeFields);
+        LogStarted(log, source.Job, source.File, source.Line);
         var offset = 0L;
         var unfinished = "";
         var hasEnded = false;
@@ -71,27 +71,27 @@ internal sealed partial class LineLog(ILogger log)
                 var gap =
                     part.Skipped == 0
                         ? ""
-                        : $"\n{OutputNotes.Truncated}{part.Skipped} bytes were written too fast to be logged ...]\n";
-                unfinished = WriteLines(source, unfinished + gap + part.Text);
+                        : $"\n{OutputNotes.TruncatedPrefix}{part.Skipped} bytes were written too fast to be logged ...]\n";
+                unfinished = LogCompleteLines(source, unfinished + gap + part.Text);
             }
         }
 
         if (unfinished.Length > 0)
-            WriteLines(source, unfinished + '\n');
+            LogCompleteLines(source, unfinished + '\n');
         var end = await ending;
         var level = end.Outcome == Outcome.Succeeded ? LogLevel.Information : LogLevel.Warning;
         using var result = log.BeginScope(new Dictionary<string, object?> { ["ExitCode"] = end.ExitCode });
-        Ended(
+        LogEnded(
             log,
             level,
             source.Job,
             $"{end.Outcome}",
-            end.Reason.Length > 0 ? StoredReason.Display(end.Reason) : $"exit code {end.ExitCode}"
+            end.Reason.Length > 0 ? StoredReason.ToDisplayText(end.Reason) : $"exit code {end.ExitCode}"
         );
     }
 
     /// <returns>The trailing incomplete line.</returns>
-    private string WriteLines(Source source, string text)
+    private string LogCompleteLines(Source source, string text)
     {
         var rest = text.AsSpan();
         while (
@@ -100,7 +100,7 @@ internal sealed partial class LineLog(ILogger log)
         )
         {
             var length = end >= 0 ? end : MaxRecordChars - (char.IsLowSurrogate(rest[MaxRecordChars]) ? 1 : 0);
-            Wrote(log, source.Job, OutputBuffer.Printable(rest[..length].TrimEnd('\r').ToString()));
+            LogOutputLine(log, source.Job, OutputBuffer.MakePrintable(rest[..length].TrimEnd('\r').ToString()));
             rest = rest[(end >= 0 ? end + 1 : length)..];
         }
 
@@ -108,25 +108,25 @@ internal sealed partial class LineLog(ILogger log)
     }
 
     [LoggerMessage(LogLevel.Information, "{Job} started ({File}:{Line})")]
-    private static partial void Started(ILogger log, string job, string file, int line);
+    private static partial void LogStarted(ILogger log, string job, string file, int line);
 
     [LoggerMessage(LogLevel.Information, "{Job}: {Output}")]
-    private static partial void Wrote(ILogger log, string job, string output);
+    private static partial void LogOutputLine(ILogger log, string job, string output);
 
     [LoggerMessage("{Job} ended as {Outcome} ({Reason})")]
-    private static partial void Ended(ILogger log, LogLevel level, string job, string outcome, string reason);
+    private static partial void LogEnded(ILogger log, LogLevel level, string job, string outcome, string reason);
 
     [LoggerMessage(
         LogLevel.Warning,
         "{Job} is still running ({File}:{Line}). The node is stopping, and waits for it up to dcron.node.drain-timeout"
     )]
-    private static partial void StillRunning(ILogger log, string job, string file, int line);
+    private static partial void LogStillRunning(ILogger log, string job, string file, int line);
 
     private sealed record Source(AttemptId Attempt, string File, int Line)
     {
         public string Job => Attempt.Execution.Job.Value;
 
-        public Dictionary<string, object?> Fields =>
+        public Dictionary<string, object?> LogScopeFields =>
             new()
             {
                 ["Execution"] = $"{Attempt.Execution}",

@@ -20,7 +20,7 @@ internal sealed class OutputCopier(ILoggingAdapter log, TimeProvider clock, Syst
     {
         if (ended.Attempt.CopyOutput.IsEmpty)
             return ended;
-        var streamed = ended.Output.Files is { } open ? await open.CloseAsync(shutdown) : ended.Files;
+        var streamed = ended.Output.Files is { } open ? await open.CloseAsync(shutdown) : ended.OutputFiles;
         var text = ended.Output.ToText();
         var results = new List<CopyResult>();
         foreach (var copy in ended.Attempt.CopyOutput)
@@ -29,7 +29,7 @@ internal sealed class OutputCopier(ILoggingAdapter log, TimeProvider clock, Syst
                 copy.To == OutputPlace.File && streamed is not null
                     ? GetStreamedResult(copy, streamed)
                     : await TryCopyAsync(copy, ended, allow, text, shutdown);
-            if (result.Failure is { } reason)
+            if (result.FailureReason is { } reason)
                 log.Warning(
                     "The output of {0} was not copied to {1}: {2}",
                     ended.Attempt.Id,
@@ -58,20 +58,24 @@ internal sealed class OutputCopier(ILoggingAdapter log, TimeProvider clock, Syst
             output,
             [
                 .. attempt.CopyOutput.Select(copy =>
-                    copy.To == OutputPlace.File ? GetStreamedResult(copy, streamed ?? []) : DeliveredResult(copy)
+                    copy.To == OutputPlace.File ? GetStreamedResult(copy, streamed ?? []) : CreateSuccessResult(copy)
                 ),
             ]
         );
 
     private static OutputBuffer GetHistoryOutput(OutputBuffer output, List<CopyResult> results)
     {
-        var failed = results.FindAll(result => result.Failure is not null);
+        var failed = results.FindAll(result => result.FailureReason is not null);
         foreach (var result in failed)
-            output.Append($"\n{OutputNotes.NotCopied}{DescribeDestination(result.Copy)}: {result.Failure}]\n");
+            output.Append(
+                $"\n{OutputNotes.NotCopiedPrefix}{DescribeDestination(result.Copy)}: {result.FailureReason}]\n"
+            );
         if (failed.Count > 0 || results.TrueForAll(result => result.Copy.InHistory))
             return output;
         var note = new OutputBuffer();
-        note.Append(string.Join('\n', results.Where(result => !result.Copy.InHistory).Select(result => result.Place)));
+        note.Append(
+            string.Join('\n', results.Where(result => !result.Copy.InHistory).Select(result => result.DisplayLocation))
+        );
         return note;
     }
 
@@ -81,7 +85,7 @@ internal sealed class OutputCopier(ILoggingAdapter log, TimeProvider clock, Syst
             ? new(copy, written.FullPath, written.Failure)
             : new(copy, "", "the shim ended while it wrote the file, which may be incomplete");
 
-    private static CopyResult DeliveredResult(OutputCopy copy) =>
+    private static CopyResult CreateSuccessResult(OutputCopy copy) =>
         new(copy, $"Output in {DescribeDestination(copy)}", null);
 
     private async Task<CopyResult> TryCopyAsync(
@@ -100,7 +104,7 @@ internal sealed class OutputCopier(ILoggingAdapter log, TimeProvider clock, Syst
                 copy,
                 ended,
                 allow,
-                copy.BodyOnly ? HttpOutput.WithoutStatus(text, ended.ExitCode) : text,
+                copy.BodyOnly ? HttpOutput.WithoutStatusLine(text, ended.ExitCode) : text,
                 both.Token
             );
         }
@@ -129,7 +133,7 @@ internal sealed class OutputCopier(ILoggingAdapter log, TimeProvider clock, Syst
         {
             case OutputPlace.Log:
                 WriteLog(ended, text);
-                return DeliveredResult(copy);
+                return CreateSuccessResult(copy);
             case OutputPlace.File:
                 cancel.ThrowIfCancellationRequested();
                 // Check the policy again, because the attempt may have been refused for this directory.
@@ -142,7 +146,7 @@ internal sealed class OutputCopier(ILoggingAdapter log, TimeProvider clock, Syst
                 return new(copy, file.FullPath, (await OutputFiles.WriteAsync(file, text, clock, cancel)).Failure);
             case OutputPlace.Syslog:
                 await systemLog.WriteAsync(job.Value, text, cancel);
-                return DeliveredResult(copy);
+                return CreateSuccessResult(copy);
             default:
                 throw new InvalidOperationException(
                     $"this release of Dcron does not support the destination {copy.To}"
@@ -156,7 +160,7 @@ internal sealed class OutputCopier(ILoggingAdapter log, TimeProvider clock, Syst
         if (!log.IsEnabled(level))
             throw new InvalidOperationException("it is filtered out by dcron.log.level");
         var why =
-            ended.Reason.Length > 0 ? $" ({StoredReason.Display(ended.Reason)})"
+            ended.Reason.Length > 0 ? $" ({StoredReason.ToDisplayText(ended.Reason)})"
             : ended.ExitCode is { } code ? $" (exit code {code})"
             : "";
         if (level == LogLevel.InfoLevel)
@@ -174,5 +178,5 @@ internal sealed class OutputCopier(ILoggingAdapter log, TimeProvider clock, Syst
             _ => copy.To.ToString(),
         };
 
-    private readonly record struct CopyResult(OutputCopy Copy, string Place, string? Failure);
+    private readonly record struct CopyResult(OutputCopy Copy, string DisplayLocation, string? FailureReason);
 }

@@ -14,24 +14,24 @@ internal sealed class SystemLog(string? socketPath = null)
     private const int Priority = (9 * 8) + 6;
 
     /// <summary>A message size that every syslog daemon accepts.</summary>
-    private const int MaxBytes = 8000;
+    private const int MaxMessageBytes = 8000;
 
-    private readonly string socket = socketPath ?? Unix.Current.SyslogSocket;
+    private readonly string resolvedSocketPath = socketPath ?? Unix.Current.SyslogSocket;
 
     /// <exception cref="IOException">The machine has no syslog socket.</exception>
     public async Task WriteAsync(string job, string text, CancellationToken cancel)
     {
-        if (!File.Exists(socket))
-            throw new IOException($"this machine has no syslog at {socket}");
+        if (!File.Exists(resolvedSocketPath))
+            throw new IOException($"this machine has no syslog at {resolvedSocketPath}");
         using var service = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
-        await service.ConnectAsync(new UnixDomainSocketEndPoint(socket), cancel);
+        await service.ConnectAsync(new UnixDomainSocketEndPoint(resolvedSocketPath), cancel);
         var head = Encoding.UTF8.GetBytes(
             string.Create(CultureInfo.InvariantCulture, $"<{Priority}>dcron[{Environment.ProcessId}]: {job}: ")
         );
         foreach (var line in text.Split('\n', StringSplitOptions.RemoveEmptyEntries))
             for (var rest = Encoding.UTF8.GetBytes(line.TrimEnd('\r')).AsMemory(); !rest.IsEmpty; )
             {
-                var length = Utf8Edges.TrimEnd(rest.Span[..Math.Min(rest.Length, MaxBytes)]).Length;
+                var length = Utf8Edges.TrimEnd(rest.Span[..Math.Min(rest.Length, MaxMessageBytes)]).Length;
                 await service.SendAsync((byte[])[.. head, .. rest.Span[..length]], cancel);
                 rest = rest[length..];
             }

@@ -9,15 +9,15 @@ namespace Dcron.Actors.Executor.Starts;
 /// Watches commands that an earlier process of this node started and that cannot be adopted from a shim. Their exit
 /// codes are unknowable, so it only polls until they end.
 /// </summary>
-internal sealed class Orphans(OrphanPolicy policy, TimeProvider clock, Action<OrphanEnded> ended) : IDisposable
+internal sealed class Orphans(OrphanPolicy policy, TimeProvider clock, Action<OrphanEnded> onOrphanEnded) : IDisposable
 {
     public static readonly TimeSpan KillGrace = TimeSpan.FromSeconds(10);
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
-    private readonly CancellationTokenSource endAll = new();
-    private readonly Dictionary<AttemptId, CancellationTokenSource> watched = [];
-    private readonly UnrecordedProcessFinder unnoted = new();
+    private readonly CancellationTokenSource terminateAllSource = new();
+    private readonly Dictionary<AttemptId, CancellationTokenSource> stopSourcesByAttempt = [];
+    private readonly UnrecordedProcessFinder unrecordedProcessFinder = new();
 
     public Unix Unix { get; init; } = Unix.Current;
 
@@ -26,39 +26,39 @@ internal sealed class Orphans(OrphanPolicy policy, TimeProvider clock, Action<Or
     public OrphanEnded? Watch(StartedAttempt attempt)
     {
         if (
-            (attempt.Process ?? unnoted.Find(attempt.Id)) is not { } alive
+            (attempt.Process ?? unrecordedProcessFinder.Find(attempt.Id)) is not { } alive
             || !IsAlive(alive, includeSession: policy != OrphanPolicy.Wait)
         )
             return new OrphanEnded(
                 attempt,
                 "the node's process crashed while it ran, and it has ended since, how is not known"
             );
-        var stop = CancellationTokenSource.CreateLinkedTokenSource(endAll.Token);
-        watched.Add(attempt.Id, stop);
+        var stop = CancellationTokenSource.CreateLinkedTokenSource(terminateAllSource.Token);
+        stopSourcesByAttempt.Add(attempt.Id, stop);
         if (policy != OrphanPolicy.Wait)
             stop.Cancel();
-        _ = Task.Run(async () => ended(new OrphanEnded(attempt, await WatchAsync(alive, stop.Token))));
+        _ = Task.Run(async () => onOrphanEnded(new OrphanEnded(attempt, await WaitForExitAsync(alive, stop.Token))));
         return null;
     }
 
     /// <summary>Does nothing unless the attempt is a watched orphan.</summary>
-    public void End(AttemptId id)
+    public void Terminate(AttemptId id)
     {
-        if (watched.TryGetValue(id, out var stop))
+        if (stopSourcesByAttempt.TryGetValue(id, out var stop))
             stop.Cancel();
     }
 
-    public void EndAll() => endAll.Cancel();
+    public void TerminateAll() => terminateAllSource.Cancel();
 
-    public void Forget(AttemptId id)
+    public void StopWatching(AttemptId id)
     {
-        if (watched.Remove(id, out var stop))
+        if (stopSourcesByAttempt.Remove(id, out var stop))
             stop.Dispose();
     }
 
-    public void Dispose() => endAll.Cancel();
+    public void Dispose() => terminateAllSource.Cancel();
 
-    private async Task<string> WatchAsync(ProcessIdentity alive, CancellationToken stop)
+    private async Task<string> WaitForExitAsync(ProcessIdentity alive, CancellationToken stop)
     {
         using var look = new PeriodicTimer(PollInterval, clock);
         for (
@@ -70,15 +70,15 @@ internal sealed class Orphans(OrphanPolicy policy, TimeProvider clock, Action<Or
             if (!stop.IsCancellationRequested)
                 continue;
             if (terminatedAt is null)
-                Signal(alive, LibC.SigTerm);
+                SendSignal(alive, LibC.SigTerm);
             terminatedAt ??= clock.Now();
             if (clock.Now() - terminatedAt >= KillGrace)
-                Signal(alive, LibC.SigKill);
+                SendSignal(alive, LibC.SigKill);
         }
 
         // Child processes may ignore SIGTERM. The process and session ids have not been reused yet.
         if (stop.IsCancellationRequested)
-            Signal(alive, LibC.SigKill);
+            SendSignal(alive, LibC.SigKill);
         return stop.IsCancellationRequested
             ? "the node's process crashed while it ran, and what was left of it was ended"
             : "the node's process crashed while it ran, and it went on to its end, how is not known";
@@ -88,9 +88,11 @@ internal sealed class Orphans(OrphanPolicy policy, TimeProvider clock, Action<Or
     // the first process may have died of a broken pipe when the node crashed. The process id is not reused while any of
     // them remain.
     private bool IsAlive(ProcessIdentity process, bool includeSession) =>
-        includeSession ? Session.HasSurvivors(process, Unix) : ProcessIdentity.Find(process.Pid, Unix) == process;
+        includeSession
+            ? Session.HasLiveLeaderOrMembers(process, Unix)
+            : ProcessIdentity.Find(process.Pid, Unix) == process;
 
-    private void Signal(ProcessIdentity process, int signal)
+    private void SendSignal(ProcessIdentity process, int signal)
     {
         if (OperatingSystem.IsWindows())
         {

@@ -7,10 +7,10 @@ namespace Dcron.Actors.Executor.Starts;
 /// <summary>
 /// The contents of a start ledger: the processes that wrote it since the last boot, and their unacknowledged attempts.
 /// </summary>
-internal sealed class StartFile(string boot)
+internal sealed class StartFile(string currentBootId)
 {
     /// <summary>Older processes are forgotten, because their armed attempts were settled long ago.</summary>
-    private const int MaxProcesses = 50;
+    private const int MaxRememberedProcesses = 50;
 
     private bool isFromEarlierBoot;
 
@@ -42,13 +42,13 @@ internal sealed class StartFile(string boot)
     }
 
     /// <summary>Entries from an earlier boot may be truncated, so they are discarded.</summary>
-    public bool TryBeginProcess(string process, string processBoot)
+    public bool TryApplyProcessHeader(string process, string processBoot)
     {
         if (!long.TryParse(process, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var value))
             return false;
         if (isFromEarlierBoot)
             UnsettledAttempts.Clear();
-        isFromEarlierBoot = !BootId.AreSame(processBoot, boot);
+        isFromEarlierBoot = !BootId.AreSame(processBoot, currentBootId);
         if (isFromEarlierBoot)
         {
             Processes.Clear();
@@ -57,7 +57,7 @@ internal sealed class StartFile(string boot)
 
         Processes.Remove(new Incarnation(value));
         Processes.Add(new Incarnation(value));
-        if (Processes.Count > MaxProcesses)
+        if (Processes.Count > MaxRememberedProcesses)
             Processes.RemoveAt(0);
         return true;
     }
@@ -73,7 +73,7 @@ internal sealed class StartFile(string boot)
     {
         try
         {
-            return StartLines.Apply(line, file);
+            return StartLines.ApplyLine(line, file);
         }
         catch (Exception e) when (e is FormatException or OverflowException or ArgumentException)
         {

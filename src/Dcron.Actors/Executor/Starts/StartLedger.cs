@@ -13,23 +13,23 @@ namespace Dcron.Actors.Executor.Starts;
 internal sealed class StartLedger : IDisposable
 {
     /// <summary>The file is compacted when it has this many lines and most are settled.</summary>
-    private const int CompactAfter = 50_000;
+    private const int CompactionThresholdLines = 50_000;
 
     private readonly Lock gate = new();
     private readonly string? path;
-    private readonly Incarnation self;
-    private readonly string boot;
+    private readonly Incarnation ownIncarnation;
+    private readonly string bootId;
     private readonly ILoggingAdapter log;
-    private readonly Func<string, Stream> append;
+    private readonly Func<string, Stream> openForAppend;
     private readonly FallbackFolder? fallback;
-    private readonly StartWriter pending = new();
+    private readonly StartWriter writeBuffer = new();
 
     // Written to the file but not yet indexed, which is deferred until all due attempts have started.
     private readonly List<DueStart> unindexedStarts = [];
     private readonly StartFile contents;
-    private FileStream? ownership;
+    private FileStream? lockFile;
     private Stream? file;
-    private int lines;
+    private int appendedLineCount;
     private bool isDiskFileOutdated;
 
     private StartLedger(
@@ -42,10 +42,10 @@ internal sealed class StartLedger : IDisposable
     )
     {
         this.path = path;
-        this.self = self;
-        this.boot = boot;
+        this.ownIncarnation = self;
+        this.bootId = boot;
         this.log = log;
-        this.append = append;
+        this.openForAppend = append;
         this.fallback = fallback;
         contents = new StartFile(boot);
     }
@@ -71,18 +71,16 @@ internal sealed class StartLedger : IDisposable
         return ledger;
     }
 
-    /// <summary>
-    /// Earlier processes of this node. Any of their attempts that is not in <see cref="Unsettled"/> was either settled
-    /// or never started.
-    /// </summary>
+    /// <summary>Earlier processes of this node. Any of their attempts that is not in
+    /// <see cref="InheritedUnsettledAttempts"/> was either settled or never started.</summary>
     public ImmutableArray<Incarnation> Predecessors { get; private set; } = [];
 
     /// <summary>The attempts that earlier processes started and that are not acknowledged.</summary>
-    public ImmutableArray<StartedAttempt> Unsettled { get; private set; } = [];
+    public ImmutableArray<StartedAttempt> InheritedUnsettledAttempts { get; private set; } = [];
 
     /// <summary>False if the file can be neither written nor removed. No attempt may start then, because the next
     /// process would conclude that it never started.</summary>
-    public bool MayStart { get; private set; } = true;
+    public bool MayStartAttempts { get; private set; } = true;
 
     private Dictionary<AttemptId, StartedAttempt> UnsettledAttempts
     {
@@ -96,27 +94,27 @@ internal sealed class StartLedger : IDisposable
     }
 
     /// <summary>
-    /// Records attempts that are about to start. Returns false if they must not. See <see cref="MayStart"/>.
+    /// Records attempts that are about to start. Returns false if they must not. See <see cref="MayStartAttempts"/>.
     /// </summary>
     public bool TryRecordStarts(IReadOnlyList<DueStart> due)
     {
         lock (gate)
         {
             if (file is null)
-                return MayStart;
+                return MayStartAttempts;
             DateTimeOffset? lastWrittenTime = null;
             foreach (var (attempt, at) in due)
             {
                 if (lastWrittenTime != at)
-                    pending.WriteStartTime(at);
+                    writeBuffer.WriteStartTime(at);
                 lastWrittenTime = at;
-                pending.WriteStart(attempt.Id, attempt.Trigger, attempt.Revision, attempt.History);
+                writeBuffer.WriteStart(attempt.Id, attempt.Trigger, attempt.Revision, attempt.History);
             }
 
             unindexedStarts.AddRange(due);
-            lines += due.Count;
-            Write();
-            return MayStart;
+            appendedLineCount += due.Count;
+            WriteBufferedLines();
+            return MayStartAttempts;
         }
     }
 
@@ -131,9 +129,9 @@ internal sealed class StartLedger : IDisposable
                 return;
             if (UnsettledAttempts.TryGetValue(id, out var attempt))
                 UnsettledAttempts[id] = attempt with { Process = process };
-            pending.WriteProcessId(id, process);
-            lines++;
-            Write();
+            writeBuffer.WriteProcessId(id, process);
+            appendedLineCount++;
+            WriteBufferedLines();
         }
     }
 
@@ -147,8 +145,8 @@ internal sealed class StartLedger : IDisposable
             ref var attempt = ref CollectionsMarshal.GetValueRefOrNullRef(UnsettledAttempts, id);
             if (!Unsafe.IsNullRef(ref attempt))
                 attempt = attempt with { Result = result };
-            pending.WriteResult(id, result);
-            lines++;
+            writeBuffer.WriteResult(id, result);
+            appendedLineCount++;
         }
     }
 
@@ -161,8 +159,8 @@ internal sealed class StartLedger : IDisposable
         {
             if (file is null || !UnsettledAttempts.Remove(id))
                 return;
-            pending.WriteSettled(id);
-            lines++;
+            writeBuffer.WriteSettled(id);
+            appendedLineCount++;
         }
     }
 
@@ -170,11 +168,15 @@ internal sealed class StartLedger : IDisposable
     {
         lock (gate)
         {
-            Write();
-            if (file is not null && lines > CompactAfter && lines > 8 * UnsettledAttempts.Count)
-                Rewrite();
+            WriteBufferedLines();
+            if (
+                file is not null
+                && appendedLineCount > CompactionThresholdLines
+                && appendedLineCount > 8 * UnsettledAttempts.Count
+            )
+                RewriteOrAbandonFile();
             if (isDiskFileOutdated)
-                RemoveOutdated();
+                DeleteOutdatedFile();
         }
     }
 
@@ -182,10 +184,10 @@ internal sealed class StartLedger : IDisposable
     {
         lock (gate)
         {
-            Write();
+            WriteBufferedLines();
             file?.Dispose();
             file = null;
-            ownership?.Dispose();
+            lockFile?.Dispose();
         }
     }
 
@@ -194,13 +196,13 @@ internal sealed class StartLedger : IDisposable
         try
         {
             PrivateFile.CreateFolder(Path.GetDirectoryName(Path.GetFullPath(at))!);
-            ownership = FallbackFolder.TakeLock(at + ".lock");
-            LoadPrevious(Read(fallback?.GetLatestPath(at) ?? at));
+            lockFile = FallbackFolder.TakeLock(at + ".lock");
+            LoadEarlierProcessEntries(Read(fallback?.GetLatestPath(at) ?? at));
             ReplaceFile();
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            ownership?.Dispose();
+            lockFile?.Dispose();
             throw new StartLedgerException(
                 $"Cannot open the start ledger '{at}': "
                     + $"{e.Message} Check that no node with the same name and dcron.data-dir is already running, and that this user can write there.",
@@ -212,11 +214,11 @@ internal sealed class StartLedger : IDisposable
     private StartFile Read(string at)
     {
         if (!File.Exists(at))
-            return new StartFile(boot);
+            return new StartFile(bootId);
         try
         {
             using var from = File.OpenRead(at);
-            return StartFile.Read(from, boot);
+            return StartFile.Read(from, bootId);
         }
         catch (FormatException e)
         {
@@ -226,39 +228,39 @@ internal sealed class StartLedger : IDisposable
                 at,
                 e.Message
             );
-            return new StartFile(boot);
+            return new StartFile(bootId);
         }
     }
 
-    private void LoadPrevious(StartFile before)
+    private void LoadEarlierProcessEntries(StartFile before)
     {
-        Predecessors = [.. before.Processes.Where(p => p != self)];
-        Unsettled = [.. before.UnsettledAttempts.Values];
-        contents.Processes.AddRange(before.Processes.Where(p => p != self));
-        contents.Processes.Add(self);
+        Predecessors = [.. before.Processes.Where(p => p != ownIncarnation)];
+        InheritedUnsettledAttempts = [.. before.UnsettledAttempts.Values];
+        contents.Processes.AddRange(before.Processes.Where(p => p != ownIncarnation));
+        contents.Processes.Add(ownIncarnation);
         foreach (var (id, attempt) in before.UnsettledAttempts)
             contents.UnsettledAttempts[id] = attempt;
     }
 
-    private void Write()
+    private void WriteBufferedLines()
     {
-        if (file is null || pending.Written.IsEmpty)
+        if (file is null || writeBuffer.WrittenBytes.IsEmpty)
             return;
         try
         {
-            file.Write(pending.Written);
-            pending.Clear();
+            file.Write(writeBuffer.WrittenBytes);
+            writeBuffer.Clear();
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ObjectDisposedException)
         {
             if (fallback is null)
                 AbandonFile(e);
             else
-                Rewrite();
+                RewriteOrAbandonFile();
         }
     }
 
-    private void Rewrite()
+    private void RewriteOrAbandonFile()
     {
         try
         {
@@ -273,14 +275,14 @@ internal sealed class StartLedger : IDisposable
     private void ReplaceFile()
     {
         if (fallback is null)
-            WriteTo(path!);
+            WriteCompactedFile(path!);
         else
-            isDiskFileOutdated = fallback.Write(path!, WriteTo) is not null;
+            isDiskFileOutdated = fallback.WriteWithFallback(path!, WriteCompactedFile) is not null;
     }
 
     // The outdated file would hide later starts from a process that cannot find the fallback copy, as in a new
     // container.
-    private void RemoveOutdated()
+    private void DeleteOutdatedFile()
     {
         try
         {
@@ -295,28 +297,28 @@ internal sealed class StartLedger : IDisposable
 
     // Writes only unsettled attempts, to a temporary file that is then renamed, so that a crash leaves one complete
     // version.
-    private void WriteTo(string target)
+    private void WriteCompactedFile(string target)
     {
-        pending.Clear();
+        writeBuffer.Clear();
         foreach (var process in contents.Processes)
-            pending.WriteProcessHeader(process, boot);
+            writeBuffer.WriteProcessHeader(process, bootId);
         foreach (var attempt in UnsettledAttempts.Values)
         {
-            pending.WriteStartTime(attempt.StartedAt);
-            pending.WriteStart(attempt.Id, attempt.Trigger, attempt.Revision, attempt.Retention);
+            writeBuffer.WriteStartTime(attempt.StartedAt);
+            writeBuffer.WriteStart(attempt.Id, attempt.Trigger, attempt.Revision, attempt.Retention);
             if (attempt.Process is { } process)
-                pending.WriteProcessId(attempt.Id, process);
+                writeBuffer.WriteProcessId(attempt.Id, process);
             if (attempt.Result is { } result)
-                pending.WriteResult(attempt.Id, result);
+                writeBuffer.WriteResult(attempt.Id, result);
         }
 
         using (var draft = PrivateFile.Create(target + ".new"))
-            draft.Write(pending.Written);
+            draft.Write(writeBuffer.WrittenBytes);
         file?.Dispose();
         File.Move(target + ".new", target, overwrite: true);
-        file = append(target);
-        pending.Clear();
-        lines = 0;
+        file = openForAppend(target);
+        writeBuffer.Clear();
+        appendedLineCount = 0;
     }
 
     // Unbuffered, so that every write reaches the operating system and survives a process crash.
@@ -327,7 +329,7 @@ internal sealed class StartLedger : IDisposable
     // unknown.
     private void AbandonFile(Exception cause)
     {
-        pending.Clear();
+        writeBuffer.Clear();
         try
         {
             file?.Dispose();
@@ -342,7 +344,7 @@ internal sealed class StartLedger : IDisposable
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            MayStart = false;
+            MayStartAttempts = false;
             log.Error(
                 e,
                 "Cannot write or remove the start ledger '{0}': {1} This node will start no more attempts; "

@@ -6,14 +6,14 @@ namespace Dcron.Actors.Executor.Starts;
 /// <summary>Parses the lines of the start ledger. Fields are tab-separated, and only complete lines count.</summary>
 internal static class StartLines
 {
-    public const string None = "-";
+    public const string NullField = "-";
 
     /// <summary>Applies a line to the state read so far. Returns false for an unknown line.</summary>
-    public static bool Apply(string line, StartFile file)
+    public static bool ApplyLine(string line, StartFile file)
     {
         var fields = line.Split('\t');
         if (fields is ["N", var process, var boot])
-            return file.TryBeginProcess(process, boot);
+            return file.TryApplyProcessHeader(process, boot);
         if (fields is ["T", var time])
         {
             file.CurrentStartTime = ParseInstant(time);
@@ -32,7 +32,7 @@ internal static class StartLines
                     ParseNumber(revision),
                     new HistoryPolicy(
                         (int)ParseNumber(keep),
-                        age == None ? null : TimeSpan.FromMilliseconds(ParseNumber(age))
+                        age == NullField ? null : TimeSpan.FromMilliseconds(ParseNumber(age))
                     )
                 );
                 return true;
@@ -49,7 +49,7 @@ internal static class StartLines
                     {
                         Result = new AttemptResult(
                             (Outcome)ParseNumber(outcome),
-                            exit == None ? null : (int)ParseNumber(exit),
+                            exit == NullField ? null : (int)ParseNumber(exit),
                             Uri.UnescapeDataString(reason),
                             a.StartedAt,
                             ParseInstant(at)

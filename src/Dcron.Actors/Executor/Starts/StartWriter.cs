@@ -13,14 +13,14 @@ internal sealed class StartWriter
 {
     private const int MaxDigits = 20;
 
-    private readonly ArrayBufferWriter<byte> bytes = new();
+    private readonly ArrayBufferWriter<byte> buffer = new();
 
     // The encoded part of the attempt id after the job name. Attempts due together share it.
-    private (AttemptId Of, byte[] Text) idTail = (default, []);
+    private (AttemptId Of, byte[] Text) cachedIdSuffix = (default, []);
 
-    public ReadOnlySpan<byte> Written => bytes.WrittenSpan;
+    public ReadOnlySpan<byte> WrittenBytes => buffer.WrittenSpan;
 
-    public void Clear() => bytes.ResetWrittenCount();
+    public void Clear() => buffer.ResetWrittenCount();
 
     /// <summary>Writes the header with which a process begins its entries.</summary>
     public void WriteProcessHeader(Incarnation process, string boot) => Add($"N\t{process}\t{boot}\n");
@@ -39,7 +39,7 @@ internal sealed class StartWriter
             .Add("\n"u8);
 
     public void WriteProcessId(AttemptId id, ProcessIdentity process) =>
-        Add("P\t"u8).Add(id).AddField(process.Pid).AddField(process.Started).Add("\n"u8);
+        Add("P\t"u8).Add(id).AddField(process.Pid).AddField(process.StartTicks).Add("\n"u8);
 
     public void WriteResult(AttemptId id, AttemptResult result) =>
         Add("E\t"u8)
@@ -57,32 +57,32 @@ internal sealed class StartWriter
     private StartWriter Add(AttemptId id)
     {
         var nameless = id with { Execution = id.Execution with { Job = default } };
-        if (nameless != idTail.Of)
-            idTail = (nameless, Encoding.UTF8.GetBytes(nameless.ToString()));
-        return Add(id.Execution.Job.Value).Add(idTail.Text);
+        if (nameless != cachedIdSuffix.Of)
+            cachedIdSuffix = (nameless, Encoding.UTF8.GetBytes(nameless.ToString()));
+        return Add(id.Execution.Job.Value).Add(cachedIdSuffix.Text);
     }
 
     private StartWriter AddField(long? number)
     {
         if (number is null)
-            return Add("\t"u8).Add(StartLines.None);
-        var room = bytes.GetSpan(1 + MaxDigits);
+            return Add("\t"u8).Add(StartLines.NullField);
+        var room = buffer.GetSpan(1 + MaxDigits);
         room[0] = (byte)'\t';
         Utf8Formatter.TryFormat(number.Value, room[1..], out var digits);
-        bytes.Advance(1 + digits);
+        buffer.Advance(1 + digits);
         return this;
     }
 
     private StartWriter Add(string text)
     {
-        bytes.Advance(Encoding.UTF8.GetBytes(text, bytes.GetSpan(3 * text.Length)));
+        buffer.Advance(Encoding.UTF8.GetBytes(text, buffer.GetSpan(3 * text.Length)));
         return this;
     }
 
     private StartWriter Add(ReadOnlySpan<byte> text)
     {
-        text.CopyTo(bytes.GetSpan(text.Length));
-        bytes.Advance(text.Length);
+        text.CopyTo(buffer.GetSpan(text.Length));
+        buffer.Advance(text.Length);
         return this;
     }
 }

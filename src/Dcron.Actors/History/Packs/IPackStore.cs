@@ -10,18 +10,19 @@ namespace Dcron.Actors.History.Packs;
 public interface IPackStore
 {
     /// <summary>etcd allows 128 conditions per transaction.</summary>
-    const int MaxReplaced = 120;
+    const int MaxPacksPerReplace = 120;
 
     /// <summary>The size limit of the whole history, or null.</summary>
-    HistoryLimit? Limit { get; }
+    HistoryLimit? SizeLimit { get; }
 
     /// <summary>Reads the horizon, an upper bound on packed due times. Null if nothing was ever packed.</summary>
-    Task<long?> HorizonAsync(CancellationToken cancel);
+    Task<long?> ReadDueTimeUpperBoundAsync(CancellationToken cancel);
 
     /// <summary>Advances the horizon, never backwards. Releases without pack support then refuse the store.</summary>
-    Task ExtendHorizonAsync(long horizon, CancellationToken cancel);
+    Task RaiseDueTimeUpperBoundAsync(long horizon, CancellationToken cancel);
 
-    /// <summary>Lazily reads the packs that overlap a range, in descending order of <see cref="Pack.Last"/>.</summary>
+    /// <summary>Lazily reads the packs that overlap a range, in descending order of
+    /// <see cref="Pack.LastDueTime"/>.</summary>
     IAsyncEnumerable<Pack> ReadAsync(int shelf, long from, long through, CancellationToken cancel);
 
     /// <summary>
@@ -60,7 +61,7 @@ public interface IRowStore : IExecutionStore, IFormatMark, IAsyncDisposable
 
     Task AddToChartAsync(ChartBuilder chart, ReadChart request, CancellationToken cancel);
 
-    async Task<HistoryChart> IExecutionStore.ChartAsync(ReadChart request, CancellationToken cancel)
+    async Task<HistoryChart> IExecutionStore.ReadChartAsync(ReadChart request, CancellationToken cancel)
     {
         var chart = new ChartBuilder(request.From, request.To, request.Step);
         await AddToChartAsync(chart, request, cancel);
@@ -72,7 +73,7 @@ public interface IRowStore : IExecutionStore, IFormatMark, IAsyncDisposable
 
     /// <summary>Reads all executions with the same job and due time as a given id, whatever their suffix. Output may be
     /// omitted.</summary>
-    Task<List<RecordedExecution>> ReadDueTimesAsync(
+    Task<List<RecordedExecution>> ReadExecutionsAtDueTimesAsync(
         IReadOnlyCollection<ExecutionId> dueTimes,
         CancellationToken cancel
     );
@@ -85,14 +86,14 @@ public interface IRowStore : IExecutionStore, IFormatMark, IAsyncDisposable
     {
         var summary = new SummaryBuilder(after, through);
         await AddToSummaryAsync(summary, cancel);
-        foreach (var execution in await ReadDueTimesAsync(summary.GetExecutionsToLoad(), cancel))
+        foreach (var execution in await ReadExecutionsAtDueTimesAsync(summary.GetExecutionsToLoad(), cancel))
             summary.Add(execution);
         return summary.Build();
     }
 
     /// <summary>Lists the executions that have a row and were due in a range of Unix seconds.</summary>
     /// <param name="jobs">Null for all jobs.</param>
-    Task<HashSet<ExecutionId>> ListIdsAsync(
+    Task<HashSet<ExecutionId>> ListExecutionIdsAsync(
         IReadOnlyCollection<JobId>? jobs,
         long from,
         long through,

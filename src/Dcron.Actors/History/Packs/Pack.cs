@@ -1,15 +1,15 @@
 namespace Dcron.Actors.History.Packs;
 
 /// <summary>Many compressed results in one row or key, opaque to the store. Due times are in Unix seconds.</summary>
-/// <param name="Shelf">The pack's group, as defined by <see cref="Shelves"/>. With <paramref name="Last"/> and
+/// <param name="Shelf">The pack's group, as defined by <see cref="Shelves"/>. With <paramref name="LastDueTime"/> and
 /// <paramref name="Id"/>, it forms the key.</param>
-/// <param name="First">A lower bound on the pack's due times, in the same slice as <paramref name="Last"/>.</param>
-/// <param name="Last">An upper bound on the pack's due times.</param>
-public sealed record Pack(int Shelf, long First, long Last, long Id, ReadOnlyMemory<byte> Data)
+/// <param name="FirstDueTime">A lower bound on the pack's due times, in the same slice as <paramref name="LastDueTime"/>.</param>
+/// <param name="LastDueTime">An upper bound on the pack's due times.</param>
+public sealed record Pack(int Shelf, long FirstDueTime, long LastDueTime, long Id, ReadOnlyMemory<byte> Data)
 {
-    public const long Earliest = -62_135_596_800;
+    public const long MinDueTime = -62_135_596_800;
 
-    public const long Latest = 253_402_300_799;
+    public const long MaxDueTime = 253_402_300_799;
 
     /// <summary>Assigned by the store, and changed by every write.</summary>
     public long Version { get; init; }
@@ -31,17 +31,17 @@ public static class Shelves
     /// <summary>
     /// A query for one job reads only one bucket, and a query for all jobs needs one request per bucket.
     /// </summary>
-    public const int Buckets = 256;
+    public const int BucketCount = 256;
 
     /// <summary>
     /// The shelf with the results of all jobs in arrival order, until there are enough to sort into buckets.
     /// </summary>
-    public const int Log = Buckets;
+    public const int LogShelf = BucketCount;
 
-    public const int Count = (2 * Buckets) + 1;
+    public const int Count = (2 * BucketCount) + 1;
 
-    public static int BucketOf(JobId job) => job.PartitionOf(Buckets);
+    public static int BucketOf(JobId job) => job.GetPartition(BucketCount);
 
     /// <summary>The shelf that records how far a bucket's jobs were trimmed.</summary>
-    public static int GetTrimMarkShelf(int bucket) => Log + 1 + bucket;
+    public static int GetTrimMarkShelf(int bucket) => LogShelf + 1 + bucket;
 }

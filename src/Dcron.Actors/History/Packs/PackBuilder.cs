@@ -5,30 +5,30 @@ namespace Dcron.Actors.History.Packs;
 /// <summary>
 /// Builds packs from entries. It starts a new pack when the shelf or slice changes, or the current one is full.
 /// </summary>
-/// <param name="order">The write order of the first pack. It is incremented for each further pack.</param>
-internal sealed class PackBuilder(long order) : IDisposable
+/// <param name="firstWriteOrder">The write order of the first pack. It is incremented for each further pack.</param>
+internal sealed class PackBuilder(long firstWriteOrder) : IDisposable
 {
-    private readonly byte[] buffer = ArrayPool<byte>.Shared.Rent(PackData.MaxLength);
+    private readonly byte[] buffer = ArrayPool<byte>.Shared.Rent(PackData.MaxUncompressedLength);
     private readonly List<Pack> packs = [];
-    private int shelf,
-        length;
-    private long first,
-        last;
+    private int currentShelf,
+        bufferedLength;
+    private long firstDueTime,
+        lastDueTime;
 
     public void Add(int targetShelf, scoped PackEntry entry)
     {
-        var due = entry.Due;
+        var due = entry.DueUnixSeconds;
         if (
-            targetShelf != shelf
-            || Pack.SliceStart(due) != Pack.SliceStart(last)
-            || length + entry.Bytes.Length > PackData.MaxLength
+            targetShelf != currentShelf
+            || Pack.SliceStart(due) != Pack.SliceStart(lastDueTime)
+            || bufferedLength + entry.Bytes.Length > PackData.MaxUncompressedLength
         )
             FinishPack();
-        shelf = targetShelf;
-        first = length == 0 ? due : Math.Min(first, due);
-        last = length == 0 ? due : Math.Max(last, due);
-        entry.Bytes.CopyTo(buffer.AsSpan(length));
-        length += entry.Bytes.Length;
+        currentShelf = targetShelf;
+        firstDueTime = bufferedLength == 0 ? due : Math.Min(firstDueTime, due);
+        lastDueTime = bufferedLength == 0 ? due : Math.Max(lastDueTime, due);
+        entry.Bytes.CopyTo(buffer.AsSpan(bufferedLength));
+        bufferedLength += entry.Bytes.Length;
     }
 
     public List<Pack> Build()
@@ -41,16 +41,16 @@ internal sealed class PackBuilder(long order) : IDisposable
 
     private void FinishPack()
     {
-        if (length > 0)
+        if (bufferedLength > 0)
             packs.Add(
                 new Pack(
-                    shelf,
-                    first,
-                    last,
+                    currentShelf,
+                    firstDueTime,
+                    lastDueTime,
                     Random.Shared.NextInt64(),
-                    PackData.Compress(buffer.AsSpan(0, length), order + packs.Count)
+                    PackData.Compress(buffer.AsSpan(0, bufferedLength), firstWriteOrder + packs.Count)
                 )
             );
-        length = 0;
+        bufferedLength = 0;
     }
 }

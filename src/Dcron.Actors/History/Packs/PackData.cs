@@ -11,22 +11,23 @@ namespace Dcron.Actors.History.Packs;
 internal static class PackData
 {
     /// <summary>Fits in an etcd request even if incompressible, and mostly avoids the large object heap.</summary>
-    public const int MaxLength = 256 * 1024;
+    public const int MaxUncompressedLength = 256 * 1024;
 
-    private const byte Format = 1;
+    private const byte FormatVersion = 1;
     private const int HeaderLength = 13;
 
     /// <summary>Of two entries for one attempt, the higher order wins, or the later entry within a pack.</summary>
-    public static long OrderOf(Pack pack) => BinaryPrimitives.ReadInt64LittleEndian(GetValidatedData(pack)[1..]);
+    public static long GetWriteOrder(Pack pack) => BinaryPrimitives.ReadInt64LittleEndian(GetValidatedData(pack)[1..]);
 
-    public static int LengthOf(Pack pack) => BinaryPrimitives.ReadInt32LittleEndian(GetValidatedData(pack)[9..]);
+    public static int GetUncompressedLength(Pack pack) =>
+        BinaryPrimitives.ReadInt32LittleEndian(GetValidatedData(pack)[9..]);
 
-    public static Entries EntriesOf(Pack pack) => new(pack);
+    public static Entries EnumerateEntries(Pack pack) => new(pack);
 
     public static byte[] Compress(ReadOnlySpan<byte> entries, long order)
     {
         var buffer = ArrayPool<byte>.Shared.Rent(HeaderLength + BrotliEncoder.GetMaxCompressedLength(entries.Length));
-        buffer[0] = Format;
+        buffer[0] = FormatVersion;
         BinaryPrimitives.WriteInt64LittleEndian(buffer.AsSpan(1), order);
         BinaryPrimitives.WriteInt32LittleEndian(buffer.AsSpan(9), entries.Length);
         if (!BrotliEncoder.TryCompress(entries, buffer.AsSpan(HeaderLength), out var length, quality: 1, window: 18))
@@ -41,25 +42,25 @@ internal static class PackData
     {
         if (
             !BrotliDecoder.TryDecompress(GetValidatedData(pack)[HeaderLength..], to, out var length)
-            || length != LengthOf(pack)
+            || length != GetUncompressedLength(pack)
         )
-            throw DamagedError(pack);
+            throw CreateCorruptionException(pack);
         // Brotli has no checksum. Readers trust an entry's lengths, and a zero length would make them loop forever.
         for (var rest = to[..length]; !rest.IsEmpty; rest = rest[new PackEntry(rest, 0).Bytes.Length..])
             if (!PackEntry.IsWellFormed(rest))
-                throw DamagedError(pack);
+                throw CreateCorruptionException(pack);
         return length;
     }
 
     private static ReadOnlySpan<byte> GetValidatedData(Pack pack) =>
-        pack.Data.Span is [Format, ..] and { Length: > HeaderLength } data
-        && BinaryPrimitives.ReadUInt32LittleEndian(data[9..]) <= MaxLength
+        pack.Data.Span is [FormatVersion, ..] and { Length: > HeaderLength } data
+        && BinaryPrimitives.ReadUInt32LittleEndian(data[9..]) <= MaxUncompressedLength
             ? data
-            : throw DamagedError(pack);
+            : throw CreateCorruptionException(pack);
 
-    private static InvalidDataException DamagedError(Pack pack) =>
+    private static InvalidDataException CreateCorruptionException(Pack pack) =>
         new(
-            $"Pack {pack.Id} of the history (shelf {pack.Shelf}, due through {DateTimeOffset.FromUnixTimeSeconds(pack.Last):u}) is damaged. "
+            $"Pack {pack.Id} of the history (shelf {pack.Shelf}, due through {DateTimeOffset.FromUnixTimeSeconds(pack.LastDueTime):u}) is damaged. "
                 + "Restore the history from a backup, or delete that pack from the store."
         );
 
@@ -67,14 +68,14 @@ internal static class PackData
     internal ref struct Entries
     {
         private readonly byte[] buffer;
-        private readonly long slice;
-        private ReadOnlySpan<byte> rest;
+        private readonly long sliceStart;
+        private ReadOnlySpan<byte> remainingBytes;
 
         public Entries(Pack pack)
         {
-            buffer = ArrayPool<byte>.Shared.Rent(LengthOf(pack));
-            slice = Pack.SliceStart(pack.Last);
-            rest = buffer.AsSpan(0, Decompress(pack, buffer));
+            buffer = ArrayPool<byte>.Shared.Rent(GetUncompressedLength(pack));
+            sliceStart = Pack.SliceStart(pack.LastDueTime);
+            remainingBytes = buffer.AsSpan(0, Decompress(pack, buffer));
         }
 
         public PackEntry Current { get; private set; }
@@ -83,10 +84,10 @@ internal static class PackData
 
         public bool MoveNext()
         {
-            if (rest.IsEmpty)
+            if (remainingBytes.IsEmpty)
                 return false;
-            Current = new PackEntry(rest, slice);
-            rest = rest[Current.Bytes.Length..];
+            Current = new PackEntry(remainingBytes, sliceStart);
+            remainingBytes = remainingBytes[Current.Bytes.Length..];
             return true;
         }
 

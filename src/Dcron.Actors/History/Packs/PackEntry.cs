@@ -13,39 +13,40 @@ namespace Dcron.Actors.History.Packs;
 /// millisecond offsets (planned and intended start from the due time, actual from intended start, finish from actual
 /// start), and optionally CPU milliseconds and memory bytes.
 /// </remarks>
-internal readonly ref struct PackEntry(ReadOnlySpan<byte> bytes, long slice)
+internal readonly ref struct PackEntry(ReadOnlySpan<byte> bytes, long sliceStart)
 {
     public const int MaxLength = 2_048;
 
     private const int HeaderLength = 9;
     private const int MaxNodeNameLength = 255;
-    private const int TriggerBits = 0x0F,
-        HasExitCode = 0x10,
-        HasPlanned = 0x20,
-        HasToStart = 0x40,
-        Tombstone = 0x80;
+    private const int TriggerMask = 0x0F,
+        HasExitCodeFlag = 0x10,
+        HasPlannedTimeFlag = 0x20,
+        HasIntendedStartFlag = 0x40,
+        TombstoneFlag = 0x80;
 
     public ReadOnlySpan<byte> Bytes { get; } = bytes[..BinaryPrimitives.ReadUInt16LittleEndian(bytes)];
 
     /// <summary>
     /// A tombstone invalidates earlier entries, because a later record of the attempt is stored in a row.
     /// </summary>
-    public bool IsTombstone => (Bytes[6] & Tombstone) != 0;
+    public bool IsTombstone => (Bytes[6] & TombstoneFlag) != 0;
 
-    public long Due => slice + Bytes[7];
+    public long DueUnixSeconds => sliceStart + Bytes[7];
 
     public int Bucket => Bytes[8];
 
-    public ReadOnlySpan<byte> Job => Bytes.Slice(HeaderLength, BinaryPrimitives.ReadUInt16LittleEndian(Bytes[2..]));
+    public ReadOnlySpan<byte> JobNameUtf8 =>
+        Bytes.Slice(HeaderLength, BinaryPrimitives.ReadUInt16LittleEndian(Bytes[2..]));
 
-    public ReadOnlySpan<byte> Node =>
-        Bytes.Slice(HeaderLength + Job.Length, BinaryPrimitives.ReadUInt16LittleEndian(Bytes[4..]));
+    public ReadOnlySpan<byte> NodeNameUtf8 =>
+        Bytes.Slice(HeaderLength + JobNameUtf8.Length, BinaryPrimitives.ReadUInt16LittleEndian(Bytes[4..]));
 
     /// <summary>
     /// Whether the record may have the same id and <see cref="Evidence"/> score as a packed result. The packs must then
     /// record which one is later.
     /// </summary>
-    public static bool AffectsPacks(AttemptRecord record) =>
+    public static bool MaySupersedePackedResult(AttemptRecord record) =>
         record
             is {
                 Id: { Number: 1, Execution.Suffix: "" or null },
@@ -56,17 +57,17 @@ internal readonly ref struct PackEntry(ReadOnlySpan<byte> bytes, long slice)
         && !record.Id.Node.AsSpan().ContainsAnyExceptInRange(' ', '\uD7FF');
 
     /// <summary>False if the record can be packed, which costs the store almost nothing.</summary>
-    public static bool NeedsRow(AttemptRecord record) => !(AffectsPacks(record) && IsPackable(record));
+    public static bool NeedsRow(AttemptRecord record) => !(MaySupersedePackedResult(record) && IsPackable(record));
 
     /// <summary>
-    /// Whether an entry can represent the whole record, given that <see cref="AffectsPacks"/> is true.
+    /// Whether an entry can represent the whole record, given that <see cref="MaySupersedePackedResult"/> is true.
     /// </summary>
     public static bool IsPackable(AttemptRecord record) =>
         record
             is {
                 Trigger: Trigger.Schedule or Trigger.CatchUp or Trigger.After,
                 Result: { Outcome: Outcome.Succeeded, Reason: "" },
-                OutputCut: 0,
+                TruncatedOutputBytes: 0,
                 Request: null,
             };
 
@@ -81,7 +82,7 @@ internal readonly ref struct PackEntry(ReadOnlySpan<byte> bytes, long slice)
         return length <= Math.Min(bytes.Length, MaxLength) && HeaderLength + names < length;
     }
 
-    public static InvalidDataException DamagedError() =>
+    public static InvalidDataException CreateCorruptionException() =>
         new("An entry in a pack of the history is damaged. Restore the history from a backup.");
 
     /// <summary>Writes a packable result, or a tombstone for any other.</summary>
@@ -91,7 +92,7 @@ internal readonly ref struct PackEntry(ReadOnlySpan<byte> bytes, long slice)
         var execution = record.Id.Execution;
         var result = record.Result;
         var due = execution.Due.ToUnixTimeSeconds();
-        var toStart = record.ToStartAt?.ToUnixTimeMilliseconds() ?? due * 1000;
+        var toStart = record.ExpectedStartAt?.ToUnixTimeMilliseconds() ?? due * 1000;
         var started = result.StartedAt!.Value.ToUnixTimeMilliseconds();
         var job = Encoding.UTF8.GetBytes(execution.Job.Value, to[HeaderLength..]);
         var node = Encoding.UTF8.GetBytes(record.Id.Node, to[(HeaderLength + job)..]);
@@ -111,10 +112,10 @@ internal readonly ref struct PackEntry(ReadOnlySpan<byte> bytes, long slice)
         BinaryPrimitives.WriteUInt16LittleEndian(to[2..], (ushort)job);
         BinaryPrimitives.WriteUInt16LittleEndian(to[4..], (ushort)node);
         to[6] = (byte)(
-            (IsPackable(record) ? (int)record.Trigger : Tombstone)
-            | (result.ExitCode is null ? 0 : HasExitCode)
-            | (record.PlannedAt is null ? 0 : HasPlanned)
-            | (record.ToStartAt is null ? 0 : HasToStart)
+            (IsPackable(record) ? (int)record.Trigger : TombstoneFlag)
+            | (result.ExitCode is null ? 0 : HasExitCodeFlag)
+            | (record.PlannedAt is null ? 0 : HasPlannedTimeFlag)
+            | (record.ExpectedStartAt is null ? 0 : HasIntendedStartFlag)
         );
         to[7] = (byte)(due - Pack.SliceStart(due));
         to[8] = (byte)Shelves.BucketOf(execution.Job);
@@ -124,26 +125,26 @@ internal readonly ref struct PackEntry(ReadOnlySpan<byte> bytes, long slice)
     public PackedResult Read(JobId job, string node, long order)
     {
         var flags = Bytes[6];
-        var at = HeaderLength + Job.Length + Node.Length;
+        var at = HeaderLength + JobNameUtf8.Length + NodeNameUtf8.Length;
         var revision = ReadVarint(ref at);
         var exitCode = (int)ReadVarint(ref at);
-        var planned = (Due * 1000) + ReadVarint(ref at);
-        var toStart = (Due * 1000) + ReadVarint(ref at);
+        var planned = (DueUnixSeconds * 1000) + ReadVarint(ref at);
+        var toStart = (DueUnixSeconds * 1000) + ReadVarint(ref at);
         var started = toStart + ReadVarint(ref at);
         return new PackedResult
         {
             Job = job,
-            Due = Due,
+            DueUnixSeconds = DueUnixSeconds,
             Node = node,
-            Order = order,
+            WriteOrder = order,
             IsTombstone = IsTombstone,
-            Trigger = (Trigger)(flags & TriggerBits),
+            Trigger = (Trigger)(flags & TriggerMask),
             Revision = revision,
-            ExitCode = (flags & HasExitCode) == 0 ? null : exitCode,
-            Planned = (flags & HasPlanned) == 0 ? null : ValidateInstant(planned),
-            ToStart = (flags & HasToStart) == 0 ? null : ValidateInstant(toStart),
-            Started = ValidateInstant(started),
-            Finished = ValidateInstant(started + ReadVarint(ref at)),
+            ExitCode = (flags & HasExitCodeFlag) == 0 ? null : exitCode,
+            PlannedAtUnixMs = (flags & HasPlannedTimeFlag) == 0 ? null : ValidateInstant(planned),
+            IntendedStartUnixMs = (flags & HasIntendedStartFlag) == 0 ? null : ValidateInstant(toStart),
+            StartedAtUnixMs = ValidateInstant(started),
+            FinishedAtUnixMs = ValidateInstant(started + ReadVarint(ref at)),
             Usage =
                 at < Bytes.Length
                     ? new ResourceUsage(ToDuration(ReadVarint(ref at)), at < Bytes.Length ? ReadVarint(ref at) : null)
@@ -152,12 +153,14 @@ internal readonly ref struct PackEntry(ReadOnlySpan<byte> bytes, long slice)
     }
 
     private static long ValidateInstant(long millis) =>
-        millis is >= Pack.Earliest * 1000 and < (Pack.Latest + 1) * 1000 ? millis : throw DamagedError();
+        millis is >= Pack.MinDueTime * 1000 and < (Pack.MaxDueTime + 1) * 1000
+            ? millis
+            : throw CreateCorruptionException();
 
     private static TimeSpan ToDuration(long millis) =>
-        millis is > -Pack.Latest * 1000 and < Pack.Latest * 1000
+        millis is > -Pack.MaxDueTime * 1000 and < Pack.MaxDueTime * 1000
             ? TimeSpan.FromMilliseconds(millis)
-            : throw DamagedError();
+            : throw CreateCorruptionException();
 
     private static void WriteVarint(long number, Span<byte> to, ref int at)
     {
@@ -173,7 +176,7 @@ internal readonly ref struct PackEntry(ReadOnlySpan<byte> bytes, long slice)
         for (var shift = 0; ; shift += 7)
         {
             if (at == Bytes.Length)
-                throw DamagedError();
+                throw CreateCorruptionException();
             number |= (Bytes[at] & 0x7FUL) << shift;
             if (Bytes[at++] < 0x80)
                 return (long)(number >> 1) ^ -(long)(number & 1);

@@ -9,45 +9,49 @@ namespace Dcron.Actors.History.Packs;
 internal sealed class PackLog(IPackStore store, TimeProvider clock)
 {
     /// <summary>About 100,000 results, or 400 per bucket.</summary>
-    private const int FoldAtLength = 3 * 1024 * 1024;
+    private const int FoldThresholdBytes = 3 * 1024 * 1024;
 
     /// <summary>Reserves order values after each write for the packs that it is folded into.</summary>
-    private const long OrderStep = 1_024;
+    private const long WriteOrderStep = 1_024;
 
     private readonly Lock gate = new();
-    private long order;
-    private (int Packs, long Length) unfolded;
+    private long writeOrder;
+    private (int Packs, long Length) sizeSinceLastFold;
 
     /// <summary>Counts only this node's writes. Other nodes trigger their own folds.</summary>
-    public bool IsFull => unfolded.Packs >= IPackStore.MaxReplaced || unfolded.Length >= FoldAtLength;
+    public bool IsFull =>
+        sizeSinceLastFold.Packs >= IPackStore.MaxPacksPerReplace || sizeSinceLastFold.Length >= FoldThresholdBytes;
 
-    /// <param name="records">Records for which <see cref="PackEntry.AffectsPacks"/> is true, in arrival order.</param>
+    /// <param name="records">Records for which <see cref="PackEntry.MaySupersedePackedResult"/> is true, in arrival order.</param>
     public Task AppendAsync(List<AttemptRecord> records, CancellationToken cancel)
     {
         List<Pack> packs;
         lock (gate)
         {
-            order = Math.Max(order + OrderStep, clock.GetUtcNow().UtcTicks);
-            packs = BuildLogPacks(records, order);
-            order += packs.Count;
-            unfolded = (unfolded.Packs + packs.Count, unfolded.Length + packs.Sum(PackData.LengthOf));
+            writeOrder = Math.Max(writeOrder + WriteOrderStep, clock.GetUtcNow().UtcTicks);
+            packs = BuildLogPacks(records, writeOrder);
+            writeOrder += packs.Count;
+            sizeSinceLastFold = (
+                sizeSinceLastFold.Packs + packs.Count,
+                sizeSinceLastFold.Length + packs.Sum(PackData.GetUncompressedLength)
+            );
         }
 
         return store.ReplaceAsync([], packs, cancel);
     }
 
-    public async Task FoldAsync(CancellationToken cancel)
+    public async Task FoldIntoBucketsAsync(CancellationToken cancel)
     {
-        var log = await store.ReadAsync(Shelves.Log, Pack.Earliest, Pack.Latest, cancel).ToListAsync(cancel);
+        var log = await store.ReadAsync(Shelves.LogShelf, Pack.MinDueTime, Pack.MaxDueTime, cancel).ToListAsync(cancel);
         foreach (
-            var some in log.OrderBy(PackData.OrderOf)
-                .GroupBy(p => Pack.SliceStart(p.Last))
-                .SelectMany(slice => slice.Chunk(IPackStore.MaxReplaced))
+            var some in log.OrderBy(PackData.GetWriteOrder)
+                .GroupBy(p => Pack.SliceStart(p.LastDueTime))
+                .SelectMany(slice => slice.Chunk(IPackStore.MaxPacksPerReplace))
         )
             if (!await store.ReplaceAsync(some, BuildBucketPacks(some), cancel))
                 break; // Another node is folding.
         lock (gate)
-            unfolded = default;
+            sizeSinceLastFold = default;
     }
 
     private static List<Pack> BuildLogPacks(List<AttemptRecord> records, long order)
@@ -57,19 +61,19 @@ internal sealed class PackLog(IPackStore store, TimeProvider clock)
         using var builder = new PackBuilder(order);
         Span<byte> bytes = stackalloc byte[PackEntry.MaxLength];
         foreach (var record in records.TrueForAll(r => SliceOf(r) == slice) ? records : [.. records.OrderBy(SliceOf)])
-            builder.Add(Shelves.Log, new PackEntry(bytes[..PackEntry.Write(record, bytes)], SliceOf(record)));
+            builder.Add(Shelves.LogShelf, new PackEntry(bytes[..PackEntry.Write(record, bytes)], SliceOf(record)));
         return builder.Build();
     }
 
     private static List<Pack> BuildBucketPacks(Pack[] log)
     {
-        var bytes = ArrayPool<byte>.Shared.Rent(log.Sum(PackData.LengthOf));
+        var bytes = ArrayPool<byte>.Shared.Rent(log.Sum(PackData.GetUncompressedLength));
         var length = 0;
-        var slice = Pack.SliceStart(log[0].Last);
+        var slice = Pack.SliceStart(log[0].LastDueTime);
         foreach (var pack in log)
             length += PackData.Decompress(pack, bytes.AsSpan(length));
 
-        var places = new List<int>?[Shelves.Buckets];
+        var places = new List<int>?[Shelves.BucketCount];
         for (var at = 0; at < length; )
         {
             var entry = new PackEntry(bytes.AsSpan(at), slice);
@@ -77,7 +81,7 @@ internal sealed class PackLog(IPackStore store, TimeProvider clock)
             at += entry.Bytes.Length;
         }
 
-        using var builder = new PackBuilder(PackData.OrderOf(log[^1]));
+        using var builder = new PackBuilder(PackData.GetWriteOrder(log[^1]));
         foreach (var (bucket, ofBucket) in places.Index())
         foreach (var at in ofBucket ?? [])
             builder.Add(bucket, new PackEntry(bytes.AsSpan(at), slice));

@@ -21,7 +21,7 @@ internal sealed class PackMaintenance(IRowStore rows, TimeProvider clock) : IDis
     // space is free.
     private static readonly int[] EvictionKeepCounts = [10, 1, 0];
 
-    private readonly long[] cooldownEnds = new long[Shelves.Buckets];
+    private readonly long[] cooldownEnds = new long[Shelves.BucketCount];
     private readonly IPackStore packs = rows.Packs;
 
     /// <summary>Serializes folds and sweeps, which would otherwise conflict and retry.</summary>
@@ -42,19 +42,28 @@ internal sealed class PackMaintenance(IRowStore rows, TimeProvider clock) : IDis
     {
         var unfinishedJobs = new HashSet<JobId>();
         var trimmedJobs = new HashSet<JobId>();
-        foreach (var bucket in await packs.HorizonAsync(cancel) is null ? [] : jobs.Keys.GroupBy(Shelves.BucketOf))
+        foreach (
+            var bucket in await packs.ReadDueTimeUpperBoundAsync(cancel) is null
+                ? []
+                : jobs.Keys.GroupBy(Shelves.BucketOf)
+        )
         {
             var sweep = await SweepAsync(
                 bucket.Key,
                 bucket,
-                Pack.Latest,
+                Pack.MaxDueTime,
                 job => Retention.FromPolicy(jobs[job], now),
                 cancel
             );
             cooldownEnds[bucket.Key] =
                 clock.GetTimestamp()
                 + (Math.Min(sweep.ScannedBytes / SweptBytesPerSecond, MaxCooldownSeconds) * clock.TimestampFrequency);
-            foreach (var chunk in sweep.Jobs.Select(j => j.ExcessRow).OfType<ExecutionId>().Chunk(JobsPerTransaction))
+            foreach (
+                var chunk in sweep
+                    .Jobs.Select(j => j.NewestRowBeyondRetention)
+                    .OfType<ExecutionId>()
+                    .Chunk(JobsPerTransaction)
+            )
                 unfinishedJobs.UnionWith(await rows.TrimThroughAsync(chunk, maxRows, cancel));
 
             // Count skips in one query. Trimming rows job by job would usually find nothing, and cost more than
@@ -62,8 +71,10 @@ internal sealed class PackMaintenance(IRowStore rows, TimeProvider clock) : IDis
             var skips = await rows.CountSkipsAsync([.. sweep.Jobs.Select(j => j.Job)], cancel);
             bool HasExpiredSkips(SweptJob j) =>
                 skips.TryGetValue(j.Job, out var jobSkips)
-                && (jobSkips.Count > j.Retention.Keep || jobSkips.Oldest < j.Retention.EndedBefore);
-            trimmedJobs.UnionWith(sweep.Jobs.Where(j => !j.HasOldRow && !HasExpiredSkips(j)).Select(j => j.Job));
+                && (jobSkips.Count > j.Retention.MaxExecutions || jobSkips.Oldest < j.Retention.EndCutoffUnixMs);
+            trimmedJobs.UnionWith(
+                sweep.Jobs.Where(j => !j.MayHaveExpiredRow && !HasExpiredSkips(j)).Select(j => j.Job)
+            );
         }
 
         foreach (var chunk in jobs.Where(job => !trimmedJobs.Contains(job.Key)).Chunk(JobsPerTransaction))
@@ -75,7 +86,7 @@ internal sealed class PackMaintenance(IRowStore rows, TimeProvider clock) : IDis
     {
         var due = before.ToUnixTimeSeconds();
         var ended = before.ToUnixTimeMilliseconds();
-        if (await packs.HorizonAsync(cancel) is not null)
+        if (await packs.ReadDueTimeUpperBoundAsync(cancel) is not null)
             await SweepAllAsync(due, new Retention(int.MaxValue, due + 1, ended), cancel);
         return await rows.TrimOlderAsync(before, maxRows, cancel);
     }
@@ -83,12 +94,12 @@ internal sealed class PackMaintenance(IRowStore rows, TimeProvider clock) : IDis
     public async Task RunMaintenanceAsync(CancellationToken cancel)
     {
         await rows.RunMaintenanceAsync(cancel);
-        if (await packs.HorizonAsync(cancel) is null)
+        if (await packs.ReadDueTimeUpperBoundAsync(cancel) is null)
             return;
         await FoldLogAsync(cancel);
         foreach (var keepCount in EvictionKeepCounts)
         {
-            if (packs.Limit is not { } limit || await packs.FindEvictionCutoffAsync(cancel) is not { } through)
+            if (packs.SizeLimit is not { } limit || await packs.FindEvictionCutoffAsync(cancel) is not { } through)
                 return;
             await SweepAllAsync(through, new Retention(keepCount, long.MinValue, long.MinValue), cancel);
             LastEviction = new HistoryEviction(clock.GetUtcNow(), limit, "older packed runs");
@@ -100,7 +111,7 @@ internal sealed class PackMaintenance(IRowStore rows, TimeProvider clock) : IDis
         await rewriteLock.WaitAsync(cancel);
         try
         {
-            await Log.FoldAsync(cancel);
+            await Log.FoldIntoBucketsAsync(cancel);
         }
         finally
         {
@@ -113,11 +124,11 @@ internal sealed class PackMaintenance(IRowStore rows, TimeProvider clock) : IDis
     private async Task SweepAllAsync(long dueThrough, Retention retention, CancellationToken cancel)
     {
         // Fold first, or the log would be rewritten for each bucket.
-        if (await packs.ReadAsync(Shelves.Log, Pack.Earliest, dueThrough, cancel).AnyAsync(cancel))
+        if (await packs.ReadAsync(Shelves.LogShelf, Pack.MinDueTime, dueThrough, cancel).AnyAsync(cancel))
             await FoldLogAsync(cancel);
-        for (var bucket = 0; bucket < Shelves.Buckets; bucket++)
+        for (var bucket = 0; bucket < Shelves.BucketCount; bucket++)
         {
-            if (await packs.ReadAsync(bucket, Pack.Earliest, dueThrough, cancel).AnyAsync(cancel))
+            if (await packs.ReadAsync(bucket, Pack.MinDueTime, dueThrough, cancel).AnyAsync(cancel))
                 await SweepAsync(bucket, jobs: null, dueThrough, _ => retention, cancel);
         }
     }
@@ -139,7 +150,7 @@ internal sealed class PackMaintenance(IRowStore rows, TimeProvider clock) : IDis
                 if (!await sweep.TrySweepAsync(cancel))
                     continue;
                 if (sweep.RewrittenLogBytes > MaxRewrittenLogBytes)
-                    await Log.FoldAsync(cancel);
+                    await Log.FoldIntoBucketsAsync(cancel);
                 return sweep;
             }
 

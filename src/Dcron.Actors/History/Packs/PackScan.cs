@@ -8,20 +8,20 @@ namespace Dcron.Actors.History.Packs;
 /// order misses none.
 /// </summary>
 /// <param name="jobs">Null for all jobs.</param>
-internal sealed class PackScan(IPackStore store, IEnumerable<JobId>? jobs, long from, long through)
+internal sealed class PackScan(IPackStore store, IEnumerable<JobId>? jobs, long initialMinDueTime, long maxDueTime)
 {
     private readonly PackedNames names = new(jobs);
 
     /// <summary>
     /// Results by bucket, due time and job, buffered while unread packs may hold more entries for them.
     /// </summary>
-    private readonly SortedList<long, Dictionary<int, PackedResult>>?[] buffered = new SortedList<
+    private readonly SortedList<long, Dictionary<int, PackedResult>>?[] bufferedResultsByBucket = new SortedList<
         long,
         Dictionary<int, PackedResult>
-    >?[Shelves.Buckets];
+    >?[Shelves.BucketCount];
 
     /// <summary>The earliest due time to read. A caller that has found enough may raise it.</summary>
-    public long From { get; set; } = from;
+    public long MinDueTime { get; set; } = initialMinDueTime;
 
     /// <summary>Finds the packed results of these executions.</summary>
     public static async Task<Dictionary<ExecutionId, PackedResult>> FindAsync(
@@ -50,55 +50,59 @@ internal sealed class PackScan(IPackStore store, IEnumerable<JobId>? jobs, long 
 
     /// <summary>Yields each execution once, with the newest due time first within a bucket.</summary>
     public IAsyncEnumerable<PackedResult> ReadAsync(CancellationToken cancel) =>
-        ReadAsync(_ => (From, through), cancel);
+        ReadAsync(_ => (MinDueTime, maxDueTime), cancel);
 
     private async IAsyncEnumerable<PackedResult> ReadAsync(
         Func<int, (long From, long Through)> rangeOf,
         [EnumeratorCancellation] CancellationToken cancel
     )
     {
-        if (From > through)
+        if (MinDueTime > maxDueTime)
             yield break;
-        await foreach (var pack in store.ReadAsync(Shelves.Log, From, through, cancel))
+        await foreach (var pack in store.ReadAsync(Shelves.LogShelf, MinDueTime, maxDueTime, cancel))
             BufferEntries(pack);
-        foreach (var bucket in names.Buckets)
+        foreach (var bucket in names.IncludedBuckets)
         {
             var range = rangeOf(bucket);
             await foreach (var pack in store.ReadAsync(bucket, range.From, range.Through, cancel))
             {
-                foreach (var end in TakeCompleted(bucket, after: pack.Last))
+                foreach (var end in TakeFullyReadResults(bucket, after: pack.LastDueTime))
                     yield return end;
-                if (pack.Last < From)
+                if (pack.LastDueTime < MinDueTime)
                     break;
                 BufferEntries(pack);
             }
 
-            foreach (var end in TakeCompleted(bucket, after: long.MinValue))
+            foreach (var end in TakeFullyReadResults(bucket, after: long.MinValue))
                 yield return end;
-            buffered[bucket] = null;
+            bufferedResultsByBucket[bucket] = null;
         }
     }
 
     private void BufferEntries(Pack pack)
     {
-        var order = PackData.OrderOf(pack);
-        foreach (var entry in PackData.EntriesOf(pack))
+        var order = PackData.GetWriteOrder(pack);
+        foreach (var entry in PackData.EnumerateEntries(pack))
         {
-            if (entry.Due < From || entry.Due > through || names.GetJobIndex(entry) is not (>= 0 and var job))
+            if (
+                entry.DueUnixSeconds < MinDueTime
+                || entry.DueUnixSeconds > maxDueTime
+                || names.GetJobIndex(entry) is not (>= 0 and var job)
+            )
                 continue;
-            var seconds = buffered[entry.Bucket] ??= [];
-            if (!seconds.TryGetValue(entry.Due, out var second))
-                seconds[entry.Due] = second = [];
+            var seconds = bufferedResultsByBucket[entry.Bucket] ??= [];
+            if (!seconds.TryGetValue(entry.DueUnixSeconds, out var second))
+                seconds[entry.DueUnixSeconds] = second = [];
             ref var known = ref CollectionsMarshal.GetValueRefOrAddDefault(second, job, out _);
             var end = entry.Read(names.Jobs[job], names.GetNodeName(entry), order);
-            end.Previous = known;
+            end.PreviousEntry = known;
             known = end;
         }
     }
 
-    private IEnumerable<PackedResult> TakeCompleted(int bucket, long after)
+    private IEnumerable<PackedResult> TakeFullyReadResults(int bucket, long after)
     {
-        while (buffered[bucket] is { Keys: [.., var due] } seconds && due > after && due >= From)
+        while (bufferedResultsByBucket[bucket] is { Keys: [.., var due] } seconds && due > after && due >= MinDueTime)
         {
             foreach (var end in seconds[due].Values)
                 if (end.HasValidResult)

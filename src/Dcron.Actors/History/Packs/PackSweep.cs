@@ -4,20 +4,20 @@ namespace Dcron.Actors.History.Packs;
 /// in both packs and rows.</summary>
 /// <param name="jobs">Null for all jobs of the bucket.</param>
 internal sealed class PackSweep(
-    IRowStore rows,
+    IRowStore rowStore,
     int bucket,
     IEnumerable<JobId>? jobs,
-    long through,
-    Func<JobId, Retention> retentionOf
+    long maxDueTime,
+    Func<JobId, Retention> getRetention
 )
 {
     private const int RowsPerWrite = 2_000;
 
     private readonly PackedNames names = new(jobs);
-    private readonly Dictionary<int, SweptJob> swept = [];
+    private readonly Dictionary<int, SweptJob> sweptJobsByIndex = [];
 
     /// <summary>The jobs that had packed results.</summary>
-    public IReadOnlyCollection<SweptJob> Jobs => swept.Values;
+    public IReadOnlyCollection<SweptJob> Jobs => sweptJobsByIndex.Values;
 
     /// <summary>The uncompressed bytes scanned on the bucket's shelf.</summary>
     public long ScannedBytes { get; private set; }
@@ -29,42 +29,46 @@ internal sealed class PackSweep(
     public async Task<bool> TrySweepAsync(CancellationToken cancel)
     {
         var packs = new List<Pack>();
-        foreach (var shelf in new[] { Shelves.Log, bucket })
+        foreach (var shelf in new[] { Shelves.LogShelf, bucket })
         {
-            await foreach (var pack in rows.Packs.ReadAsync(shelf, Pack.Earliest, through, cancel))
+            await foreach (var pack in rowStore.Packs.ReadAsync(shelf, Pack.MinDueTime, maxDueTime, cancel))
                 if (CountEntries(pack))
                     packs.Add(pack);
         }
 
         if (packs.Count == 0)
             return true;
-        var inRows = (await rows.ListIdsAsync([.. Jobs.Select(j => j.Job)], Pack.Earliest, through, cancel)).ToLookup(
-            id => id.Job
-        );
+        var inRows = (
+            await rowStore.ListExecutionIdsAsync([.. Jobs.Select(j => j.Job)], Pack.MinDueTime, maxDueTime, cancel)
+        ).ToLookup(id => id.Job);
         foreach (var job in Jobs)
             job.ApplyRetentionCount(inRows[job.Job]);
 
-        var readThrough = Jobs.Max(j => j.ReadThrough);
-        var leavesThrough = Jobs.Max(j => j.RemoveThrough);
-        foreach (var pack in packs.Where(p => p.First <= readThrough))
+        var readThrough = Jobs.Max(j => j.LastDueTimeToDecode);
+        var leavesThrough = Jobs.Max(j => j.LastRemovableDueTime);
+        foreach (var pack in packs.Where(p => p.FirstDueTime <= readThrough))
             ReadEntries(pack);
         foreach (var some in Jobs.SelectMany(j => j.DecideRemovals()).Chunk(RowsPerWrite))
-            await rows.WriteAsync(some, [], cancel);
+            await rowStore.WriteAsync(some, [], cancel);
 
-        var marks = Jobs.Where(j => j.DeletedThrough is not null)
-            .ToDictionary(j => j.Job.Value, j => j.DeletedThrough!.Value);
-        if (!await TrimMarks.RaiseAsync(rows.Packs, bucket, marks, cancel))
+        var marks = Jobs.Where(j => j.LastDeletedDueTime is not null)
+            .ToDictionary(j => j.Job.Value, j => j.LastDeletedDueTime!.Value);
+        if (!await TrimMarks.TryAdvanceAsync(rowStore.Packs, bucket, marks, cancel))
             return false;
 
         // Rewrite older packs first, so that an entry never outlives the tombstone that invalidates it.
         var changes = packs
-            .Where(p => p.First <= leavesThrough)
-            .OrderBy(PackData.OrderOf)
+            .Where(p => p.FirstDueTime <= leavesThrough)
+            .OrderBy(PackData.GetWriteOrder)
             .Select(p => (Old: p, Left: WithoutSweptEntries(p)))
             .Where(c => c.Left != c.Old);
-        foreach (var some in changes.GroupBy(c => c.Old.Shelf).SelectMany(shelf => shelf.Chunk(IPackStore.MaxReplaced)))
+        foreach (
+            var some in changes
+                .GroupBy(c => c.Old.Shelf)
+                .SelectMany(shelf => shelf.Chunk(IPackStore.MaxPacksPerReplace))
+        )
             if (
-                !await rows.Packs.ReplaceAsync(
+                !await rowStore.Packs.ReplaceAsync(
                     [.. some.Select(c => c.Old)],
                     [.. some.Select(c => c.Left).OfType<Pack>()],
                     cancel
@@ -77,13 +81,13 @@ internal sealed class PackSweep(
     private bool CountEntries(Pack pack)
     {
         if (pack.Shelf == bucket)
-            ScannedBytes += PackData.LengthOf(pack);
+            ScannedBytes += PackData.GetUncompressedLength(pack);
         var any = false;
-        foreach (var entry in PackData.EntriesOf(pack))
+        foreach (var entry in PackData.EnumerateEntries(pack))
         {
             if (GetSweptJob(entry) is not { } job)
                 continue;
-            job.Count(entry);
+            job.CountEntry(entry);
             any = true;
         }
 
@@ -92,18 +96,18 @@ internal sealed class PackSweep(
 
     private void ReadEntries(Pack pack)
     {
-        var order = PackData.OrderOf(pack);
-        foreach (var entry in PackData.EntriesOf(pack))
-            GetSweptJob(entry)?.Read(entry, names, order);
+        var order = PackData.GetWriteOrder(pack);
+        foreach (var entry in PackData.EnumerateEntries(pack))
+            GetSweptJob(entry)?.DecodeEntryIfNeeded(entry, names, order);
     }
 
     /// <returns>The remaining entries under the same key, so that no reader misses them, or null if none
     /// remains.</returns>
     private Pack? WithoutSweptEntries(Pack pack)
     {
-        using var builder = new PackBuilder(PackData.OrderOf(pack));
+        using var builder = new PackBuilder(PackData.GetWriteOrder(pack));
         var isUnchanged = true;
-        foreach (var entry in PackData.EntriesOf(pack))
+        foreach (var entry in PackData.EnumerateEntries(pack))
         {
             if (GetSweptJob(entry)?.ShouldRemove(entry, names) == true)
                 isUnchanged = false;
@@ -113,12 +117,12 @@ internal sealed class PackSweep(
 
         if (isUnchanged)
             return pack;
-        if (pack.Shelf == Shelves.Log)
+        if (pack.Shelf == Shelves.LogShelf)
             RewrittenLogBytes += pack.Data.Length;
         return builder.Build().SingleOrDefault() is { } rest
             ? pack with
             {
-                First = rest.First,
+                FirstDueTime = rest.FirstDueTime,
                 Data = rest.Data,
             }
             : null;
@@ -126,10 +130,14 @@ internal sealed class PackSweep(
 
     private SweptJob? GetSweptJob(PackEntry entry)
     {
-        if (entry.Bucket != bucket || entry.Due > through || names.GetJobIndex(entry) is not (>= 0 and var number))
+        if (
+            entry.Bucket != bucket
+            || entry.DueUnixSeconds > maxDueTime
+            || names.GetJobIndex(entry) is not (>= 0 and var number)
+        )
             return null;
-        if (!swept.TryGetValue(number, out var job))
-            swept[number] = job = new SweptJob(names.Jobs[number], retentionOf(names.Jobs[number]));
+        if (!sweptJobsByIndex.TryGetValue(number, out var job))
+            sweptJobsByIndex[number] = job = new SweptJob(names.Jobs[number], getRetention(names.Jobs[number]));
         return job;
     }
 }

@@ -34,7 +34,8 @@ public sealed class PackedHistory(IRowStore rows, TimeProvider clock) : IExecuti
 
     public bool HasPacks => knownHorizon != long.MinValue;
 
-    public HistoryEviction? LastEviction => new[] { rows.LastEviction, maintenance.LastEviction }.MaxBy(e => e?.At);
+    public HistoryEviction? LastEviction =>
+        new[] { rows.LastEviction, maintenance.LastEviction }.MaxBy(e => e?.EvictedAt);
 
     public string LowSpaceWarning => rows.LowSpaceWarning;
 
@@ -43,7 +44,7 @@ public sealed class PackedHistory(IRowStore rows, TimeProvider clock) : IExecuti
         await rows.InitializeAsync(cancel);
 
         // Read it again after a failure, because the store may have been restored from a backup.
-        knownHorizon = await packs.HorizonAsync(cancel) ?? long.MinValue;
+        knownHorizon = await packs.ReadDueTimeUpperBoundAsync(cancel) ?? long.MinValue;
     }
 
     public async Task WriteAsync(
@@ -58,7 +59,8 @@ public sealed class PackedHistory(IRowStore rows, TimeProvider clock) : IExecuti
         foreach (var attempt in attempts)
         {
             var hasEntry =
-                attempt.Id.Execution.Due.ToUnixTimeSeconds() <= knownHorizon && PackEntry.AffectsPacks(attempt);
+                attempt.Id.Execution.Due.ToUnixTimeSeconds() <= knownHorizon
+                && PackEntry.MaySupersedePackedResult(attempt);
             if (hasEntry)
                 forPacks.Add(attempt);
             if (!hasEntry || !PackEntry.IsPackable(attempt))
@@ -82,7 +84,7 @@ public sealed class PackedHistory(IRowStore rows, TimeProvider clock) : IExecuti
     {
         var due = id.Due.ToUnixTimeSeconds();
         var packed =
-            id.Suffix is "" or null && due <= await packs.HorizonAsync(cancel)
+            id.Suffix is "" or null && due <= await packs.ReadDueTimeUpperBoundAsync(cancel)
                 ? await new PackScan(packs, [id.Job], due, due).ReadAsync(cancel).FirstOrDefaultAsync(cancel)
                 : null;
         var inRows = await rows.FindAsync(id, cancel);
@@ -92,10 +94,15 @@ public sealed class PackedHistory(IRowStore rows, TimeProvider clock) : IExecuti
     public async Task<Page<RecordedExecution>> ListAsync(JobId job, string? cursor, int limit, CancellationToken cancel)
     {
         var position = cursor is null ? (ExecutionCursor?)null : ExecutionCursor.Parse(cursor);
-        if (await packs.HorizonAsync(cancel) is null)
+        if (await packs.ReadDueTimeUpperBoundAsync(cancel) is null)
             return await rows.ListAsync(job, cursor, limit, cancel);
 
-        var packed = await new PackScan(packs, [job], Pack.Earliest, position?.Due.ToUnixTimeSeconds() ?? Pack.Latest)
+        var packed = await new PackScan(
+            packs,
+            [job],
+            Pack.MinDueTime,
+            position?.Due.ToUnixTimeSeconds() ?? Pack.MaxDueTime
+        )
             .ReadAsync(cancel)
             .Where(result => position?.Precedes(result.Id) != false)
             .Take(limit + 1)
@@ -117,7 +124,7 @@ public sealed class PackedHistory(IRowStore rows, TimeProvider clock) : IExecuti
     )
     {
         const int maxEntries = Accounting.MaxEntries + 1;
-        if (await packs.HorizonAsync(cancel) is not { } horizon)
+        if (await packs.ReadDueTimeUpperBoundAsync(cancel) is not { } horizon)
             return await rows.ReadRangeAsync(job, after, through, cancel);
 
         var scan = new PackScan(
@@ -145,17 +152,20 @@ public sealed class PackedHistory(IRowStore rows, TimeProvider clock) : IExecuti
     {
         // Report an invalid cursor even if the store is unavailable.
         ExecutionSearch.ParseCursor(cursor);
-        if (await packs.HorizonAsync(cancel) is not { } horizon || query.From?.ToUnixTimeSeconds() > horizon)
+        if (
+            await packs.ReadDueTimeUpperBoundAsync(cancel) is not { } horizon
+            || query.From?.ToUnixTimeSeconds() > horizon
+        )
             return await rows.SearchAsync(query, cursor, limit, cancel);
 
         var search = new PackedSearch(rows, query, horizon, batchSize: limit + 1);
         return await ExecutionSearch.FindPageAsync(query, cursor, limit, id => search.ReadCandidatesAsync(id, cancel));
     }
 
-    public async Task<HistoryChart> ChartAsync(ReadChart request, CancellationToken cancel)
+    public async Task<HistoryChart> ReadChartAsync(ReadChart request, CancellationToken cancel)
     {
         var chart = new ChartBuilder(request.From, request.To, request.Step);
-        if (await packs.HorizonAsync(cancel) is { } horizon)
+        if (await packs.ReadDueTimeUpperBoundAsync(cancel) is { } horizon)
             await AddPackedToChartAsync(chart, request, Math.Min(horizon, chart.End.ToUnixTimeSeconds() - 1), cancel);
         await rows.AddToChartAsync(chart, request, cancel);
         return chart.Build();
@@ -167,7 +177,7 @@ public sealed class PackedHistory(IRowStore rows, TimeProvider clock) : IExecuti
         CancellationToken cancel
     )
     {
-        if (await packs.HorizonAsync(cancel) is not { } horizon)
+        if (await packs.ReadDueTimeUpperBoundAsync(cancel) is not { } horizon)
             return await rows.SummarizeAsync(after, through, cancel);
 
         var summary = new SummaryBuilder(after, through);
@@ -178,14 +188,14 @@ public sealed class PackedHistory(IRowStore rows, TimeProvider clock) : IExecuti
             Math.Min(horizon, through.ToUnixTimeSeconds())
         );
         await foreach (var result in scan.ReadAsync(cancel))
-            summary.RecordSuccess(result.Job.Value, result.Due);
+            summary.RecordSuccess(result.Job.Value, result.DueUnixSeconds);
         await rows.AddToSummaryAsync(summary, cancel);
         foreach (var (job, trimmed) in await TrimMarks.ReadAllAsync(packs, cancel))
             summary.RecordTrimmedThrough(job, trimmed);
 
         var wanted = summary.GetExecutionsToLoad();
         var parts = await PackScan.FindAsync(packs, wanted.Where(id => id.Due.ToUnixTimeSeconds() <= horizon), cancel);
-        var inRows = await rows.ReadDueTimesAsync(wanted, cancel);
+        var inRows = await rows.ReadExecutionsAtDueTimesAsync(wanted, cancel);
         foreach (var execution in await PackedResult.MergeAllAsync(rows, parts.Values, inRows, cancel))
             summary.Add(execution);
         return summary.Build();
@@ -215,7 +225,7 @@ public sealed class PackedHistory(IRowStore rows, TimeProvider clock) : IExecuti
     {
         var packableCount = 0;
         var latest = long.MinValue;
-        foreach (var attempt in attempts.Where(PackEntry.AffectsPacks))
+        foreach (var attempt in attempts.Where(PackEntry.MaySupersedePackedResult))
         {
             latest = Math.Max(latest, attempt.Id.Execution.Due.ToUnixTimeSeconds());
             if (PackEntry.IsPackable(attempt))
@@ -223,14 +233,14 @@ public sealed class PackedHistory(IRowStore rows, TimeProvider clock) : IExecuti
         }
 
         if (latest > knownHorizon)
-            knownHorizon = await packs.HorizonAsync(cancel) ?? long.MinValue;
+            knownHorizon = await packs.ReadDueTimeUpperBoundAsync(cancel) ?? long.MinValue;
         if (
             packableCount == 0
             || Rule?.ShouldPack(packableCount, HasPacks) != true
             || latest + HorizonMarginSeconds < knownHorizon
         )
             return;
-        await packs.ExtendHorizonAsync(latest + (2 * HorizonMarginSeconds), cancel);
+        await packs.RaiseDueTimeUpperBoundAsync(latest + (2 * HorizonMarginSeconds), cancel);
         knownHorizon = latest + (2 * HorizonMarginSeconds);
     }
 
@@ -258,11 +268,14 @@ public sealed class PackedHistory(IRowStore rows, TimeProvider clock) : IExecuti
             if (except.Count > 0 && except.Contains(result.Id))
                 continue;
             var (first, last) = jobs is null
-                ? (Math.Max(from, Pack.SliceStart(result.Due)), Math.Min(through, Pack.SliceEnd(result.Due)))
+                ? (
+                    Math.Max(from, Pack.SliceStart(result.DueUnixSeconds)),
+                    Math.Min(through, Pack.SliceEnd(result.DueUnixSeconds))
+                )
                 : (from, through);
             if (!rowHashesByRange.TryGetValue(first, out var hashes))
                 rowHashesByRange[first] = hashes = [
-                    .. (await rows.ListIdsAsync(jobs, first, last, cancel)).Select(id => id.GetHashCode()),
+                    .. (await rows.ListExecutionIdsAsync(jobs, first, last, cancel)).Select(id => id.GetHashCode()),
                 ];
 
             // The row query will count its part as a whole execution, so subtract that.
@@ -272,13 +285,13 @@ public sealed class PackedHistory(IRowStore rows, TimeProvider clock) : IExecuti
                     : null;
             if (inRows is not null)
                 chart.Add(inRows, count: -1);
-            if (inRows is not null || result.Previous is not null)
+            if (inRows is not null || result.PreviousEntry is not null)
                 chart.Add(result.MergeWith(inRows));
             else
                 chart.Add(
-                    (int)((result.Due - from) / step),
+                    (int)((result.DueUnixSeconds - from) / step),
                     Outcome.Succeeded,
-                    result.Started - (result.ToStart ?? result.Due * 1000),
+                    result.StartedAtUnixMs - (result.IntendedStartUnixMs ?? result.DueUnixSeconds * 1000),
                     1
                 );
         }

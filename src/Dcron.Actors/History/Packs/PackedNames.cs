@@ -9,50 +9,51 @@ internal sealed class PackedNames
         string,
         int
     >().GetAlternateLookup<ReadOnlySpan<char>>();
-    private readonly HashSet<string>.AlternateLookup<ReadOnlySpan<char>> nodes =
+    private readonly HashSet<string>.AlternateLookup<ReadOnlySpan<char>> internedNodeNames =
         new HashSet<string>().GetAlternateLookup<ReadOnlySpan<char>>();
-    private readonly char[] text = new char[PackEntry.MaxLength];
-    private readonly bool[] buckets = new bool[Shelves.Buckets];
+    private readonly char[] decodeBuffer = new char[PackEntry.MaxLength];
+    private readonly bool[] isBucketIncluded = new bool[Shelves.BucketCount];
     private readonly bool includesAllJobs;
 
     /// <param name="jobs">Null for all jobs.</param>
     public PackedNames(IEnumerable<JobId>? jobs)
     {
         includesAllJobs = jobs is null;
-        Array.Fill(buckets, includesAllJobs);
+        Array.Fill(isBucketIncluded, includesAllJobs);
         foreach (var job in jobs?.Distinct() ?? [])
         {
-            Add(job);
-            buckets[Shelves.BucketOf(job)] = true;
+            AddJob(job);
+            isBucketIncluded[Shelves.BucketOf(job)] = true;
         }
     }
 
     public List<JobId> Jobs { get; } = [];
 
-    public IEnumerable<int> Buckets => Enumerable.Range(0, Shelves.Buckets).Where(bucket => buckets[bucket]);
+    public IEnumerable<int> IncludedBuckets =>
+        Enumerable.Range(0, Shelves.BucketCount).Where(bucket => isBucketIncluded[bucket]);
 
     /// <returns>The index of the entry's job in <see cref="Jobs"/>, or -1 if it is filtered out.</returns>
     public int GetJobIndex(PackEntry entry)
     {
-        if (!buckets[entry.Bucket])
+        if (!isBucketIncluded[entry.Bucket])
             return -1;
-        var name = text.AsSpan(0, Encoding.UTF8.GetChars(entry.Job, text));
+        var name = decodeBuffer.AsSpan(0, Encoding.UTF8.GetChars(entry.JobNameUtf8, decodeBuffer));
         if (jobIndexes.TryGetValue(name, out var number))
             return number;
         if (!includesAllJobs)
             return -1;
-        return JobId.TryOf(name.ToString(), out var job) ? Add(job) : throw PackEntry.DamagedError();
+        return JobId.TryParse(name.ToString(), out var job) ? AddJob(job) : throw PackEntry.CreateCorruptionException();
     }
 
     public string GetNodeName(PackEntry entry)
     {
-        var name = text.AsSpan(0, Encoding.UTF8.GetChars(entry.Node, text));
-        if (!nodes.TryGetValue(name, out var node))
-            nodes.Set.Add(node = name.ToString());
+        var name = decodeBuffer.AsSpan(0, Encoding.UTF8.GetChars(entry.NodeNameUtf8, decodeBuffer));
+        if (!internedNodeNames.TryGetValue(name, out var node))
+            internedNodeNames.Set.Add(node = name.ToString());
         return node;
     }
 
-    private int Add(JobId job)
+    private int AddJob(JobId job)
     {
         Jobs.Add(job);
         return jobIndexes.Dictionary[job.Value] = Jobs.Count - 1;

@@ -1,40 +1,42 @@
 namespace Dcron.Actors.History.Packs;
 
-/// <summary>A decoded pack entry, linked by <see cref="Previous"/> to the other entries of its execution.</summary>
+/// <summary>A decoded pack entry, linked by <see cref="PreviousEntry"/> to the other entries of its
+/// execution.</summary>
 internal sealed class PackedResult
 {
     public required JobId Job { get; init; }
-    public required long Due { get; init; }
+    public required long DueUnixSeconds { get; init; }
     public required string Node { get; init; }
-    public required long Order { get; init; }
+    public required long WriteOrder { get; init; }
     public required bool IsTombstone { get; init; }
     public required Trigger Trigger { get; init; }
     public required long Revision { get; init; }
     public required int? ExitCode { get; init; }
-    public required long? Planned { get; init; }
-    public required long? ToStart { get; init; }
-    public required long Started { get; init; }
-    public required long Finished { get; init; }
+    public required long? PlannedAtUnixMs { get; init; }
+    public required long? IntendedStartUnixMs { get; init; }
+    public required long StartedAtUnixMs { get; init; }
+    public required long FinishedAtUnixMs { get; init; }
     public required ResourceUsage? Usage { get; init; }
 
     /// <summary>
     /// The previously read entry of the same execution, from another node or a duplicate. Usually null.
     /// </summary>
-    public PackedResult? Previous { get; set; }
+    public PackedResult? PreviousEntry { get; set; }
 
-    public ExecutionId Id => ExecutionId.Scheduled(Job, DateTimeOffset.FromUnixTimeSeconds(Due));
+    public ExecutionId Id => ExecutionId.Scheduled(Job, DateTimeOffset.FromUnixTimeSeconds(DueUnixSeconds));
 
     /// <summary>Whether the execution has a result that no tombstone invalidates.</summary>
-    public bool HasValidResult => Previous is null ? !IsTombstone : GetLatestPerNode().Any(end => !end.IsTombstone);
+    public bool HasValidResult =>
+        PreviousEntry is null ? !IsTombstone : GetLatestPerNode().Any(end => !end.IsTombstone);
 
     public IEnumerable<PackedResult> GetLatestPerNode()
     {
-        if (Previous is null)
+        if (PreviousEntry is null)
             return [this];
         var all = new List<PackedResult>();
-        for (var end = this; end is not null; end = end.Previous)
+        for (var end = this; end is not null; end = end.PreviousEntry)
             all.Add(end);
-        return all.OrderByDescending(end => end.Order).DistinctBy(end => end.Node);
+        return all.OrderByDescending(end => end.WriteOrder).DistinctBy(end => end.Node);
     }
 
     public IEnumerable<AttemptRecord> ToRecords() =>
@@ -45,11 +47,11 @@ internal sealed class PackedResult
     /// score.</param>
     public RecordedExecution MergeWith(RecordedExecution? inRows)
     {
-        if (inRows is null && Previous is null)
+        if (inRows is null && PreviousEntry is null)
             return new RecordedExecution(Id, [ToRecord()]);
         var best = (inRows?.Attempts ?? [])
             .Concat(ToRecords())
-            .GroupBy(a => a.Id, (_, records) => records.Aggregate(Evidence.ChooseBetter));
+            .GroupBy(a => a.Id, (_, records) => records.Aggregate(Evidence.ChooseMoreReliable));
         return new RecordedExecution(
             Id,
             [.. best.OrderBy(a => a.Id.Node, StringComparer.Ordinal).ThenBy(a => a.Id.Number)]
@@ -92,16 +94,16 @@ internal sealed class PackedResult
             Outcome.Succeeded,
             ExitCode,
             "",
-            ToInstant(Started),
-            DateTimeOffset.FromUnixTimeMilliseconds(Finished)
+            ToInstant(StartedAtUnixMs),
+            DateTimeOffset.FromUnixTimeMilliseconds(FinishedAtUnixMs)
         )
         {
             Usage = Usage,
         };
         return new(new AttemptId(Id, Node, 1), Trigger, Revision, result, "", 0, HistoryPolicy.Default)
         {
-            ToStartAt = ToInstant(ToStart),
-            PlannedAt = ToInstant(Planned),
+            ExpectedStartAt = ToInstant(IntendedStartUnixMs),
+            PlannedAt = ToInstant(PlannedAtUnixMs),
         };
     }
 }

@@ -33,7 +33,12 @@ internal sealed class PackedSearch(IRowStore rows, ExecutionQuery query, long ho
         if (packed.Count > 0)
         {
             var jobs = packed.Select(result => result.Job).ToHashSet();
-            var idsWithRows = await rows.ListIdsAsync(jobs, packed[^1].Due, packed[0].Due, cancel);
+            var idsWithRows = await rows.ListExecutionIdsAsync(
+                jobs,
+                packed[^1].DueUnixSeconds,
+                packed[0].DueUnixSeconds,
+                cancel
+            );
             foreach (var result in packed)
                 found[result.Id] = await result.MergeWithoutOutputAsync(rows, idsWithRows.Contains(result.Id), cancel);
         }
@@ -60,7 +65,7 @@ internal sealed class PackedSearch(IRowStore rows, ExecutionQuery query, long ho
     {
         var from = new[] { query.From?.AddTicks(TimeSpan.TicksPerSecond - 1), last?.Due }.Max()?.ToUnixTimeSeconds();
         var through = Math.Min(horizon, new[] { query.To, startAfter?.Due }.Min()?.ToUnixTimeSeconds() ?? horizon);
-        var scan = new PackScan(rows.Packs, query.Job is { } job ? [job] : null, from ?? Pack.Earliest, through);
+        var scan = new PackScan(rows.Packs, query.Job is { } job ? [job] : null, from ?? Pack.MinDueTime, through);
         var lastFirst = Comparer<ExecutionId>.Create((a, b) => order.Compare(b, a));
         var batch = new PriorityQueue<PackedResult, ExecutionId>(lastFirst);
         await foreach (var result in scan.ReadAsync(cancel))
@@ -74,7 +79,7 @@ internal sealed class PackedSearch(IRowStore rows, ExecutionQuery query, long ho
             else
                 batch.EnqueueDequeue(result, id);
             if (batch.Count == batchSize)
-                scan.From = batch.Peek().Due;
+                scan.MinDueTime = batch.Peek().DueUnixSeconds;
         }
 
         return [.. batch.UnorderedItems.OrderBy(item => item.Priority, order).Select(item => item.Element)];
@@ -84,7 +89,7 @@ internal sealed class PackedSearch(IRowStore rows, ExecutionQuery query, long ho
 
     private bool MatchesNodeAndTrigger(PackedResult? result)
     {
-        for (; result is not null; result = result.Previous)
+        for (; result is not null; result = result.PreviousEntry)
             if (result.Node == (query.Node ?? result.Node) && result.Trigger == (query.Trigger ?? result.Trigger))
                 return true;
         return false;

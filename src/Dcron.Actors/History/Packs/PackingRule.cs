@@ -8,23 +8,23 @@ namespace Dcron.Actors.History.Packs;
 
 /// <summary>Enables packing only under high load. Otherwise rows are better, because one job's rows can be read without
 /// reading other jobs' results.</summary>
-/// <param name="above">Counts only packable results.</param>
-/// <param name="allReadPacks">Checked only until the first pack is written, after which older nodes refuse to
+/// <param name="thresholdPerSecond">Counts only packable results.</param>
+/// <param name="checkAllNodesReadPacks">Checked only until the first pack is written, after which older nodes refuse to
 /// start.</param>
-public sealed class PackingRule(int above, Func<Task<bool>> allReadPacks, TimeProvider clock)
+public sealed class PackingRule(int thresholdPerSecond, Func<Task<bool>> checkAllNodesReadPacks, TimeProvider clock)
 {
     private const int WindowSeconds = 10;
 
     private long windowStart = clock.GetTimestamp();
-    private long count;
-    private Task<bool>? allRead;
+    private long resultsInWindow;
+    private Task<bool>? packSupportCheck;
 
     public static PackingRule ForCluster(ActorSystem system, int above, FormatGate? formats, TimeProvider clock) =>
         new(
             above,
             async () =>
                 formats?.AllMembersAccept(StoreFormat.V2) != false
-                && await AllReadPacksAsync([
+                && await CanAllNodesReadPacksAsync([
                     .. Cluster
                         .Get(system)
                         .State.Members.Where(member => member.HasRole(NodeRoles.Scheduler))
@@ -35,7 +35,7 @@ public sealed class PackingRule(int above, Func<Task<bool>> allReadPacks, TimePr
             clock
         );
 
-    internal static async Task<bool> AllReadPacksAsync(IReadOnlyList<ICanTell> histories)
+    internal static async Task<bool> CanAllNodesReadPacksAsync(IReadOnlyList<ICanTell> histories)
     {
         try
         {
@@ -60,11 +60,14 @@ public sealed class PackingRule(int above, Func<Task<bool>> allReadPacks, TimePr
         if (clock.GetElapsedTime(windowStart).TotalSeconds >= WindowSeconds)
         {
             windowStart = clock.GetTimestamp();
-            count = 0;
-            allRead = null;
+            resultsInWindow = 0;
+            packSupportCheck = null;
         }
-        count += results;
-        return count > (long)above * WindowSeconds
-            && (hasPacks || (allRead ??= allReadPacks()) is { IsCompletedSuccessfully: true, Result: true });
+        resultsInWindow += results;
+        return resultsInWindow > (long)thresholdPerSecond * WindowSeconds
+            && (
+                hasPacks
+                || (packSupportCheck ??= checkAllNodesReadPacks()) is { IsCompletedSuccessfully: true, Result: true }
+            );
     }
 }

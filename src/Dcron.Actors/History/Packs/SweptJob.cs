@@ -4,7 +4,7 @@ using System.Runtime.InteropServices;
 namespace Dcron.Actors.History.Packs;
 
 /// <summary>Keeps the newest executions, except attempts that are older than both cutoffs.</summary>
-internal readonly record struct Retention(int Keep, long DueBefore, long EndedBefore)
+internal readonly record struct Retention(int MaxExecutions, long DueCutoffUnixSeconds, long EndCutoffUnixMs)
 {
     public static Retention FromPolicy(HistoryPolicy policy, DateTimeOffset now) =>
         policy.MaxAge is { } age && now - DateTimeOffset.UnixEpoch > age
@@ -18,35 +18,36 @@ internal readonly record struct Retention(int Keep, long DueBefore, long EndedBe
 /// </summary>
 internal sealed class SweptJob(JobId job, Retention retention)
 {
-    private readonly Dictionary<long, ulong> dueBits = [];
-    private readonly HashSet<long> tombstones = [];
-    private readonly HashSet<long> alsoInRows = [];
-    private readonly Dictionary<long, PackedResult> decoded = [];
-    private readonly HashSet<(long Due, string Node)> removed = [];
-    private long excessThrough = long.MinValue;
+    private readonly Dictionary<long, ulong> dueTimeBitmap = [];
+    private readonly HashSet<long> tombstoneDueTimes = [];
+    private readonly HashSet<long> dueTimesAlsoInRows = [];
+    private readonly Dictionary<long, PackedResult> decodedByDueTime = [];
+    private readonly HashSet<(long Due, string Node)> entriesToRemove = [];
+    private long latestExcessDueTime = long.MinValue;
 
     public JobId Job => job;
 
     public Retention Retention => retention;
 
-    public ExecutionId? ExcessRow { get; private set; }
+    public ExecutionId? NewestRowBeyondRetention { get; private set; }
 
-    public bool HasOldRow { get; private set; }
+    public bool MayHaveExpiredRow { get; private set; }
 
-    public long ReadThrough { get; private set; } = long.MinValue;
+    public long LastDueTimeToDecode { get; private set; } = long.MinValue;
 
-    public long RemoveThrough => Math.Max(ReadThrough, excessThrough);
+    public long LastRemovableDueTime => Math.Max(LastDueTimeToDecode, latestExcessDueTime);
 
-    public long? DeletedThrough { get; private set; }
+    public long? LastDeletedDueTime { get; private set; }
 
-    public void Count(PackEntry entry)
+    public void CountEntry(PackEntry entry)
     {
         if (entry.IsTombstone)
-            tombstones.Add(entry.Due);
+            tombstoneDueTimes.Add(entry.DueUnixSeconds);
         else
-            CollectionsMarshal.GetValueRefOrAddDefault(dueBits, entry.Due >> 6, out _) |= 1UL << (int)(entry.Due & 63);
-        if (entry.IsTombstone || entry.Due < retention.DueBefore)
-            ReadThrough = Math.Max(ReadThrough, entry.Due);
+            CollectionsMarshal.GetValueRefOrAddDefault(dueTimeBitmap, entry.DueUnixSeconds >> 6, out _) |=
+                1UL << (int)(entry.DueUnixSeconds & 63);
+        if (entry.IsTombstone || entry.DueUnixSeconds < retention.DueCutoffUnixSeconds)
+            LastDueTimeToDecode = Math.Max(LastDueTimeToDecode, entry.DueUnixSeconds);
     }
 
     /// <summary>Applies the retention count to the executions in packs and rows together, newest first.</summary>
@@ -55,18 +56,18 @@ internal sealed class SweptJob(JobId job, Retention retention)
         var rows = new Queue<ExecutionId>(
             inRows.OrderByDescending(id => id.Due).ThenByDescending(id => id.Suffix, StringComparer.Ordinal)
         );
-        HasOldRow = rows.Any(id => id.Due.ToUnixTimeSeconds() < retention.DueBefore);
-        var room = retention.Keep;
+        MayHaveExpiredRow = rows.Any(id => id.Due.ToUnixTimeSeconds() < retention.DueCutoffUnixSeconds);
+        var room = retention.MaxExecutions;
         foreach (var due in GetDueTimesNewestFirst())
         {
             if (CountRowsFrom(due))
             {
-                alsoInRows.Add(due);
-                ReadThrough = Math.Max(ReadThrough, due);
+                dueTimesAlsoInRows.Add(due);
+                LastDueTimeToDecode = Math.Max(LastDueTimeToDecode, due);
             }
-            else if (--room < 0 && DeletedThrough is null)
+            else if (--room < 0 && LastDeletedDueTime is null)
             {
-                DeletedThrough = excessThrough = due;
+                LastDeletedDueTime = latestExcessDueTime = due;
             }
         }
 
@@ -78,7 +79,7 @@ internal sealed class SweptJob(JobId job, Retention retention)
             while (rows.TryPeek(out var row) && row.Due.ToUnixTimeSeconds() >= due)
             {
                 if (--room < 0)
-                    ExcessRow ??= row;
+                    NewestRowBeyondRetention ??= row;
                 if (rows.Dequeue().Suffix == "" && row.Due.ToUnixTimeSeconds() == due)
                     return true;
             }
@@ -87,13 +88,17 @@ internal sealed class SweptJob(JobId job, Retention retention)
         }
     }
 
-    public void Read(PackEntry entry, PackedNames names, long order)
+    public void DecodeEntryIfNeeded(PackEntry entry, PackedNames names, long order)
     {
-        if (entry.Due >= retention.DueBefore && !tombstones.Contains(entry.Due) && !alsoInRows.Contains(entry.Due))
+        if (
+            entry.DueUnixSeconds >= retention.DueCutoffUnixSeconds
+            && !tombstoneDueTimes.Contains(entry.DueUnixSeconds)
+            && !dueTimesAlsoInRows.Contains(entry.DueUnixSeconds)
+        )
             return;
         var end = entry.Read(job, names.GetNodeName(entry), order);
-        end.Previous = decoded.GetValueOrDefault(end.Due);
-        decoded[end.Due] = end;
+        end.PreviousEntry = decodedByDueTime.GetValueOrDefault(end.DueUnixSeconds);
+        decodedByDueTime[end.DueUnixSeconds] = end;
     }
 
     /// <summary>Decides which decoded entries to remove.</summary>
@@ -101,27 +106,31 @@ internal sealed class SweptJob(JobId job, Retention retention)
     /// would reappear when the winning one is deleted.</returns>
     public List<AttemptRecord> DecideRemovals()
     {
-        foreach (var end in decoded.Values.SelectMany(execution => execution.GetLatestPerNode()))
+        foreach (var end in decodedByDueTime.Values.SelectMany(execution => execution.GetLatestPerNode()))
         {
-            var staysInRows = end.IsTombstone || alsoInRows.Contains(end.Due);
-            var isOld = end.Due < retention.DueBefore && end.Finished < retention.EndedBefore;
+            var staysInRows = end.IsTombstone || dueTimesAlsoInRows.Contains(end.DueUnixSeconds);
+            var isOld =
+                end.DueUnixSeconds < retention.DueCutoffUnixSeconds && end.FinishedAtUnixMs < retention.EndCutoffUnixMs;
             if (staysInRows || isOld)
-                removed.Add((end.Due, end.Node));
+                entriesToRemove.Add((end.DueUnixSeconds, end.Node));
             if (!staysInRows && isOld)
-                DeletedThrough = Math.Max(DeletedThrough ?? end.Due, end.Due);
+                LastDeletedDueTime = Math.Max(LastDeletedDueTime ?? end.DueUnixSeconds, end.DueUnixSeconds);
         }
 
-        return [.. alsoInRows.SelectMany(due => decoded[due].ToRecords())];
+        return [.. dueTimesAlsoInRows.SelectMany(due => decodedByDueTime[due].ToRecords())];
     }
 
     public bool ShouldRemove(PackEntry entry, PackedNames names) =>
-        entry.Due <= excessThrough
-        || (entry.Due <= ReadThrough && removed.Contains((entry.Due, names.GetNodeName(entry))));
+        entry.DueUnixSeconds <= latestExcessDueTime
+        || (
+            entry.DueUnixSeconds <= LastDueTimeToDecode
+            && entriesToRemove.Contains((entry.DueUnixSeconds, names.GetNodeName(entry)))
+        );
 
     private IEnumerable<long> GetDueTimesNewestFirst()
     {
-        foreach (var word in dueBits.Keys.OrderDescending())
-            for (var bits = dueBits[word]; bits != 0; bits ^= 1UL << BitOperations.Log2(bits))
+        foreach (var word in dueTimeBitmap.Keys.OrderDescending())
+            for (var bits = dueTimeBitmap[word]; bits != 0; bits ^= 1UL << BitOperations.Log2(bits))
                 yield return (word << 6) + BitOperations.Log2(bits);
     }
 }

@@ -6,7 +6,7 @@ namespace Dcron.Actors.History.Packs;
 internal static class TrimMarks
 {
     /// <summary>Keeps a pack far below etcd's size limit. Further jobs go into another pack.</summary>
-    private const int MaxJobs = 1_000;
+    private const int MaxJobsPerPack = 1_000;
 
     public static async Task<DateTimeOffset?> ReadForJobAsync(IPackStore store, JobId job, CancellationToken cancel) =>
         (await ReadAsync(store, Shelves.BucketOf(job), cancel)).Max(pack =>
@@ -21,7 +21,7 @@ internal static class TrimMarks
     )
     {
         var all = new List<(string, DateTimeOffset)>();
-        for (var bucket = 0; bucket < Shelves.Buckets; bucket++)
+        for (var bucket = 0; bucket < Shelves.BucketCount; bucket++)
             all.AddRange(
                 (await ReadAsync(store, bucket, cancel))
                     .SelectMany(ParseMarks)
@@ -31,7 +31,7 @@ internal static class TrimMarks
     }
 
     /// <returns>False if another node changed the marks concurrently.</returns>
-    public static async Task<bool> RaiseAsync(
+    public static async Task<bool> TryAdvanceAsync(
         IPackStore store,
         int bucket,
         Dictionary<string, long> dues,
@@ -47,10 +47,10 @@ internal static class TrimMarks
         foreach (var (job, due) in dues)
         {
             var at = packs.FindIndex(p => p.Marks.ContainsKey(job));
-            if (at < 0 && packs.TrueForAll(p => p.Marks.Count >= MaxJobs))
+            if (at < 0 && packs.TrueForAll(p => p.Marks.Count >= MaxJobsPerPack))
                 packs.Add((null, []));
             if (at < 0)
-                at = packs.FindIndex(p => p.Marks.Count < MaxJobs);
+                at = packs.FindIndex(p => p.Marks.Count < MaxJobsPerPack);
             packs[at].Marks[job] = Math.Max(due, packs[at].Marks.GetValueOrDefault(job, due));
             changed.Add(at);
         }

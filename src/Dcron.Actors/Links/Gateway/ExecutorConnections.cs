@@ -15,11 +15,11 @@ internal sealed class ExecutorConnections(
     IActorRef self,
     DcronSettings settings,
     RegistryReplica replica,
-    TrustRelay trust,
-    RefusalLog refusals,
+    TrustRelay trustRelay,
+    RefusalLog refusalLog,
     Action scheduleReport,
     TimeProvider clock,
-    IBootClock boot
+    IBootClock bootClock
 )
 {
     private readonly Cluster cluster = Cluster.Get(system);
@@ -30,31 +30,31 @@ internal sealed class ExecutorConnections(
     private readonly Dictionary<LinkConnection, ExecutorSession?> connections = [];
 
     private HashSet<string?> memberNames = [];
-    private GatewayView view = GatewayViewBuilder.Build(Cluster.Get(system), replica.Term, replica.Registry);
+    private GatewayView gatewayView = GatewayViewBuilder.Build(Cluster.Get(system), replica.Term, replica.Registry);
 
     public NameClashes NameClashes => field ??= new NameClashes(timeouts);
 
-    public IEnumerable<LinkConnection> Open => connections.Keys;
+    public IEnumerable<LinkConnection> OpenConnections => connections.Keys;
 
     /// <summary>The link requests of connected executors that have not been admitted yet.</summary>
-    public IEnumerable<LinkCall> PendingCalls =>
+    public IEnumerable<LinkCall> PendingLinkRequests =>
         sessions
             .Values.Where(caller => caller is { Connection: not null, IsAdmitted: false })
-            .Select(caller => caller.Call);
+            .Select(caller => caller.LinkRequest);
 
     private Func<Incarnation, string?> NodeNameLookup =>
         field ??= process =>
             replica.Registry.Nodes.GetValueOrDefault(process)?.Name
             ?? cluster
                 .State.Members.Where(m => m.UniqueAddress.Uid == process.Value)
-                .Select(m => NodeRoles.NameOf(m.Roles) ?? "")
+                .Select(m => NodeRoles.DecodeName(m.Roles) ?? "")
                 .FirstOrDefault();
 
     private Func<string, bool> IsNameInUse =>
         field ??= name =>
             memberNames.Contains(name)
             || (
-                replica.Registry.Admitted.TryGetValue(name, out var node)
+                replica.Registry.AdmittedByName.TryGetValue(name, out var node)
                 && FindResponsiveSession(node.Process) is not null
             );
 
@@ -63,7 +63,7 @@ internal sealed class ExecutorConnections(
         var line = new LinkConnection(peer);
         connections[line] = null;
         _ = Task.Run(() => ListenAsync(line, self));
-        Greet(line);
+        SendGatewayView(line);
         // The certificate may have been revoked since the handshake.
         if (peer.Tls is { IsTrusted: false })
             Close(line);
@@ -86,26 +86,26 @@ internal sealed class ExecutorConnections(
         }
     }
 
-    private void Greet(LinkConnection line)
+    private void SendGatewayView(LinkConnection line)
     {
-        line.Send(view);
-        if (view.Offer is LinkOffer.Later or LinkOffer.MembersOnly)
+        line.Send(gatewayView);
+        if (gatewayView.Offer is LinkOffer.Later or LinkOffer.MembersOnly)
             Close(line);
     }
 
     /// <summary>Handles a link request, and validates any other message.</summary>
     /// <returns>The sender's session if the message should be dispatched, otherwise null.</returns>
-    public ExecutorSession? Receive(LinkConnection line, object message)
+    public ExecutorSession? ScreenIncomingMessage(LinkConnection line, object message)
     {
         if (!connections.TryGetValue(line, out var caller))
             return null;
         if (caller is null && message is LinkCall call)
-            HandleLinkCall(line, call);
-        if (caller is not { IsAdmitted: true, Call.Node: var node })
+            HandleLinkRequest(line, call);
+        if (caller is not { IsAdmitted: true, LinkRequest.Node: var node })
             return null;
         if (!PeerAuthorization.RefersOnlyToSender(message, node.Name, node.Process, NodeNameLookup))
         {
-            refusals.Warn(
+            refusalLog.Warn(
                 $"Rejected a message from node {node.Name} ({message.GetType().Name}): it impersonates another node"
             );
             return null;
@@ -116,30 +116,31 @@ internal sealed class ExecutorConnections(
             && LinkAdmissionRules.WhyInvalidTags(reloaded.Tags) is { } why
         )
         {
-            Refuse(line, new LinkRefused(why, IsFinal: false));
+            RefuseLink(line, new LinkRefused(why, IsFinal: false));
             return null;
         }
 
         return caller;
     }
 
-    public void OnShutdown(LinkConnection line, ExecutorSession caller, LinkShutdown shutdown)
+    public void OnExecutorShutdown(LinkConnection line, ExecutorSession caller, LinkShutdown shutdown)
     {
-        caller.Termination = (
-            new Absence(caller.Call.Node.Process, shutdown.StoppedBy, HasLeft: true),
-            boot.Milliseconds
+        caller.TerminationProof = (
+            new Absence(caller.LinkRequest.Node.Process, shutdown.StoppedBy, HasLeft: true),
+            bootClock.Milliseconds
         );
         Close(line);
     }
 
-    private void HandleLinkCall(LinkConnection line, LinkCall call)
+    private void HandleLinkRequest(LinkConnection line, LinkCall call)
     {
         // Use the connection's source address, not the claimed one, so that this node never probes another machine.
-        var port = new IPEndPoint(line.Peer.Host, call.Port);
+        var port = new IPEndPoint(line.Peer.RemoteIpAddress, call.Port);
         var node = call.Node with { Address = port.ToString() };
         var caller = sessions.GetValueOrDefault(node.Process);
         var isAnother =
-            (replica.Registry.Nodes.GetValueOrDefault(node.Process) ?? caller?.Call.Node ?? node).Name != node.Name;
+            (replica.Registry.Nodes.GetValueOrDefault(node.Process) ?? caller?.LinkRequest.Node ?? node).Name
+            != node.Name;
         if (
             (
                 isAnother
@@ -149,7 +150,7 @@ internal sealed class ExecutorConnections(
             { } why
         )
         {
-            Refuse(line, new LinkRefused(why, IsFinal: false));
+            RefuseLink(line, new LinkRefused(why, IsFinal: false));
             return;
         }
 
@@ -157,10 +158,10 @@ internal sealed class ExecutorConnections(
             Close(earlier);
         line.PulseIntervalSeconds = LeaseRenewalPacer.GetIntervalSeconds(node.Lease);
         connections[line] = sessions[node.Process] = caller ??= new ExecutorSession(system, self.Path, call);
-        caller.Call = call with { Node = node };
+        caller.LinkRequest = call with { Node = node };
         caller.Connection = line;
-        caller.Termination = null;
-        caller.VerifiedPort = null;
+        caller.TerminationProof = null;
+        caller.VerifiedLivenessPort = null;
         AdmitOrRefuse(caller);
         scheduleReport();
         if (settings.FastCrashDetection && call.Port != 0 && caller.Connection is not null)
@@ -181,7 +182,7 @@ internal sealed class ExecutorConnections(
             return;
         if (
             LinkAdmissionRules.CheckAgainstRegistry(
-                caller.Call.Node,
+                caller.LinkRequest.Node,
                 replica.Registry,
                 caller.IsAdmitted,
                 IsNameInUse
@@ -189,14 +190,14 @@ internal sealed class ExecutorConnections(
             { } refusal
         )
         {
-            if (refusal == LinkAdmissionRules.CreateNameTakenRefusal(caller.Call.Node.Name))
-                NameClashes.RecordRefusal(caller.Call.Node.Name, line.Peer.Host.ToString());
-            Refuse(line, refusal);
+            if (refusal == LinkAdmissionRules.CreateNameTakenRefusal(caller.LinkRequest.Node.Name))
+                NameClashes.RecordRefusal(caller.LinkRequest.Node.Name, line.Peer.RemoteIpAddress.ToString());
+            RefuseLink(line, refusal);
         }
         else if (
             !caller.IsAdmitted
-            && caller.Call.Term <= replica.Term
-            && replica.Registry.Nodes.TryGetValue(caller.Call.Node.Process, out var listed)
+            && caller.LinkRequest.Term <= replica.Term
+            && replica.Registry.Nodes.TryGetValue(caller.LinkRequest.Node.Process, out var listed)
         )
         {
             caller.IsAdmitted = true;
@@ -204,20 +205,20 @@ internal sealed class ExecutorConnections(
         }
     }
 
-    private void Refuse(LinkConnection line, LinkRefused refusal)
+    private void RefuseLink(LinkConnection line, LinkRefused refusal)
     {
         if (!refusal.IsFinal)
             LogRejection(line, refusal.Why);
         // Send the trust data, so that a revoked node knows that restarting will not help.
-        trust.SendExcerpt(line);
+        trustRelay.SendTrustExcerpt(line);
         line.Send(refusal);
         Close(line);
     }
 
     private void LogRejection(LinkConnection line, string why)
     {
-        var name = line.Peer.Tls?.Peer.Name ?? connections.GetValueOrDefault(line)?.Call.Node.Name ?? "a node";
-        refusals.Warn($"Rejected a link from {name} ({line.Peer.Host}): {why}");
+        var name = line.Peer.Tls?.Peer.Name ?? connections.GetValueOrDefault(line)?.LinkRequest.Node.Name ?? "a node";
+        refusalLog.Warn($"Rejected a link from {name} ({line.Peer.RemoteIpAddress}): {why}");
     }
 
     private void Close(LinkConnection line)
@@ -232,15 +233,15 @@ internal sealed class ExecutorConnections(
 
     public void OnConnectionLost(ConnectionLost broken)
     {
-        if (!connections.TryGetValue(broken.Line, out var caller))
+        if (!connections.TryGetValue(broken.Connection, out var caller))
             return;
-        if (broken.Fault is { } fault)
-            LogRejection(broken.Line, fault);
-        Close(broken.Line);
-        if (caller is not { VerifiedPort: { } port, Call: var call })
+        if (broken.ProtocolViolation is { } fault)
+            LogRejection(broken.Connection, fault);
+        Close(broken.Connection);
+        if (caller is not { VerifiedLivenessPort: { } port, LinkRequest: var call })
             return;
         _ = new PortProbe(clock)
-            .RefusedSinceAsync(port.Address.ToString(), port.Port)
+            .ProbeForRefusalTimeAsync(port.Address.ToString(), port.Port)
             .PipeTo(
                 self,
                 success: since => new PortProbed(caller, call, since),
@@ -248,22 +249,28 @@ internal sealed class ExecutorConnections(
             );
     }
 
-    public void OnProbed(PortProbed probed)
+    public void OnLivenessPortProbed(PortProbed probed)
     {
         // If the executor has reconnected since the probe began, it was still alive.
-        if (probed is not { RefusedSince: { } since, Caller: var caller } || !ReferenceEquals(caller.Call, probed.Call))
+        if (
+            probed is not { RefusedSince: { } since, Session: var caller }
+            || !ReferenceEquals(caller.LinkRequest, probed.LinkRequest)
+        )
             return;
-        var process = caller.Call.Node.Process;
+        var process = caller.LinkRequest.Node.Process;
         var measured = caller.ClockOffset is { } offset
-            ? new NodeClock(process, offset, caller.LastPulse?.RoundTrip)
+            ? new NodeClock(process, offset, caller.LastLeaseRequest?.RoundTrip)
             : null;
-        caller.Termination = (new Absence(process, CrashDetector.EstimateStopTime(since, measured)), boot.Milliseconds);
+        caller.TerminationProof = (
+            new Absence(process, CrashDetector.EstimateStopTime(since, measured)),
+            bootClock.Milliseconds
+        );
         scheduleReport();
     }
 
-    public Absence GetAbsence(Incarnation process) =>
-        sessions.GetValueOrDefault(process)?.Termination is var (proof, at)
-        && (proof.HasLeft || boot.Milliseconds - at < CrashVotes.VoteLifetime.TotalMilliseconds)
+    public Absence GetAbsenceReport(Incarnation process) =>
+        sessions.GetValueOrDefault(process)?.TerminationProof is var (proof, at)
+        && (proof.HasLeft || bootClock.Milliseconds - at < CrashVotes.VoteLifetime.TotalMilliseconds)
             ? proof
             : new Absence(process);
 
@@ -272,7 +279,7 @@ internal sealed class ExecutorConnections(
     public ExecutorSession? FindResponsiveSession(Incarnation process) =>
         sessions.TryGetValue(process, out var caller)
         && caller.IsAdmitted
-        && caller.Connection?.SilentSeconds <= timeouts.Silent
+        && caller.Connection?.SilentSeconds <= timeouts.UnavailableAfterSeconds
             ? caller
             : null;
 
@@ -288,26 +295,28 @@ internal sealed class ExecutorConnections(
         catch (Exception e)
         {
             // One bad message must not crash the gateway and close all other connections.
-            refusals.Warn($"{order.GetType().Name} for node {caller.Call.Node.Name} cannot be serialized: {e.Message}");
+            refusalLog.Warn(
+                $"{order.GetType().Name} for node {caller.LinkRequest.Node.Name} cannot be serialized: {e.Message}"
+            );
         }
     }
 
     // Sends executors the current scheduler nodes from gossip, whose confirmations their leases need.
-    public void RefreshView()
+    public void RefreshGatewayView()
     {
-        memberNames = [.. cluster.State.Members.Select(m => NodeRoles.NameOf(m.Roles))];
+        memberNames = [.. cluster.State.Members.Select(m => NodeRoles.DecodeName(m.Roles))];
         var seen = GatewayViewBuilder.Build(cluster, replica.Term, replica.Registry);
-        if (GatewayViewBuilder.AreEquivalent(seen, view))
+        if (GatewayViewBuilder.AreEquivalent(seen, gatewayView))
             return;
-        view = seen;
+        gatewayView = seen;
         foreach (var line in connections.Keys.ToList())
-            Greet(line);
+            SendGatewayView(line);
     }
 
-    public void Tick(Action<Incarnation> onSessionRemoved)
+    public void CheckConnectionsAndPruneSessions(Action<Incarnation> onSessionRemoved)
     {
         foreach (var line in connections.Keys)
-            line.Tick(timeouts.Broken);
+            line.CheckLivenessAndSendHeartbeat(timeouts.CloseAfterSeconds);
         foreach (var (process, caller) in sessions)
         {
             if (caller.Connection is not null || replica.Registry.Nodes.ContainsKey(process))
@@ -319,12 +328,12 @@ internal sealed class ExecutorConnections(
         NameClashes.Tick();
     }
 
-    internal sealed record MessageReceived(LinkConnection Line, object Message, Lane Lane);
+    internal sealed record MessageReceived(LinkConnection Connection, object Message, Lane Lane);
 
-    /// <param name="Fault">Null if the connection just ended.</param>
-    internal sealed record ConnectionLost(LinkConnection Line, string? Fault);
+    /// <param name="ProtocolViolation">Null if the connection just ended.</param>
+    internal sealed record ConnectionLost(LinkConnection Connection, string? ProtocolViolation);
 
-    internal sealed record PortVerified(ExecutorSession Caller, IPEndPoint? Port);
+    internal sealed record PortVerified(ExecutorSession Session, IPEndPoint? Port);
 
-    internal sealed record PortProbed(ExecutorSession Caller, LinkCall Call, DateTimeOffset? RefusedSince);
+    internal sealed record PortProbed(ExecutorSession Session, LinkCall LinkRequest, DateTimeOffset? RefusedSince);
 }

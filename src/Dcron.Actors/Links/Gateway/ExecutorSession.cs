@@ -11,18 +11,18 @@ internal sealed class ExecutorSession
     /// <summary>Further requests evict the oldest, which has long since timed out.</summary>
     private const int MaxPendingRequests = 1000;
 
-    private Dictionary<Lane, IActorRef>? askers;
-    private Lane lastQuestion;
+    private Dictionary<Lane, IActorRef>? requestersByLane;
+    private Lane lastRequestLane;
 
     public ExecutorSession(ActorSystem system, ActorPath hub, LinkCall call)
     {
-        Call = call;
+        LinkRequest = call;
         HistoryReplyTo = new ForwardingRef(system, hub / $"{call.Node.Process}", (answer, _) =>
             Connection?.Send(answer, Lane.History)
         );
     }
 
-    public LinkCall Call { get; set; }
+    public LinkCall LinkRequest { get; set; }
 
     /// <summary>Null while the executor is disconnected.</summary>
     public LinkConnection? Connection { get; set; }
@@ -36,24 +36,25 @@ internal sealed class ExecutorSession
     /// <summary>The scheduler that last sent orders through this gateway.</summary>
     public IActorRef Scheduler { get; set; } = ActorRefs.Nobody;
 
-    public PulseRequest? LastPulse { get; set; }
+    public PulseRequest? LastLeaseRequest { get; set; }
 
     public TimeSpan? ClockOffset { get; set; }
 
     /// <summary>Null if this node cannot reach the port.</summary>
-    public IPEndPoint? VerifiedPort { get; set; }
+    public IPEndPoint? VerifiedLivenessPort { get; set; }
 
     /// <summary>Proof that the process has ended, and when it was obtained, by the boot clock.</summary>
-    public (Absence Proof, long At)? Termination { get; set; }
+    public (Absence Proof, long At)? TerminationProof { get; set; }
 
-    public void Ask(object question, IActorRef asker)
+    public void SendRequest(object question, IActorRef asker)
     {
-        askers ??= [];
-        askers[++lastQuestion] = asker;
-        askers.Remove(lastQuestion - MaxPendingRequests);
-        Connection?.Send(question, lastQuestion);
+        requestersByLane ??= [];
+        requestersByLane[++lastRequestLane] = asker;
+        requestersByLane.Remove(lastRequestLane - MaxPendingRequests);
+        Connection?.Send(question, lastRequestLane);
     }
 
     /// <summary>Returns null if no request is waiting for this response.</summary>
-    public IActorRef? TakeAsker(Lane lane) => askers is not null && askers.Remove(lane, out var asker) ? asker : null;
+    public IActorRef? TakeRequester(Lane lane) =>
+        requestersByLane is not null && requestersByLane.Remove(lane, out var asker) ? asker : null;
 }

@@ -19,24 +19,24 @@ namespace Dcron.Actors.Links.Gateway;
 internal sealed class GatewayActor : UntypedActor
 {
     /// <summary>This many link requests of maximum size fit in one message.</summary>
-    private const int MaxCalls = 200;
+    private const int MaxLinkRequestsPerReport = 200;
 
     /// <summary>Changes are batched for this long, because each report scans the registry.</summary>
     private static readonly TimeSpan ReportDelay = TimeSpan.FromMilliseconds(50);
 
     private readonly Cluster cluster = Cluster.Get(Context.System);
-    private readonly Dictionary<Incarnation, BarredExecutor> downed = [];
+    private readonly Dictionary<Incarnation, BarredExecutor> downedExecutors = [];
     private readonly GatewayDependencies dependencies;
     private readonly TimeProvider clock;
-    private readonly Incarnation self;
+    private readonly Incarnation ownIncarnation;
     private readonly RegistryReplica replica = new();
-    private readonly TrustRelay trust;
-    private readonly LeaseResponder leases;
+    private readonly TrustRelay trustRelay;
+    private readonly LeaseResponder leaseResponder;
     private readonly ExecutorConnections connections;
-    private readonly LinkedNodesBuilder nodes;
-    private readonly WakeTimer everySecond;
+    private readonly LinkedNodesBuilder linkedNodesBuilder;
+    private readonly WakeTimer tickTimer;
     private readonly ITimer reportTimer;
-    private readonly EventHandler onTrust;
+    private readonly EventHandler trustChangedHandler;
     private IActorRef registryActor = ActorRefs.Nobody;
     private bool isReportScheduled;
 
@@ -46,29 +46,29 @@ internal sealed class GatewayActor : UntypedActor
         this.clock = clock;
         var log = Context.GetLogger();
         var actor = Self;
-        self = new Incarnation(cluster.SelfUniqueAddress.Uid);
-        trust = new TrustRelay(dependencies.Trust, dependencies.Scheduler);
-        leases = new LeaseResponder(self, replica, dependencies.Membership, log, clock, boot);
+        ownIncarnation = new Incarnation(cluster.SelfUniqueAddress.Uid);
+        trustRelay = new TrustRelay(dependencies.Trust, dependencies.Scheduler);
+        leaseResponder = new LeaseResponder(ownIncarnation, replica, dependencies.Membership, log, clock, boot);
         connections = new ExecutorConnections(
             Context.System,
             actor,
             settings,
             replica,
-            trust,
+            trustRelay,
             new RefusalLog(log, clock),
             ScheduleReport,
             clock,
             boot
         );
-        nodes = new LinkedNodesBuilder(settings, replica, connections);
-        everySecond = new WakeTimer(clock, actor);
+        linkedNodesBuilder = new LinkedNodesBuilder(settings, replica, connections);
+        tickTimer = new WakeTimer(clock, actor);
         reportTimer = clock.CreateTimer(
             _ => actor.Tell(new ReportDue(), ActorRefs.NoSender),
             null,
             Timeout.InfiniteTimeSpan,
             Timeout.InfiniteTimeSpan
         );
-        onTrust = (_, _) => actor.Tell(new TrustChanged(), ActorRefs.NoSender);
+        trustChangedHandler = (_, _) => actor.Tell(new TrustChanged(), ActorRefs.NoSender);
     }
 
     protected override void PreStart()
@@ -78,17 +78,17 @@ internal sealed class GatewayActor : UntypedActor
             ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents,
             typeof(ClusterEvent.IMemberEvent)
         );
-        dependencies.Trust?.Changed += onTrust;
-        everySecond.WakeAt(clock.Now());
+        dependencies.Trust?.Changed += trustChangedHandler;
+        tickTimer.WakeAt(clock.Now());
     }
 
     protected override void PostStop()
     {
         cluster.Unsubscribe(Self);
-        dependencies.Trust?.Changed -= onTrust;
-        everySecond.Dispose();
+        dependencies.Trust?.Changed -= trustChangedHandler;
+        tickTimer.Dispose();
         reportTimer.Dispose();
-        foreach (var line in connections.Open)
+        foreach (var line in connections.OpenConnections)
             line.Dispose();
     }
 
@@ -107,15 +107,15 @@ internal sealed class GatewayActor : UntypedActor
                 connections.OnConnectionLost(m);
                 break;
             case ExecutorConnections.PortVerified m:
-                m.Caller.VerifiedPort = m.Port;
+                m.Session.VerifiedLivenessPort = m.Port;
                 break;
             case ExecutorConnections.PortProbed m:
-                connections.OnProbed(m);
+                connections.OnLivenessPortProbed(m);
                 break;
 
             // From the scheduler and from clients.
             case OrderBatch m:
-                connections.ForwardToExecutor(m.To, m.Term, m, Sender);
+                connections.ForwardToExecutor(m.Recipient, m.Term, m, Sender);
                 break;
             case CrontabOrders m:
                 connections.ForwardToExecutor(m.To, m.Term, m, Sender);
@@ -135,7 +135,7 @@ internal sealed class GatewayActor : UntypedActor
 
             // From this node.
             case Pulse m:
-                leases.OnVerdict(m);
+                leaseResponder.OnMembershipVerdict(m);
                 break;
             case Wake:
                 Tick();
@@ -147,7 +147,7 @@ internal sealed class GatewayActor : UntypedActor
                 ScheduleReport();
                 break;
             case TrustChanged:
-                trust.OnTrustChanged(connections.Open, Self);
+                trustRelay.OnTrustChanged(connections.OpenConnections, Self);
                 break;
             default:
                 Unhandled(message);
@@ -158,7 +158,7 @@ internal sealed class GatewayActor : UntypedActor
     private void OnMessageReceived(ExecutorConnections.MessageReceived heard)
     {
         var (line, message, lane) = heard;
-        if (connections.Receive(line, message) is not { } caller)
+        if (connections.ScreenIncomingMessage(line, message) is not { } caller)
             return;
         switch (lane, message)
         {
@@ -169,31 +169,31 @@ internal sealed class GatewayActor : UntypedActor
                 dependencies.History.Tell(message, caller.HistoryReplyTo);
                 break;
             case (Lane.Hub, PulseRequest m):
-                leases.HandleLeaseRequest(caller, m);
+                leaseResponder.HandleLeaseRequest(caller, m);
                 break;
             case (Lane.Hub, TrustReport m):
-                trust.OnTrustReport(line, m);
+                trustRelay.OnTrustReport(line, m);
                 break;
             case (Lane.Hub, LinkShutdown m):
-                connections.OnShutdown(line, caller, m);
+                connections.OnExecutorShutdown(line, caller, m);
                 break;
             default:
-                caller.TakeAsker(lane)?.Tell(message);
+                caller.TakeRequester(lane)?.Tell(message);
                 break;
         }
     }
 
     private void HandleRegistryUpdate(RegistryUpdate update)
     {
-        if (update.To != self || update.Term < replica.Term)
+        if (update.To != ownIncarnation || update.Term < replica.Term)
             return;
         registryActor = Sender;
         if (replica.Apply(update))
         {
-            connections.RefreshView();
+            connections.RefreshGatewayView();
             connections.ReviewAdmissions();
-            foreach (var process in downed.Keys.Where(p => !replica.Registry.Nodes.ContainsKey(p)).ToList())
-                downed.Remove(process);
+            foreach (var process in downedExecutors.Keys.Where(p => !replica.Registry.Nodes.ContainsKey(p)).ToList())
+                downedExecutors.Remove(process);
             ScheduleReport();
         }
 
@@ -202,11 +202,11 @@ internal sealed class GatewayActor : UntypedActor
 
     private void Tick()
     {
-        connections.Tick(leases.Forget);
-        leases.RepeatVerdictRequest();
-        connections.RefreshView();
-        dependencies.Directory.Tell(nodes.Build());
-        everySecond.WakeAt(clock.Now().AddSeconds(1));
+        connections.CheckConnectionsAndPruneSessions(leaseResponder.ForgetClockOffset);
+        leaseResponder.RepeatVerdictRequest();
+        connections.RefreshGatewayView();
+        dependencies.Directory.Tell(linkedNodesBuilder.Build());
+        tickTimer.WakeAt(clock.Now().AddSeconds(1));
     }
 
     private void ScheduleReport()
@@ -219,48 +219,48 @@ internal sealed class GatewayActor : UntypedActor
     private void SendReports()
     {
         isReportScheduled = false;
-        connections.RefreshView();
-        dependencies.Directory.Tell(nodes.Build());
+        connections.RefreshGatewayView();
+        dependencies.Directory.Tell(linkedNodesBuilder.Build());
         SendConnectionsReport();
     }
 
     private void SendConnectionsReport()
     {
-        var calls = connections.PendingCalls.Take(MaxCalls);
+        var calls = connections.PendingLinkRequests.Take(MaxLinkRequestsPerReport);
         var absent = replica
             .Registry.Nodes.Keys.Where(process => connections.FindResponsiveSession(process) is null)
-            .Select(connections.GetAbsence);
+            .Select(connections.GetAbsenceReport);
         registryActor.Tell(
             new ConnectionsReport(
-                self,
+                ownIncarnation,
                 replica.IsBehind ? 0 : replica.Registry.Version,
                 [.. calls],
                 [.. absent],
-                [.. downed.Values]
+                [.. downedExecutors.Values]
             )
         );
     }
 
     private void ForwardQuery(AskLinked asked)
     {
-        var node = replica.Registry.Admitted.GetValueOrDefault(asked.Node);
+        var node = replica.Registry.AdmittedByName.GetValueOrDefault(asked.Node);
         if (node is not null && connections.FindResponsiveSession(node.Process) is { } caller)
-            caller.Ask(asked.Question, Sender);
-        else if (asked.IsPassedOn)
+            caller.SendRequest(asked.Request, Sender);
+        else if (asked.IsForwarded)
             return;
-        else if (node is null && asked.Question is AskOutput)
-            Sender.Tell(OutputRead.Nothing);
+        else if (node is null && asked.Request is AskOutput)
+            Sender.Tell(OutputRead.AttemptNotOnNode);
         else
-            foreach (var hub in new ClusterPeers(Context.System).Gateways())
-                hub.Tell(asked with { IsPassedOn = true }, Sender);
+            foreach (var hub in new ClusterPeers(Context.System).GetGateways())
+                hub.Tell(asked with { IsForwarded = true }, Sender);
     }
 
     // A downed executor is reported repeatedly, even to the next scheduler, until it is persisted.
     private void HandleDownNodes(DownNodes asked)
     {
         foreach (var name in asked.Nodes)
-            if (replica.Registry.Admitted.TryGetValue(name, out var node))
-                downed[node.Process] = new BarredExecutor(node.Process, asked.Why);
+            if (replica.Registry.AdmittedByName.TryGetValue(name, out var node))
+                downedExecutors[node.Process] = new BarredExecutor(node.Process, asked.Why);
         ScheduleReport();
     }
 

@@ -14,7 +14,7 @@ internal static class GatewayViewBuilder
             )
             .ToList();
         var offer = members.Exists(m => m.UniqueAddress == cluster.SelfUniqueAddress)
-            ? GetOffer(members.Select(m => m.Roles))
+            ? DetermineLinkOffer(members.Select(m => m.Roles))
             : LinkOffer.Later;
         var self = ClusterMembers.AddressOf(cluster.SelfAddress);
         return new GatewayView(
@@ -39,7 +39,7 @@ internal static class GatewayViewBuilder
     }
 
     /// <param name="members">Each member's roles, according to gossip.</param>
-    public static LinkOffer GetOffer(IEnumerable<IReadOnlyCollection<string>> members)
+    public static LinkOffer DetermineLinkOffer(IEnumerable<IReadOnlyCollection<string>> members)
     {
         var rolesWithoutLinks = members
             .Where(roles => !NodeRoles.SupportsLinks(roles))

@@ -12,71 +12,79 @@ namespace Dcron.Actors.Links.Gateway;
 /// executors.
 /// </remarks>
 internal sealed class LeaseResponder(
-    Incarnation self,
+    Incarnation ownIncarnation,
     RegistryReplica replica,
     IActorRef? membership,
     ILoggingAdapter log,
     TimeProvider clock,
-    IBootClock boot
+    IBootClock bootClock
 )
 {
     private const long VerdictCacheMilliseconds = 50;
 
     /// <summary>A larger clock offset or round trip is invalid, and would overflow.</summary>
-    private static readonly TimeSpan Century = TimeSpan.FromDays(36_500);
+    private static readonly TimeSpan MaxPlausibleDuration = TimeSpan.FromDays(36_500);
 
-    private readonly ClockOffsets clocks = new();
-    private readonly HashSet<ExecutorSession> unanswered = [];
+    private readonly ClockOffsets clockOffsets = new();
+    private readonly HashSet<ExecutorSession> sessionsAwaitingVerdict = [];
 
     /// <summary>The membership table's verdict on this node, with the boot clock time of the request.</summary>
-    private Pulse? ownVerdict;
+    private Pulse? ownMembershipVerdict;
 
     public void HandleLeaseRequest(ExecutorSession caller, PulseRequest request)
     {
         var ahead = request.Clock - clock.Now();
-        if (ahead.Duration() > Century || request.RoundTrip > Century || request.RoundTrip < TimeSpan.Zero)
+        if (
+            ahead.Duration() > MaxPlausibleDuration
+            || request.RoundTrip > MaxPlausibleDuration
+            || request.RoundTrip < TimeSpan.Zero
+        )
             return;
-        var offset = clocks.Add(request.From, ahead);
-        if (clocks.ShouldWarn(request.From, offset))
-            log.Warning("Node {0}: {1}.", request.Node, NodeView.ClockWarning(offset));
-        caller.LastPulse = request;
+        var offset = clockOffsets.AddSampleAndEstimate(request.From, ahead);
+        if (clockOffsets.ShouldWarn(request.From, offset))
+            log.Warning("Node {0}: {1}.", request.Node, NodeView.FormatClockWarning(offset));
+        caller.LastLeaseRequest = request;
         caller.ClockOffset = offset;
-        if (membership is null || boot.Milliseconds - ownVerdict?.Stamp < VerdictCacheMilliseconds)
+        if (
+            membership is null
+            || bootClock.Milliseconds - ownMembershipVerdict?.RequestBootClockMs < VerdictCacheMilliseconds
+        )
             SendLeaseResponse(caller);
-        else if (unanswered.Add(caller) && unanswered.Count == 1)
-            RequestVerdict();
+        else if (sessionsAwaitingVerdict.Add(caller) && sessionsAwaitingVerdict.Count == 1)
+            RequestMembershipVerdict();
     }
 
     public void RepeatVerdictRequest()
     {
-        if (unanswered.Count > 0)
-            RequestVerdict();
+        if (sessionsAwaitingVerdict.Count > 0)
+            RequestMembershipVerdict();
     }
 
-    public void Forget(Incarnation process) => clocks.Forget(process);
+    public void ForgetClockOffset(Incarnation process) => clockOffsets.RemoveNode(process);
 
-    private void RequestVerdict() =>
-        membership.Tell(new CompleteLeaseConfirmation(new Pulse(replica.Term, self, boot.Milliseconds)));
+    private void RequestMembershipVerdict() =>
+        membership.Tell(new CompleteLeaseConfirmation(new Pulse(replica.Term, ownIncarnation, bootClock.Milliseconds)));
 
-    public void OnVerdict(Pulse verdict)
+    public void OnMembershipVerdict(Pulse verdict)
     {
-        ownVerdict = verdict;
-        foreach (var caller in unanswered)
+        ownMembershipVerdict = verdict;
+        foreach (var caller in sessionsAwaitingVerdict)
             SendLeaseResponse(caller);
-        unanswered.Clear();
+        sessionsAwaitingVerdict.Clear();
     }
 
     private void SendLeaseResponse(ExecutorSession caller)
     {
-        if (caller is not { IsAdmitted: true, Connection: { } line, LastPulse: { } request })
+        if (caller is not { IsAdmitted: true, Connection: { } line, LastLeaseRequest: { } request })
             return;
-        var verdict = ownVerdict is null
-            ? MembershipVerdict.NoList
-            : ownVerdict.Verdict with
+        var verdict = ownMembershipVerdict is null
+            ? MembershipVerdict.NoMembershipTable
+            : ownMembershipVerdict.MembershipStatus with
             {
                 ObservationAge =
-                    ownVerdict.Verdict.ObservationAge + TimeSpan.FromMilliseconds(boot.Milliseconds - ownVerdict.Stamp),
+                    ownMembershipVerdict.MembershipStatus.ObservationAge
+                    + TimeSpan.FromMilliseconds(bootClock.Milliseconds - ownMembershipVerdict.RequestBootClockMs),
             };
-        line.Send(new Pulse(replica.Term, request.From, request.Stamp) { Verdict = verdict });
+        line.Send(new Pulse(replica.Term, request.From, request.Stamp) { MembershipStatus = verdict });
     }
 }

@@ -17,11 +17,11 @@ internal sealed class LinkedNodesBuilder(
     {
         // The list must fit in one message, and the registry's size includes only each node's original tags, not
         // reloaded ones.
-        var room = ExecutorRegistry.MaxBytes - replica.Registry.Bytes;
-        var views = new List<NodeView>(replica.Registry.Admitted.Count);
-        foreach (var node in replica.Registry.Admitted.Values)
+        var room = ExecutorRegistry.MaxBytes - replica.Registry.EstimatedBytes;
+        var views = new List<NodeView>(replica.Registry.AdmittedByName.Count);
+        foreach (var node in replica.Registry.AdmittedByName.Values)
         {
-            var tags = connections.FindSession(node.Process)?.LastPulse?.Profile?.Tags;
+            var tags = connections.FindSession(node.Process)?.LastLeaseRequest?.Profile?.Tags;
             var growth = tags is null ? 0 : LinkedNode.EstimateTagsSize(tags) - LinkedNode.EstimateTagsSize(node.Tags);
             if (growth <= room)
                 room -= growth;
@@ -30,16 +30,16 @@ internal sealed class LinkedNodesBuilder(
             views.Add(CreateNodeView(node, tags ?? node.Tags));
         }
 
-        return new LinkedNodes(replica.Term, [.. NodeProblems.LimitCauses(views)])
+        return new LinkedNodes(replica.Term, [.. NodeProblems.LimitProblemDetails(views)])
         {
-            Clashes = connections.NameClashes.Problems,
+            NameClashes = connections.NameClashes.Problems,
         };
     }
 
     private NodeView CreateNodeView(LinkedNode node, ImmutableSortedDictionary<string, string> tags)
     {
         var caller = connections.FindSession(node.Process);
-        var pulse = caller?.LastPulse;
+        var pulse = caller?.LastLeaseRequest;
         var status = connections.FindResponsiveSession(node.Process) is null ? NodeStatus.Unreachable : NodeStatus.Up;
         return new NodeView(
             node.Name,
@@ -63,10 +63,10 @@ internal sealed class LinkedNodesBuilder(
             Adoptable = pulse?.Adoptable ?? 0,
             Problems = NodeProblems.Create(pulse?.ShimProblem, pulse?.Profile, pulse?.CrontabProblem),
             Disagreement =
-                node.Lease == settings.Lease
+                node.Lease == settings.LeaseDuration
                     ? null
                     : $"its dcron.executor.warrant is {DurationText.Format(node.Lease)}, "
-                        + $"but {DurationText.Format(settings.Lease)} on {settings.NodeName}; use the same value on all nodes",
+                        + $"but {DurationText.Format(settings.LeaseDuration)} on {settings.NodeName}; use the same value on all nodes",
         };
     }
 }

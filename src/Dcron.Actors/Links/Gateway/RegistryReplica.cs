@@ -17,7 +17,7 @@ internal sealed class RegistryReplica
     {
         var before = (Registry, Term);
         Term = update.Term;
-        Registry = update.Change.Version > Registry.Version ? Registry.With(update.Change) : Registry;
+        Registry = update.Change.Version > Registry.Version ? Registry.WithChange(update.Change) : Registry;
         IsBehind = Registry.Version < update.Change.Version;
         return before != (Registry, Term);
     }

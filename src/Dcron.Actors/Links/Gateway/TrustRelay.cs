@@ -39,7 +39,7 @@ internal sealed class TrustRelay(NodeTrust? trust, IActorRef scheduler)
         });
     }
 
-    public void SendExcerpt(LinkConnection line)
+    public void SendTrustExcerpt(LinkConnection line)
     {
         if (trust is not null)
             line.Send(GetExcerpts(trust).ForNode(line.Peer.Tls!.Peer.Name));

@@ -11,8 +11,8 @@ namespace Dcron.Actors.Links.Uplinks;
 /// </summary>
 internal sealed class GatewayEndpoint(ActorSystem system, string address)
 {
-    private readonly ActorPath root = new RootActorPath(
-        ClusterPeers.AddressAt(new Address("akka.tcp", system.Name), address)
+    private readonly ActorPath rootPath = new RootActorPath(
+        ClusterPeers.ToAkkaAddress(new Address("akka.tcp", system.Name), address)
     );
 
     public string Address => address;
@@ -27,22 +27,22 @@ internal sealed class GatewayEndpoint(ActorSystem system, string address)
     /// <summary>Why there is no connection.</summary>
     public string? LastError { get; set; }
 
-    public IActorRef Gateway => field ??= CreateRef(Lane.Hub);
+    public IActorRef Gateway => field ??= CreateLaneActorRef(Lane.Hub);
 
-    public IActorRef History => field ??= CreateRef(Lane.History);
+    public IActorRef History => field ??= CreateLaneActorRef(Lane.History);
 
-    private IActorRef Scheduler => field ??= CreateRef(Lane.Scheduler);
+    private IActorRef Scheduler => field ??= CreateLaneActorRef(Lane.Scheduler);
 
     /// <summary>Returns the actor reference for the remote end of a lane.</summary>
-    public IActorRef GetRef(Lane lane) =>
+    public IActorRef GetLaneActorRef(Lane lane) =>
         lane switch
         {
             Lane.Hub => Gateway,
             Lane.Scheduler => Scheduler,
             Lane.History => History,
-            _ => CreateRef(lane),
+            _ => CreateLaneActorRef(lane),
         };
 
-    private ForwardingRef CreateRef(Lane lane) =>
-        new(system, root / $"{lane}", (message, _) => Connection?.Send(message, lane));
+    private ForwardingRef CreateLaneActorRef(Lane lane) =>
+        new(system, rootPath / $"{lane}", (message, _) => Connection?.Send(message, lane));
 }

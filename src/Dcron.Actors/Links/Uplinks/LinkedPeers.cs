@@ -6,26 +6,26 @@ namespace Dcron.Actors.Links.Uplinks;
 /// <summary>The <see cref="IPeers"/> that the gateways have reported. A linked executor knows no other nodes.</summary>
 internal sealed class LinkedPeers : IPeers
 {
-    private volatile PeerSet known = new([], [], []);
+    private volatile PeerSet currentPeers = new([], [], []);
 
-    public bool AreLinked => true;
+    public bool UsesLink => true;
 
-    public void Set(ICanTell[] confirmers, ICanTell[] joining, ICanTell[] histories) =>
-        known = new PeerSet(confirmers, joining, histories);
+    public void SetPeers(ICanTell[] confirmers, ICanTell[] joining, ICanTell[] histories) =>
+        currentPeers = new PeerSet(confirmers, joining, histories);
 
-    public IReadOnlyList<ICanTell> LeaseConfirmers() => known.Confirmers;
+    public IReadOnlyList<ICanTell> GetLeaseConfirmers() => currentPeers.LeaseConfirmers;
 
-    public IReadOnlyList<ICanTell> JoiningConfirmers() => known.Joining;
+    public IReadOnlyList<ICanTell> GetJoiningLeaseConfirmers() => currentPeers.JoiningConfirmers;
 
-    public IReadOnlyList<ICanTell> Histories() => known.Histories;
+    public IReadOnlyList<ICanTell> GetHistoryActors() => currentPeers.HistoryActors;
 
-    public IReadOnlyList<ICanTell> Directories() => [];
+    public IReadOnlyList<ICanTell> GetNodeDirectories() => [];
 
-    public ICanTell? Directory(string node) => null;
+    public ICanTell? FindNodeDirectory(string node) => null;
 
-    public ICanTell? Executor(string node) => null;
+    public ICanTell? FindExecutor(string node) => null;
 
-    public ICanTell? OutputReader(string node) => null;
+    public ICanTell? FindLiveOutputActor(string node) => null;
 
-    private sealed record PeerSet(ICanTell[] Confirmers, ICanTell[] Joining, ICanTell[] Histories);
+    private sealed record PeerSet(ICanTell[] LeaseConfirmers, ICanTell[] JoiningConfirmers, ICanTell[] HistoryActors);
 }

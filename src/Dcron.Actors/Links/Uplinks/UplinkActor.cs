@@ -19,32 +19,32 @@ internal sealed class UplinkActor : UntypedActor
 
     /// <summary>After this many connections are closed without a greeting, the node shuts down, because the cluster may
     /// have rolled back to a release without links.</summary>
-    private const int MaxHangUps = 60;
+    private const int MaxConsecutiveDisconnects = 60;
 
     private readonly ILoggingAdapter log = Context.GetLogger();
     private readonly LinkTimeouts timeouts = LinkDefaults.GetTimeouts(Context.System);
     private readonly Dictionary<string, GatewayEndpoint> gateways = [];
-    private readonly GatewayViews views = new();
-    private readonly CancellationTokenSource stop = new();
+    private readonly GatewayViews gatewayViews = new();
+    private readonly CancellationTokenSource stopSource = new();
     private readonly ClusterContact contact;
     private readonly Uplink uplink;
     private readonly TimeProvider clock;
-    private readonly WakeTimer everySecond;
-    private LinkCall call;
+    private readonly WakeTimer tickTimer;
+    private LinkCall linkRequest;
     private ImmutableArray<string> lastAdvertisedGateways = [];
-    private (GatewayEndpoint? By, long Term, long Session) hello;
+    private (GatewayEndpoint? By, long Term, long Session) currentSchedulerSession;
     private (IActorRef? Asker, long Version) trustRequest;
     private int secondsDisconnected;
-    private int hangUps;
+    private int consecutiveDisconnects;
     private bool isShuttingDown;
 
     public UplinkActor(ClusterContact contact, LinkCall call, Uplink uplink, TimeProvider clock)
     {
         this.contact = contact;
-        this.call = call;
+        this.linkRequest = call;
         this.uplink = uplink;
         this.clock = clock;
-        everySecond = new WakeTimer(clock, Self);
+        tickTimer = new WakeTimer(clock, Self);
     }
 
     protected override void PreStart() => Tick();
@@ -53,8 +53,8 @@ internal sealed class UplinkActor : UntypedActor
 
     protected override void PostStop()
     {
-        stop.Cancel();
-        everySecond.Dispose();
+        stopSource.Cancel();
+        tickTimer.Dispose();
         foreach (var hub in gateways.Values)
             hub.Connection?.Dispose();
     }
@@ -64,22 +64,22 @@ internal sealed class UplinkActor : UntypedActor
         switch (message)
         {
             case MessageReceived m:
-                if (m.Hub.Connection == m.Line)
-                    OnMessageReceived(m.Hub, m.Message, m.Lane);
+                if (m.Gateway.Connection == m.Connection)
+                    OnMessageReceived(m.Gateway, m.Message, m.Lane);
                 break;
             case ConnectionLost m:
-                if (m.Hub.Connection == m.Line)
-                    Close(m.Hub, m.Why);
+                if (m.Gateway.Connection == m.Connection)
+                    CloseConnection(m.Gateway, m.Reason);
                 break;
             case Wake:
                 Tick();
                 break;
-            case Dial m:
-                OnDialled(gateways[m.Address], m);
+            case GatewayConnectResult m:
+                OnConnectCompleted(gateways[m.Address], m);
                 break;
             case TrustReport m:
                 trustRequest = (Sender, m.Version);
-                hello.By?.Gateway.Tell(m);
+                currentSchedulerSession.By?.Gateway.Tell(m);
                 break;
             case LinkShutdown m:
                 SendShutdownNotice(m);
@@ -95,27 +95,30 @@ internal sealed class UplinkActor : UntypedActor
         if (isShuttingDown)
             return;
         foreach (var hub in gateways.Values)
-            hub.Connection?.Tick(timeouts.Broken);
-        DialMissing();
+            hub.Connection?.CheckLivenessAndSendHeartbeat(timeouts.CloseAfterSeconds);
+        ConnectToMissingGateways();
         secondsDisconnected = gateways.Values.Any(hub => hub.IsAdmitted) ? 0 : secondsDisconnected + 1;
-        if (secondsDisconnected % WarnEverySeconds == timeouts.Broken % WarnEverySeconds && secondsDisconnected > 0)
+        if (
+            secondsDisconnected % WarnEverySeconds == timeouts.CloseAfterSeconds % WarnEverySeconds
+            && secondsDisconnected > 0
+        )
             log.Warning(
                 "Not connected to any scheduler node; retrying. {0}. {1}",
                 string.Join("; ", gateways.Values.Select(DescribeProblem)),
-                LinkDefaults.MovedAdvice
+                LinkDefaults.AddressChangeAdvice
             );
-        everySecond.WakeAt(clock.Now().AddSeconds(1));
+        tickTimer.WakeAt(clock.Now().AddSeconds(1));
 
         static string DescribeProblem(GatewayEndpoint hub) =>
             $"{hub.Address}: {(hub.Connection is null ? hub.LastError?.TrimEnd('.') ?? "no response" : "it is waiting for the scheduler")}";
     }
 
-    private void DialMissing()
+    private void ConnectToMissingGateways()
     {
         HashSet<string> wanted =
         [
-            .. views.Gateways,
-            .. views.JoiningGateways,
+            .. gatewayViews.Gateways,
+            .. gatewayViews.JoiningGateways,
             .. gateways.Values.Any(hub => hub.Connection is not null)
                 ? []
                 : contact.FindSeeds().Concat(lastAdvertisedGateways),
@@ -130,20 +133,26 @@ internal sealed class UplinkActor : UntypedActor
             hub.IsConnecting = true;
             // A new node connects immediately. Reconnects are jittered, because all executors lost the connection
             // together.
-            _ = DialAsync(
+            _ = ConnectAfterDelayAsync(
                     hub.Address,
-                    call.Node.Ticket == 0 ? TimeSpan.Zero : views.ReconnectWindow * Random.Shared.NextDouble(),
-                    stop.Token
+                    linkRequest.Node.Ticket == 0
+                        ? TimeSpan.Zero
+                        : gatewayViews.ReconnectWindow * Random.Shared.NextDouble(),
+                    stopSource.Token
                 )
                 .PipeTo(Self);
         }
     }
 
-    private async Task<Dial> DialAsync(string address, TimeSpan after, CancellationToken cancel)
+    private async Task<GatewayConnectResult> ConnectAfterDelayAsync(
+        string address,
+        TimeSpan after,
+        CancellationToken cancel
+    )
     {
         await Task.Delay(after, clock, cancel)
             .ConfigureAwait(ConfigureAwaitOptions.ForceYielding | ConfigureAwaitOptions.SuppressThrowing);
-        return await Dial.ConnectAsync(address, contact.Trust, clock, cancel);
+        return await GatewayConnectResult.ConnectAsync(address, contact.Trust, clock, cancel);
     }
 
     private GatewayEndpoint GetOrAddGateway(string address) =>
@@ -151,19 +160,24 @@ internal sealed class UplinkActor : UntypedActor
             ? hub
             : gateways[address] = new GatewayEndpoint(Context.System, address);
 
-    private void OnDialled(GatewayEndpoint hub, Dial dial)
+    private void OnConnectCompleted(GatewayEndpoint hub, GatewayConnectResult dial)
     {
         hub.IsConnecting = false;
-        if (dial is Dial.Failed failed)
+        if (dial is GatewayConnectResult.Failed failed)
         {
-            hub.LastError = failed.Why;
-            if (failed.HungUp && secondsDisconnected > 0 && call.Node.Ticket != 0 && ++hangUps == MaxHangUps)
+            hub.LastError = failed.Reason;
+            if (
+                failed.WasClosedByPeer
+                && secondsDisconnected > 0
+                && linkRequest.Node.Ticket != 0
+                && ++consecutiveDisconnects == MaxConsecutiveDisconnects
+            )
                 ShutDownNode("no scheduler node accepts its link any more");
         }
 
-        if (dial is not Dial.Answered { Connection: var line, View: var view })
+        if (dial is not GatewayConnectResult.Answered { Connection: var line, GatewayView: var view })
             return;
-        hangUps = 0;
+        consecutiveDisconnects = 0;
         lastAdvertisedGateways = view.Hubs;
         // A seed may be an alias or a load balancer. Use only a node's own address, so that it counts once.
         if (isShuttingDown || view.Self != hub.Address)
@@ -174,11 +188,11 @@ internal sealed class UplinkActor : UntypedActor
         }
 
         var actor = Self;
-        line.PulseIntervalSeconds = LeaseRenewalPacer.GetIntervalSeconds(call.Node.Lease);
-        line.Send(call);
+        line.PulseIntervalSeconds = LeaseRenewalPacer.GetIntervalSeconds(linkRequest.Node.Lease);
+        line.Send(linkRequest);
         hub.Connection = line;
         _ = Task.Run(() => ListenAsync(hub, line, actor));
-        OnView(hub, view);
+        OnGatewayView(hub, view);
     }
 
     private async Task ListenAsync(GatewayEndpoint hub, LinkConnection line, IActorRef actor)
@@ -214,7 +228,7 @@ internal sealed class UplinkActor : UntypedActor
         switch (message)
         {
             case GatewayView m:
-                OnView(hub, m);
+                OnGatewayView(hub, m);
                 break;
             case LinkAdmitted m:
                 OnAdmitted(hub, m.Ticket);
@@ -223,7 +237,7 @@ internal sealed class UplinkActor : UntypedActor
                 ShutDownNode(m.Why);
                 break;
             case LinkRefused m:
-                Close(hub, $"it rejected this node: {m.Why}");
+                CloseConnection(hub, $"it rejected this node: {m.Why}");
                 break;
             case ClusterTrust m:
                 if (m.Version > trustRequest.Version)
@@ -232,51 +246,53 @@ internal sealed class UplinkActor : UntypedActor
             case Hello m:
                 OnHello(hub, m);
                 break;
-            case OrderBatch when hub != hello.By:
+            case OrderBatch when hub != currentSchedulerSession.By:
                 break; // Superseded by a hello through another gateway.
             case AskOutput:
-                Context.ActorSelection(uplink.Executor.Path / LiveOutputActor.Name).Tell(message, hub.GetRef(lane));
+                Context
+                    .ActorSelection(uplink.Executor.Path / LiveOutputActor.Name)
+                    .Tell(message, hub.GetLaneActorRef(lane));
                 break;
             case LeaveCluster m:
-                OnLeave(m, hub.GetRef(lane));
+                OnLeaveCluster(m, hub.GetLaneActorRef(lane));
                 break;
             default:
-                uplink.Executor.Tell(message, hub.GetRef(lane));
+                uplink.Executor.Tell(message, hub.GetLaneActorRef(lane));
                 break;
         }
     }
 
-    private void OnView(GatewayEndpoint hub, GatewayView view)
+    private void OnGatewayView(GatewayEndpoint hub, GatewayView view)
     {
         const string membersOnly = "a scheduler node does not accept links (it may run an earlier release)";
         if (view.Offer == LinkOffer.Later)
-            Close(hub, "it is not currently in a cluster");
+            CloseConnection(hub, "it is not currently in a cluster");
         else if (view.Offer == LinkOffer.MembersOnly)
             ShutDownNode(membersOnly);
         else
         {
-            views.RecordView(view);
-            var hasNewGateway = views
-                .Gateways.Concat(views.JoiningGateways)
+            gatewayViews.RecordView(view);
+            var hasNewGateway = gatewayViews
+                .Gateways.Concat(gatewayViews.JoiningGateways)
                 .Any(address => !gateways.ContainsKey(address));
             SetPeers();
             if (hasNewGateway)
-                DialMissing();
+                ConnectToMissingGateways();
         }
     }
 
     private void OnAdmitted(GatewayEndpoint hub, long ticket)
     {
         // A different ticket means that the node was downed in between, so its attempts may have run elsewhere.
-        if (call.Node.Ticket != 0 && call.Node.Ticket != ticket)
+        if (linkRequest.Node.Ticket != 0 && linkRequest.Node.Ticket != ticket)
         {
             ShutDownNode("it was removed from the cluster");
             return;
         }
 
-        if (secondsDisconnected >= timeouts.Broken)
+        if (secondsDisconnected >= timeouts.CloseAfterSeconds)
             log.Info("Connected to scheduler node {0}.", hub.Address);
-        call = call with { Node = call.Node with { Ticket = ticket } };
+        linkRequest = linkRequest with { Node = linkRequest.Node with { Ticket = ticket } };
         hub.IsAdmitted = true;
         secondsDisconnected = 0;
         SetPeers();
@@ -285,11 +301,14 @@ internal sealed class UplinkActor : UntypedActor
     // Each session uses one gateway, so that its orders arrive in sequence.
     private void OnHello(GatewayEndpoint hub, Hello message)
     {
-        if ((message.Term, message.Session).CompareTo((hello.Term, hello.Session)) < 0)
+        if (
+            (message.Term, message.Session).CompareTo((currentSchedulerSession.Term, currentSchedulerSession.Session))
+            < 0
+        )
             return;
-        hello = (hub, message.Term, message.Session);
-        call = call with { Term = message.Term };
-        uplink.Executor.Tell(message, hub.GetRef(Lane.Scheduler));
+        currentSchedulerSession = (hub, message.Term, message.Session);
+        linkRequest = linkRequest with { Term = message.Term };
+        uplink.Executor.Tell(message, hub.GetLaneActorRef(Lane.Scheduler));
         uplink.OnReady();
     }
 
@@ -298,25 +317,25 @@ internal sealed class UplinkActor : UntypedActor
         // The hash spreads executors over the history nodes.
         var histories = gateways
             .Values.Where(hub => hub.IsAdmitted)
-            .OrderBy(hub => StableHash.Compute($"{hub.Address} {call.Node.Name}"));
-        uplink.Peers.Set(
-            [.. views.Gateways.Select(a => GetOrAddGateway(a).Gateway)],
-            [.. views.JoiningGateways.Select(a => GetOrAddGateway(a).Gateway)],
+            .OrderBy(hub => StableHash.Compute($"{hub.Address} {linkRequest.Node.Name}"));
+        uplink.Peers.SetPeers(
+            [.. gatewayViews.Gateways.Select(a => GetOrAddGateway(a).Gateway)],
+            [.. gatewayViews.JoiningGateways.Select(a => GetOrAddGateway(a).Gateway)],
             [.. histories.Select(hub => hub.History)]
         );
     }
 
-    private void Close(GatewayEndpoint hub, string why)
+    private void CloseConnection(GatewayEndpoint hub, string why)
     {
         hub.Connection?.Dispose();
         hub.Connection = null;
         hub.IsAdmitted = false;
         hub.LastError = why;
-        views.OnConnectionClosed(hub.Address);
+        gatewayViews.OnConnectionClosed(hub.Address);
         SetPeers();
     }
 
-    private void OnLeave(LeaveCluster asked, IActorRef asker)
+    private void OnLeaveCluster(LeaveCluster asked, IActorRef asker)
     {
         log.Info("Leaving the cluster: {0}.", asked.Why);
         asker.Tell(new Departing());
@@ -339,13 +358,18 @@ internal sealed class UplinkActor : UntypedActor
         isShuttingDown = true;
         log.Error("This node is shutting down: {0}.", why);
         foreach (var hub in gateways.Values.ToList())
-            Close(hub, why);
+            CloseConnection(hub, why);
         uplink.ShutDown(CoordinatedShutdown.ClusterDowningReason.Instance);
     }
 
-    private sealed record MessageReceived(GatewayEndpoint Hub, LinkConnection Line, object Message, Lane Lane);
+    private sealed record MessageReceived(
+        GatewayEndpoint Gateway,
+        LinkConnection Connection,
+        object Message,
+        Lane Lane
+    );
 
-    private sealed record ConnectionLost(GatewayEndpoint Hub, LinkConnection Line, string Why);
+    private sealed record ConnectionLost(GatewayEndpoint Gateway, LinkConnection Connection, string Reason);
 }
 
 /// <summary>The executor and callbacks that a link serves.</summary>

@@ -15,17 +15,17 @@ internal sealed class CalendarActor(
     long term,
     IReadOnlyList<IActorRef> partitions,
     TimeProvider clock,
-    FormatGate? formats
+    FormatGate? formatGate
 ) : ClusterStateActor("calendars", term, clock)
 {
-    private const int MaxWaiting = 100;
+    private const int MaxQueuedCommands = 100;
     private const int SnapshotAfterEntries = 20;
 
-    private readonly Queue<(CalendarCommand Command, IActorRef Asker)> waiting = new();
-    private readonly Acknowledgements recorded = new(partitions.Count);
+    private readonly Queue<(CalendarCommand Command, IActorRef Asker)> queuedCommands = new();
+    private readonly Acknowledgements partitionAcknowledgements = new(partitions.Count);
     private CalendarCatalogue catalogue = CalendarCatalogue.Empty;
-    private IActorRef? asker;
-    private CalendarDeletion? deletion;
+    private IActorRef? currentRequester;
+    private CalendarDeletion? pendingDeletion;
     private int entriesSinceSnapshot;
 
     public static SchedulerFeature Feature { get; } =
@@ -33,22 +33,22 @@ internal sealed class CalendarActor(
             "calendars",
             term =>
                 Props
-                    .Create(() => new CalendarActor(term.Number, term.Partitions, term.Clock, term.Formats))
-                    .Supervised(),
+                    .Create(() => new CalendarActor(term.Number, term.Partitions, term.Clock, term.StoreFormatGate))
+                    .WithBackoffSupervisor(),
             message => message is CalendarCommand or FindCalendar or ListCalendars or PartitionUp
         );
 
-    protected override bool Recover(object entry)
+    protected override bool TryApplyStoredEntry(object entry)
     {
         if (entry is not CalendarEntry change)
             return false;
-        Apply(change);
+        ApplyEntry(change);
         return true;
     }
 
     protected override void OnTermEntered()
     {
-        Save();
+        SaveCatalogueSnapshot();
         SendToAllPartitions();
     }
 
@@ -66,15 +66,15 @@ internal sealed class CalendarActor(
                 Sender.Tell(new CalendarsListed([.. catalogue.All.Values.Select(CalendarSummary.FromDefinition)]));
                 return true;
             case PartitionUp m:
-                recorded.RequestFrom(m.Index);
+                partitionAcknowledgements.RequestFromPartition(m.Index);
                 SendDueMessages();
                 return true;
             case CalendarsRecorded m:
-                recorded.Acknowledge(m.Partition, m.Version, m.Unreached);
+                partitionAcknowledgements.Acknowledge(m.Partition, m.Version, m.UnresponsiveNodes);
                 SetTimer();
                 return true;
             case CalendarUsers m:
-                OnUsers(m);
+                HandleCalendarUsers(m);
                 return true;
             case FormatDecided m:
                 OnFormatDecided(m);
@@ -89,14 +89,14 @@ internal sealed class CalendarActor(
 
     private void HandleCommand(CalendarCommand command, IActorRef from)
     {
-        if (asker is null)
+        if (currentRequester is null)
             StartChange(command, from);
-        else if (waiting.Count < MaxWaiting)
-            waiting.Enqueue((command, from));
+        else if (queuedCommands.Count < MaxQueuedCommands)
+            queuedCommands.Enqueue((command, from));
         else
             from.Tell(
                 new CalendarReply.Refused(
-                    $"{waiting.Count} other calendar changes are already pending; try again in a moment"
+                    $"{queuedCommands.Count} other calendar changes are already pending; try again in a moment"
                 )
             );
     }
@@ -110,90 +110,92 @@ internal sealed class CalendarActor(
             return;
         }
 
-        asker = from;
+        currentRequester = from;
         if (command is CalendarCommand.Delete delete)
         {
-            deletion = new CalendarDeletion(delete.Calendar, partitions.Count);
+            pendingDeletion = new CalendarDeletion(delete.Calendar, partitions.Count);
             SendDueMessages();
         }
-        else if (decision.Put is { } calendar)
+        else if (decision.CalendarToSave is { } calendar)
         {
-            Put(calendar, decision.Change, from);
+            PutCalendar(calendar, decision.Change, from);
         }
         else
         {
             // A no-op may be a retry of a change that some partitions have not recorded yet.
-            AnswerWhenRecorded(decision.Change);
+            ReplyWhenPartitionsAcknowledge(decision.Change);
         }
     }
 
     // A calendar that release 0.2.0 cannot read waits for the store's upgrade, and later changes wait behind it.
-    private void Put(CalendarDefinition calendar, JobChange change, IActorRef from)
+    private void PutCalendar(CalendarDefinition calendar, JobChange change, IActorRef from)
     {
-        if (formats is null || JobFormats.FindFormat3Feature(calendar) is not { } feature)
+        if (formatGate is null || JobFormats.FindFeatureRequiringFormat3(calendar) is not { } feature)
         {
             PersistChange(new CalendarEntry(catalogue.Version + 1, [calendar], []), change);
             return;
         }
 
-        _ = formats
+        _ = formatGate
             .EnableAsync(StoreFormat.V3)
             .PipeTo(Self, success: passed => new FormatDecided(
                 calendar,
                 change,
                 from,
-                passed ? null : formats.ExplainRefusal("calendar", calendar.Name.Value, feature)
+                passed ? null : formatGate.ExplainSaveRefusal("calendar", calendar.Name.Value, feature)
             ));
     }
 
     private void OnFormatDecided(FormatDecided decided)
     {
         // After an actor restart, the requesting change is no longer in progress.
-        if (!decided.Asker.Equals(asker))
+        if (!decided.ReplyTo.Equals(currentRequester))
             return;
         if (decided.Refusal is { } refusal)
-            Answer(new CalendarReply.Refused(refusal));
+            ReplyAndStartNextChange(new CalendarReply.Refused(refusal));
         else
             PersistChange(new CalendarEntry(catalogue.Version + 1, [decided.Calendar], []), decided.Change);
     }
 
     private void PersistChange(CalendarEntry entry, JobChange change) => Persist(entry, e =>
         {
-            Apply(e);
+            ApplyEntry(e);
             SendToAllPartitions();
-            AnswerWhenRecorded(change);
+            ReplyWhenPartitionsAcknowledge(change);
             if (entriesSinceSnapshot >= SnapshotAfterEntries)
-                Save();
+                SaveCatalogueSnapshot();
         });
 
-    private void Save()
+    private void SaveCatalogueSnapshot()
     {
         entriesSinceSnapshot = 0;
-        SaveState(CalendarEntry.FromCatalogue(catalogue));
+        SaveStateSnapshot(CalendarEntry.FromCatalogue(catalogue));
     }
 
-    private void Apply(CalendarEntry entry)
+    private void ApplyEntry(CalendarEntry entry)
     {
         catalogue = entry.ApplyTo(catalogue);
         entriesSinceSnapshot++;
     }
 
-    private void AnswerWhenRecorded(JobChange change) =>
-        recorded.WhenAllAcknowledged(unreached => Answer(new CalendarReply.Accepted(change, unreached)));
+    private void ReplyWhenPartitionsAcknowledge(JobChange change) =>
+        partitionAcknowledgements.WhenAllAcknowledged(unreached =>
+            ReplyAndStartNextChange(new CalendarReply.Accepted(change, unreached))
+        );
 
-    private void OnUsers(CalendarUsers users)
+    private void HandleCalendarUsers(CalendarUsers users)
     {
-        if (deletion is not { } asked || asked.Calendar != users.Calendar)
+        if (pendingDeletion is not { } asked || asked.Calendar != users.Calendar)
             return;
         asked.RecordAnswer(users);
-        if (asked.Next is not null)
+        if (asked.NextResendAt is not null)
             return;
-        deletion = null;
-        if (asked.Refusal is { } refusal)
+        pendingDeletion = null;
+        if (asked.RefusalReason is { } refusal)
         {
             // Resending the catalogue lets jobs use the calendar again.
             SendToAllPartitions();
-            Answer(new CalendarReply.Refused(refusal));
+            ReplyAndStartNextChange(new CalendarReply.Refused(refusal));
         }
         else
         {
@@ -201,17 +203,17 @@ internal sealed class CalendarActor(
         }
     }
 
-    private void Answer(CalendarReply reply)
+    private void ReplyAndStartNextChange(CalendarReply reply)
     {
-        asker.Tell(reply);
-        asker = null;
-        while (asker is null && waiting.TryDequeue(out var next))
+        currentRequester.Tell(reply);
+        currentRequester = null;
+        while (currentRequester is null && queuedCommands.TryDequeue(out var next))
             StartChange(next.Command, next.Asker);
     }
 
     private void SendToAllPartitions()
     {
-        recorded.RequestFromAll(catalogue.Version);
+        partitionAcknowledgements.RequestFromAllPartitions(catalogue.Version);
         SendDueMessages();
     }
 
@@ -219,24 +221,25 @@ internal sealed class CalendarActor(
     {
         var now = Clock.Now();
         var update = new CalendarsUpdate(catalogue, Self);
-        foreach (var partition in recorded.TakeDue(now))
+        foreach (var partition in partitionAcknowledgements.TakePartitionsDueForSend(now))
         {
             partitions[partition].Tell(update);
             // The update unblocks every calendar in that partition, so the deletion check must be repeated.
-            deletion?.AskAgain(partition);
+            pendingDeletion?.RequeryPartition(partition);
         }
 
-        foreach (var partition in deletion?.TakeDue(now) ?? [])
-            partitions[partition].Tell(new AskCalendarUsers(deletion!.Calendar, Self));
+        foreach (var partition in pendingDeletion?.TakePartitionsToQuery(now) ?? [])
+            partitions[partition].Tell(new AskCalendarUsers(pendingDeletion!.Calendar, Self));
         SetTimer();
     }
 
-    private void SetTimer() => Timer.WakeAt(Instants.Earliest(recorded.NextResendAt, deletion?.Next));
+    private void SetTimer() =>
+        Timer.WakeAt(Instants.Earliest(partitionAcknowledgements.NextResendAt, pendingDeletion?.NextResendAt));
 
     private sealed record FormatDecided(
         CalendarDefinition Calendar,
         JobChange Change,
-        IActorRef Asker,
+        IActorRef ReplyTo,
         string? Refusal
     );
 }

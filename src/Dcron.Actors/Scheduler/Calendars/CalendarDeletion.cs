@@ -6,35 +6,40 @@ namespace Dcron.Actors.Scheduler.Calendars;
 /// <summary>A pending calendar deletion. Collects from each partition the jobs that still use the calendar.</summary>
 internal sealed class CalendarDeletion
 {
-    private readonly Acknowledgements asked;
-    private readonly Dictionary<int, CalendarUsers> answers = [];
+    private readonly Acknowledgements partitionAcknowledgements;
+    private readonly Dictionary<int, CalendarUsers> usersByPartition = [];
 
     public CalendarDeletion(CalendarId calendar, int partitions)
     {
         Calendar = calendar;
-        asked = new Acknowledgements(partitions);
-        asked.RequestFromAll(0);
+        partitionAcknowledgements = new Acknowledgements(partitions);
+        partitionAcknowledgements.RequestFromAllPartitions(0);
     }
 
     public CalendarId Calendar { get; }
 
     /// <summary>Null once all partitions have answered.</summary>
-    public DateTimeOffset? Next => asked.NextResendAt;
+    public DateTimeOffset? NextResendAt => partitionAcknowledgements.NextResendAt;
 
     /// <summary>
     /// Why the calendar cannot be deleted, or null if no job uses it. Valid once every partition has answered.
     /// </summary>
-    public string? Refusal =>
-        CalendarRules.WhyNotDelete(Calendar, answers.Values.Sum(a => a.Count), answers.Values.SelectMany(a => a.First));
+    public string? RefusalReason =>
+        CalendarRules.WhyCannotDelete(
+            Calendar,
+            usersByPartition.Values.Sum(a => a.JobCount),
+            usersByPartition.Values.SelectMany(a => a.SampleJobs)
+        );
 
-    public IReadOnlyList<int> TakeDue(DateTimeOffset now) => asked.TakeDue(now);
+    public IReadOnlyList<int> TakePartitionsToQuery(DateTimeOffset now) =>
+        partitionAcknowledgements.TakePartitionsDueForSend(now);
 
     /// <summary>Invalidates a partition's answer, because its jobs may use the calendar again.</summary>
-    public void AskAgain(int partition) => asked.RequestFrom(partition);
+    public void RequeryPartition(int partition) => partitionAcknowledgements.RequestFromPartition(partition);
 
     public void RecordAnswer(CalendarUsers answer)
     {
-        answers[answer.Partition] = answer;
-        asked.Acknowledge(answer.Partition, 0, []);
+        usersByPartition[answer.Partition] = answer;
+        partitionAcknowledgements.Acknowledge(answer.Partition, 0, []);
     }
 }

@@ -8,35 +8,35 @@ internal sealed class AttemptReports(Partition partition)
 {
     private const int MaxUnknownAttempts = 1000;
 
-    private readonly PresumedResults presumed = new();
+    private readonly PresumedResults presumedResults = new();
 
     // Processes that reported an attempt that they do not own, so that each case is logged once.
     private readonly HashSet<(Incarnation On, AttemptId Attempt)> unknownAttempts = [];
 
     /// <summary>Records a result that the scheduler decided without a report.</summary>
-    public void Presume(AttemptId attempt, AttemptResult result) => presumed.Add(attempt, result);
+    public void RecordPresumedResult(AttemptId attempt, AttemptResult result) => presumedResults.Add(attempt, result);
 
     public void HandleReports(PartitionRound round, NodeReports reports)
     {
-        round.ReserveForReports(reports.Reports.Length);
+        round.EnsureCapacityForReports(reports.Reports.Length);
         foreach (var report in reports.Reports)
         {
-            partition.Sampler.RecordReport(reports.On, report, round.Now);
-            if (TryHandleReportFast(round, reports.On, report))
+            partition.Sampler.RecordReport(reports.Process, report, round.Now);
+            if (TryHandleReportFast(round, reports.Process, report))
                 continue;
             switch (report)
             {
                 case Report.Started x:
-                    HandleStarted(round, reports.On, x);
+                    HandleStarted(round, reports.Process, x);
                     break;
                 case Report.Finished x:
-                    HandleFinished(round, reports.On, x);
+                    HandleFinished(round, reports.Process, x);
                     break;
                 case Report.Disarmed x:
                     HandleDisarmed(round, x);
                     break;
                 case Report.DisarmRefused x:
-                    round.ApplyToAttempt(x.Attempt, d => Results.HandleRevocationRefused(d, x.Attempt));
+                    round.ApplyRuleToAttempt(x.Attempt, d => Results.HandleRevocationRefused(d, x.Attempt));
                     break;
                 default:
                     throw new InvalidOperationException($"Unknown report {report.GetType().Name}.");
@@ -48,49 +48,49 @@ internal sealed class AttemptReports(Partition partition)
     private bool TryHandleReportFast(PartitionRound round, Incarnation on, Report report)
     {
         var id = report.Attempt;
-        if (partition.Jobs.FindSteady(id.Execution.Job) is not { } job)
+        if (partition.Jobs.FindFastPathJob(id.Execution.Job) is not { } job)
             return false;
         switch (report)
         {
             case Report.Started started when job.IsAttemptArmedOn(on, id):
-                round.RecordStart(started);
+                round.RecordAttemptStart(started);
                 break;
             // A waiting job may be blocked by this attempt, so the rules must handle its result.
             case Report.Finished x
-                when !partition.Waiting.Contains(id.Execution.Job)
+                when !partition.JobsWaitingForNode.Contains(id.Execution.Job)
                     && job.TryRecordSuccess(on, id, x.Result, round.Context) is { } end:
-                round.Commit(end);
+                round.CommitFastPathResult(end);
                 partition.Nodes.QueueOrder(on, new Order.Acknowledge(id));
                 break;
             // A lagging scheduler receives duplicates. Acknowledge them cheaply, so that it does not fall further
             // behind.
             case Report.Finished { Result.Outcome: Outcome.Succeeded }
-                when job.HasEnded(id.Execution) && !presumed.Has(id):
+                when job.HasEnded(id.Execution) && !presumedResults.Contains(id):
                 partition.Nodes.QueueOrder(on, new Order.Acknowledge(id));
                 break;
             default:
                 return false;
         }
 
-        partition.Feed.MarkSteadyChanged(id.Execution.Job);
+        partition.JobFeed.MarkFastPathJobChanged(id.Execution.Job);
         return true;
     }
 
     private void HandleDisarmed(PartitionRound round, Report.Disarmed report)
     {
         // Ignore a late answer to an earlier revocation: the attempt may have been armed and revoked again since.
-        if (partition.Revocations.TryGetValue(report.Attempt, out var latest) && latest == report.Revocation)
-            round.ApplyToAttempt(report.Attempt, d => Results.HandleDisarmed(d, report.Attempt));
+        if (partition.RevocationNumbers.TryGetValue(report.Attempt, out var latest) && latest == report.RevocationId)
+            round.ApplyRuleToAttempt(report.Attempt, d => Results.HandleRevocationConfirmed(d, report.Attempt));
     }
 
     public void HandleStarted(PartitionRound round, Incarnation on, Report.Started report)
     {
         if (partition.Jobs.Find(report.Attempt.Execution.Job)?.Find(report.Attempt.Execution) is null)
             return;
-        if (partition.Jobs.FindOpenAttempt(report.Attempt) is { } attempt && !MayReportOn(on, attempt, null))
+        if (partition.Jobs.FindOpenAttempt(report.Attempt) is { } attempt && !MayReportOnAttempt(on, attempt, null))
             return;
-        partition.Feed.MarkChanged(report.Attempt.Execution.Job);
-        round.RecordStart(report);
+        partition.JobFeed.MarkChanged(report.Attempt.Execution.Job);
+        round.RecordAttemptStart(report);
     }
 
     private void HandleFinished(PartitionRound round, Incarnation on, Report.Finished report)
@@ -99,11 +99,11 @@ internal sealed class AttemptReports(Partition partition)
         if (partition.Jobs.FindOpenAttempt(report.Attempt) is { IsFinished: false } open)
         {
             // Do not acknowledge: the process must report again in case it turns out to own the attempt.
-            if (!MayReportOn(on, open, report.Result))
+            if (!MayReportOnAttempt(on, open, report.Result))
                 return;
-            round.ApplyToAttempt(
+            round.ApplyRuleToAttempt(
                 report.Attempt,
-                d => Results.Finish(d, report.Attempt, report.Result),
+                d => Results.FinishAttempt(d, report.Attempt, report.Result),
                 byExecutor: true
             );
         }
@@ -117,7 +117,7 @@ internal sealed class AttemptReports(Partition partition)
     }
 
     /// <summary>Whether the process owns the attempt or is the successor of its owner.</summary>
-    public bool MayReportOn(Incarnation on, OpenAttempt attempt, AttemptResult? result)
+    public bool MayReportOnAttempt(Incarnation on, OpenAttempt attempt, AttemptResult? result)
     {
         if (attempt.On == on || partition.Nodes.IsSuccessorOf(on, attempt.On))
             return true;
@@ -147,7 +147,7 @@ internal sealed class AttemptReports(Partition partition)
         if (FindKnownResult(id) is { } known && known.Outcome != result.Outcome)
         {
             // The executor writes the history itself.
-            var correctsHistory = Evidence.Score(result) >= Evidence.Score(known);
+            var correctsHistory = Evidence.ScoreReliability(result) >= Evidence.ScoreReliability(known);
             partition.Log.Warning(
                 correctsHistory
                     ? "Late result for attempt {0}: node {1} reported {2} at {3:u}, but it was already recorded as {4} ({5}). "
@@ -175,7 +175,7 @@ internal sealed class AttemptReports(Partition partition)
 
     private AttemptResult? FindKnownResult(AttemptId id)
     {
-        if (presumed.Take(id) is { } given)
+        if (presumedResults.TakeResult(id) is { } given)
             return given;
         if (partition.Jobs.Find(id.Execution.Job) is not { } job)
             return null;

@@ -6,37 +6,41 @@ namespace Dcron.Actors.Scheduler.Partitions;
 internal static class BackupPages
 {
     // A page's jobs are restored at once, and must fit in the buffer of 1,000 messages kept for the next scheduler.
-    private const int MaxJobs = 500;
+    private const int MaxJobsPerPage = 500;
 
-    private const int MaxInProgress = 2000;
+    private const int MaxInProgressExecutionsPerJob = 2000;
 
     public static object BuildPage(this ReadBackup asked, Partition partition, DateTimeOffset now)
     {
         if (asked.Part == BackupPart.Trash)
         {
-            var (listed, more) = partition.Deleted.ListAfter(asked.After, MaxJobs, now);
-            var deleted = TakeWhileFits(listed.Select(job => partition.Deleted.Find(job.Name, now)!), job =>
-                job.Entries().Sum(one => SavedJobs.FromDeletedJob(one) is { } saved ? MessageSize.Of(saved) : 0)
+            var (listed, more) = partition.DeletedJobs.ListAfter(asked.AfterJob, MaxJobsPerPage, now);
+            var deleted = TakeWhileFits(listed.Select(job => partition.DeletedJobs.Find(job.Name, now)!), job =>
+                job.FlattenWithPredecessors()
+                    .Sum(one => SavedJobs.CreateBackupStateOfDeletedJob(one) is { } saved ? MessageSize.Of(saved) : 0)
             );
             return new BackupPage
             {
                 Jobs =
                 [
                     .. deleted
-                        .SelectMany(job => job.Entries().Reverse())
-                        .Select(SavedJobs.FromDeletedJob)
+                        .SelectMany(job => job.FlattenWithPredecessors().Reverse())
+                        .Select(SavedJobs.CreateBackupStateOfDeletedJob)
                         .OfType<JobState>(),
                 ],
                 Next = more || deleted.Length < listed.Length ? deleted[^1].Name : null,
             };
         }
 
-        var all = partition.Jobs.ListAfter(asked.After, MaxJobs).ToList();
+        var all = partition.Jobs.ListAfter(asked.AfterJob, MaxJobsPerPage).ToList();
         var jobs = TakeWhileFits(
             all.Select(job =>
                 (
-                    Saved: SavedJobs.FromJob(job, now),
-                    UnderWay: SavedJobs.GetPossiblyStarted(job, now).Take(MaxInProgress).ToList()
+                    Saved: SavedJobs.CreateBackupState(job, now),
+                    UnderWay: SavedJobs
+                        .GetPossiblyStartedExecutions(job, now)
+                        .Take(MaxInProgressExecutionsPerJob)
+                        .ToList()
                 )
             ),
             job => MessageSize.Of(job.Saved) + job.UnderWay.Sum(id => MessageSize.Of(id.ToString()))
@@ -51,14 +55,16 @@ internal static class BackupPages
 
     public static BackupPage BuildIncidentPage(AlertState state, JobId? after)
     {
-        var left = state.Watches.Values.Where(watch =>
+        var left = state.StatesBySubject.Values.Where(watch =>
             watch is { IsOfJob: true, Open.IsEmpty: false } && string.CompareOrdinal(watch.Key, after?.Value) > 0
         );
-        var next = left.OrderBy(watch => watch.Key, StringComparer.Ordinal).Take(AlertsShown.MaxShown + 1).ToList();
-        var page = TakeWhileFits(next.Take(AlertsShown.MaxShown), watch => watch.Open.Sum(MessageSize.Of));
-        return new BackupPage { Troubles = page, Next = page.Length < next.Count ? JobId.Of(page[^1].Key) : null };
+        var next = left.OrderBy(watch => watch.Key, StringComparer.Ordinal)
+            .Take(AlertsShown.MaxAlertsShown + 1)
+            .ToList();
+        var page = TakeWhileFits(next.Take(AlertsShown.MaxAlertsShown), watch => watch.Open.Sum(MessageSize.Of));
+        return new BackupPage { Troubles = page, Next = page.Length < next.Count ? JobId.Parse(page[^1].Key) : null };
     }
 
     private static ImmutableArray<T> TakeWhileFits<T>(IEnumerable<T> jobs, Func<T, int> size) =>
-        MessageBudget.Take(jobs.Take(MaxJobs), size, MessageSize.BatchBytes);
+        MessageBudget.TakeWhileFits(jobs.Take(MaxJobsPerPage), size, MessageSize.TargetBatchBytes);
 }

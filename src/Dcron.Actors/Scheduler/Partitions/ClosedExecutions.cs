@@ -10,7 +10,7 @@ namespace Dcron.Actors.Scheduler.Partitions;
 /// </summary>
 internal sealed class ClosedExecutions
 {
-    public const int Max = 2000;
+    public const int MaxCachedExecutions = 2000;
 
     /// <summary>Maximum number of history checks per second.</summary>
     public const int MaxChecksPerBatch = 10;
@@ -21,36 +21,37 @@ internal sealed class ClosedExecutions
     private static readonly TimeSpan BatchInterval = TimeSpan.FromSeconds(1);
 
     // A record that is still missing after this time will never arrive.
-    private static readonly TimeSpan MaxWait = TimeSpan.FromDays(1);
+    private static readonly TimeSpan MaxHistoryWait = TimeSpan.FromDays(1);
 
     private readonly Dictionary<ExecutionId, EndedExecution> executions = [];
-    private readonly Queue<ExecutionId> oldest = new();
-    private readonly Dictionary<ExecutionId, DateTimeOffset> unrecorded = [];
+    private readonly Queue<ExecutionId> evictionQueue = new();
+    private readonly Dictionary<ExecutionId, DateTimeOffset> unrecordedCheckTimes = [];
 
     // Fast-path results far outnumber queries, so they are converted to executions only when a query matches them.
-    private Queue<SteadyEnd> steady = new();
-    private DateTimeOffset nextCheckAt = DateTimeOffset.MinValue;
+    private Queue<SteadyEnd> fastPathResults = new();
+    private DateTimeOffset nextBatchAllowedAt = DateTimeOffset.MinValue;
 
     /// <summary>Executions whose history record may be incomplete.</summary>
-    public IReadOnlyCollection<ExecutionId> Unrecorded => unrecorded.Keys;
+    public IReadOnlyCollection<ExecutionId> NotYetInHistory => unrecordedCheckTimes.Keys;
 
     /// <summary>Null if no check is pending.</summary>
-    public DateTimeOffset? Next => unrecorded.Count == 0 ? null : Instants.Later(unrecorded.Values.Min(), nextCheckAt);
+    public DateTimeOffset? NextHistoryCheckAt =>
+        unrecordedCheckTimes.Count == 0 ? null : Instants.Later(unrecordedCheckTimes.Values.Min(), nextBatchAllowedAt);
 
     /// <param name="before">The job before the event.</param>
     public void Apply(JobState before, JobEvent e)
     {
         if (e is JobEvent.CountersReset)
-            Forget(before.Name);
+            RemoveExecutionsOfJob(before.Name);
         if (e is JobEvent.MarkedSucceeded mark)
-            Add(FromMark(mark, before), mark.At);
+            Add(CreateFromMarkedSucceeded(mark, before), mark.At);
         if (e is JobEvent.ExecutionEnded end && before.Find(end.Execution) is { } open)
-            Add(NeedsNoCompletion(before, open) ? open : WithFinalResults(before, open, end), end.At);
+            Add(HasSingleFinalizedAttempt(before, open) ? open : WithFinalResults(before, open, end), end.At);
     }
 
     /// <summary>Stored as a rerun whose only attempt was skipped, so that success counts and durations exclude
     /// it.</summary>
-    public static OpenExecution FromMark(JobEvent.MarkedSucceeded mark, JobState job)
+    public static OpenExecution CreateFromMarkedSucceeded(JobEvent.MarkedSucceeded mark, JobState job)
     {
         var result = new AttemptResult(Outcome.Skipped, null, mark.Reason, null, mark.At);
         var attempt = new OpenAttempt(
@@ -65,25 +66,25 @@ internal sealed class ClosedExecutions
         };
         return new OpenExecution(mark.Execution, Trigger.Backfill, job.Revision, [attempt])
         {
-            By = mark.By,
-            InPlaceOf = mark.InPlaceOf,
+            By = mark.RequestedBy,
+            InPlaceOf = mark.ReplacedSuffix,
         };
     }
 
     public void Add(OpenExecution ended, DateTimeOffset at)
     {
         if (executions.TryAdd(ended.Id, new EndedExecution(ended, at)))
-            oldest.Enqueue(ended.Id);
+            evictionQueue.Enqueue(ended.Id);
         else
             executions[ended.Id] = new EndedExecution(ended, at);
         if (ended.Attempts.Length > 1)
-            unrecorded[ended.Id] = at + FirstCheckDelay;
-        for (var left = oldest.Count; oldest.Count > Max; left--)
+            unrecordedCheckTimes[ended.Id] = at + FirstCheckDelay;
+        for (var left = evictionQueue.Count; evictionQueue.Count > MaxCachedExecutions; left--)
         {
-            var id = oldest.Dequeue();
+            var id = evictionQueue.Dequeue();
             // Evict fully recorded executions before unrecorded ones.
-            if (left > 0 && unrecorded.ContainsKey(id) && unrecorded.Count < Max)
-                oldest.Enqueue(id);
+            if (left > 0 && unrecordedCheckTimes.ContainsKey(id) && unrecordedCheckTimes.Count < MaxCachedExecutions)
+                evictionQueue.Enqueue(id);
             else
                 Remove(id);
         }
@@ -91,38 +92,40 @@ internal sealed class ClosedExecutions
 
     public void Add(in SteadyEnd end)
     {
-        if (steady.Count == Max)
-            steady.Dequeue();
-        steady.Enqueue(end);
+        if (fastPathResults.Count == MaxCachedExecutions)
+            fastPathResults.Dequeue();
+        fastPathResults.Enqueue(end);
     }
 
     public OpenExecution? Find(ExecutionId id, DateTimeOffset now) =>
-        executions.TryGetValue(id, out var closed) && IsKept(closed, now)
+        executions.TryGetValue(id, out var closed) && IsRetained(closed, now)
             ? closed.Execution
-            : FindSteadyEnds(now, end => end.Job == id.Job && end.Attempt.Execution == id).FirstOrDefault()?.Execution;
+            : FindFastPathExecutions(now, end => end.Job == id.Job && end.Attempt.Execution == id)
+                .FirstOrDefault()
+                ?.Execution;
 
-    public IEnumerable<OpenExecution> ForJob(JobId job, DateTimeOffset now) =>
+    public IEnumerable<OpenExecution> GetForJob(JobId job, DateTimeOffset now) =>
         executions
-            .Values.Where(c => c.Execution.Id.Job == job && IsKept(c, now))
-            .Concat(FindSteadyEnds(now, end => end.Job == job))
+            .Values.Where(c => c.Execution.Id.Job == job && IsRetained(c, now))
+            .Concat(FindFastPathExecutions(now, end => end.Job == job))
             .Select(c => c.Execution);
 
     public ImmutableArray<EndedExecution> Snapshot(DateTimeOffset now) =>
-        [.. FindSteadyEnds(now, _ => true), .. executions.Values.Where(c => IsKept(c, now))];
+        [.. FindFastPathExecutions(now, _ => true), .. executions.Values.Where(c => IsRetained(c, now))];
 
-    public IReadOnlyList<ExecutionId> TakeDueChecks(DateTimeOffset now)
+    public IReadOnlyList<ExecutionId> TakeDueHistoryChecks(DateTimeOffset now)
     {
-        if (Next is not { } next || next > now)
+        if (NextHistoryCheckAt is not { } next || next > now)
             return [];
-        var due = unrecorded
+        var due = unrecordedCheckTimes
             .Where(u => u.Value <= now)
             .OrderBy(u => u.Value)
             .Take(MaxChecksPerBatch)
             .Select(u => u.Key)
             .ToList();
         foreach (var id in due)
-            unrecorded[id] = now + RecheckInterval;
-        nextCheckAt = now + BatchInterval;
+            unrecordedCheckTimes[id] = now + RecheckInterval;
+        nextBatchAllowedAt = now + BatchInterval;
         return due;
     }
 
@@ -130,37 +133,39 @@ internal sealed class ClosedExecutions
     /// <returns>True if the execution is no longer tracked as unrecorded.</returns>
     public bool ConfirmRecorded(ExecutionId id, RecordedRange recorded, DateTimeOffset now)
     {
-        if (!unrecorded.ContainsKey(id) || !executions.TryGetValue(id, out var closed))
+        if (!unrecordedCheckTimes.ContainsKey(id) || !executions.TryGetValue(id, out var closed))
             return false;
         var found = recorded.Executions.FirstOrDefault(e => e.Id == id);
         var isComplete = found is not null && closed.Execution.Attempts.All(a => found.Attempts.Any(r => r.Id == a.Id));
-        return (isComplete || recorded.TrimmedThrough >= id.Due || now - closed.At > MaxWait) && unrecorded.Remove(id);
+        return (isComplete || recorded.TrimmedThrough >= id.Due || now - closed.EndedAt > MaxHistoryWait)
+            && unrecordedCheckTimes.Remove(id);
     }
 
-    private IEnumerable<EndedExecution> FindSteadyEnds(DateTimeOffset now, Func<SteadyEnd, bool> wanted) =>
-        steady
+    private IEnumerable<EndedExecution> FindFastPathExecutions(DateTimeOffset now, Func<SteadyEnd, bool> wanted) =>
+        fastPathResults
             .Where(wanted)
-            .Select(end => new EndedExecution(end.ToExecution(), end.At))
-            .Where(closed => IsKept(closed, now));
+            .Select(end => new EndedExecution(end.ToExecution(), end.EndedAt))
+            .Where(closed => IsRetained(closed, now));
 
-    private bool IsKept(EndedExecution closed, DateTimeOffset now) =>
-        now - closed.At <= ExecutionFacts.RecordingGrace || unrecorded.ContainsKey(closed.Execution.Id);
+    private bool IsRetained(EndedExecution closed, DateTimeOffset now) =>
+        now - closed.EndedAt <= ExecutionFacts.RecordingGracePeriod
+        || unrecordedCheckTimes.ContainsKey(closed.Execution.Id);
 
     // Executions that were deleted from the history must not reappear from this cache.
-    private void Forget(JobId job)
+    private void RemoveExecutionsOfJob(JobId job)
     {
         foreach (var id in executions.Keys.Where(id => id.Job == job).ToList())
             Remove(id);
-        steady = new Queue<SteadyEnd>(steady.Where(end => end.Job != job));
+        fastPathResults = new Queue<SteadyEnd>(fastPathResults.Where(end => end.Job != job));
     }
 
     private void Remove(ExecutionId id)
     {
         executions.Remove(id);
-        unrecorded.Remove(id);
+        unrecordedCheckTimes.Remove(id);
     }
 
-    private static bool NeedsNoCompletion(JobState job, OpenExecution open) =>
+    private static bool HasSingleFinalizedAttempt(JobState job, OpenExecution open) =>
         open.Attempts is [{ Phase: AttemptPhase.Ended, Result: not null } only]
         && PendingPlacement.GetUnblockedTime(job.Definition, job.Last, asked: null, only.StartAt) is null;
 

@@ -7,63 +7,70 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
     private static readonly TimeSpan SweepInterval = TimeSpan.FromHours(1);
     private static readonly TimeSpan AbsentNodeRetention = TimeSpan.FromDays(7);
 
-    private readonly HashSet<Incarnation> askedInRound = [];
+    private readonly HashSet<Incarnation> syncRequestedInRound = [];
 
     // The once lines that differ between nodes. The active variant depends on which nodes are up.
-    private readonly HashSet<JobId> contested = [];
+    private readonly HashSet<JobId> conflictingOnceLines = [];
 
     // For each job, the time since which none of its nodes has been connected.
-    private Dictionary<JobId, DateTimeOffset> absentSince = [];
-    private DateTimeOffset nextSweep;
+    private Dictionary<JobId, DateTimeOffset> nodesAbsentSinceByJob = [];
+    private DateTimeOffset nextSweepAt;
 
-    public void BeginRound() => askedInRound.Clear();
+    public void BeginRound() => syncRequestedInRound.Clear();
 
     public void HandleReport(PartitionRound round, CrontabsReported reported)
     {
         var answer = ProcessReport(round, reported);
-        round.Reply(self => reported.Asker.Tell(answer, self));
+        round.QueueReply(self => reported.ReplyTo.Tell(answer, self));
     }
 
     private CrontabsAnswered ProcessReport(PartitionRound round, CrontabsReported reported)
     {
         var node = reported.Node;
         var report = reported.Report;
-        if (!partition.Nodes.Knows(node.Incarnation) || partition.Nodes.HasSuccessor(node.Incarnation))
-            return CrontabAnswers.Rejection(report);
+        if (!partition.Nodes.ContainsProcess(node.Incarnation) || partition.Nodes.HasSuccessor(node.Incarnation))
+            return CrontabAnswerBuilder.CreateRejection(report);
         if (report.Declaration is { } declaration)
         {
             // An older release would treat a per-node line's job as ordinary, and run it on any node.
-            if (!declaration.Lines.IsEmpty && partition.Options.Formats is { } gate && !gate.TryEnable(StoreFormat.V3))
-                return CrontabAnswers.Rejection(report, gate.GetBlockingNodes(StoreFormat.V3));
-            Declare(
-                new WatchingNode(node, declaration, job => job.PartitionOf(reported.Partitions) == partition.Index)
+            if (
+                !declaration.Lines.IsEmpty
+                && partition.Options.FormatGate is { } gate
+                && !gate.TryEnable(StoreFormat.V3)
+            )
+                return CrontabAnswerBuilder.CreateRejection(report, gate.GetBlockingNodes(StoreFormat.V3));
+            RegisterDeclaredLines(
+                new WatchingNode(node, declaration, job => job.GetPartition(reported.PartitionCount) == partition.Index)
             );
         }
 
-        if (table.Find(node.Name) is not { } watching || watching.Node.Incarnation != node.Incarnation)
-            return CrontabAnswers.Rejection(report);
+        if (table.FindNode(node.Name) is not { } watching || watching.Node.Incarnation != node.Incarnation)
+            return CrontabAnswerBuilder.CreateRejection(report);
         watching.SuspendedUntil = report.IsClockSetBack ? report.Clock : null;
         watching.MustResetClock &= report.IsClockSetBack;
         Reconcile(round, watching, report);
-        var answer = new CrontabAnswers(partition, watching, round.Now).Build(report, AwaitsDeclarations(round.Now));
-        watching.Paused = [.. answer.Orders.Pauses.Select(pause => pause.Job).Intersect(report.Paused)];
+        var answer = new CrontabAnswerBuilder(partition, watching, round.Now).Build(
+            report,
+            IsAwaitingDeclarations(round.Now)
+        );
+        watching.PausedJobs = [.. answer.Orders.Pauses.Select(pause => pause.Job).Intersect(report.Paused)];
         return answer;
     }
 
-    private void Declare(WatchingNode node)
+    private void RegisterDeclaredLines(WatchingNode node)
     {
         // If one other node had the line and deferred to an imported job, it must stop deferring.
         foreach (var line in node.Declaration.Lines)
         {
             if (
-                ImportedLines.KeyOf(line.Job) is { } key
-                && table.OrdinaryJobsLike(key).Count > 0
-                && table.NodesWith(key) is { Count: 1 } alone
+                ImportedLines.GetMatchKey(line.Job) is { } key
+                && table.FindOrdinaryJobsMatching(key).Count > 0
+                && table.GetNodesWithLine(key) is { Count: 1 } alone
             )
-                AskToSync(alone.First());
+                RequestCrontabSync(alone.First());
         }
 
-        table.Declare(node);
+        table.AddOrReplaceNode(node);
     }
 
     private void Reconcile(PartitionRound round, WatchingNode node, CrontabReport report)
@@ -71,51 +78,53 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
         var name = node.Node.Name;
         var latest = Instants.Later(round.Now, report.Clock);
         foreach (
-            var line in node.Own.Values.Where(line =>
+            var line in node.LinesInPartition.Values.Where(line =>
                 line.Job.IsLocal && partition.Jobs.Find(line.Job.Name) is null or { Deleted: true }
             )
         )
-            round.SaveLineJob(line.Job, Instants.Earlier(line.Since, round.Now), GetOwnPause(round, node, line));
+            round.SaveCrontabLineJob(line.Job, Instants.Earlier(line.Since, round.Now), GetOwnPause(round, node, line));
         // The node's clock was reset, or its state was lost.
         foreach (
             var id in table
-                .JobsOf(name)
-                .Where(id => IsMirrorOn(name, id) && ClockResets.IsAhead(partition.Jobs.Find(id)!.Cursor, latest))
+                .GetJobsOfNode(name)
+                .Where(id => IsPerNodeJobOf(name, id) && ClockResets.IsAhead(partition.Jobs.Find(id)!.Cursor, latest))
                 .ToList()
         )
-            round.Apply(id, decision => ClockResets.Rewind(decision, report.Clock));
+            round.ApplyRuleToJob(id, decision => ClockResets.RewindTimestamps(decision, report.Clock));
         foreach (
             var skip in report
-                .Results.Skips.Where(skip => IsMirrorOn(name, skip.Job))
-                .Concat(FindGaps(node, report))
+                .Results.Skips.Where(skip => IsPerNodeJobOf(name, skip.Job))
+                .Concat(FindUnreportedDueTimes(node, report))
                 .OrderBy(skip => skip.Through)
         )
-            round.Apply(skip.Job, decision => Mirrors.Record(decision, skip));
-        foreach (var run in report.Results.Runs.Where(run => IsMirrorOn(name, run.Job)))
+            round.ApplyRuleToJob(skip.Job, decision => Mirrors.RecordNodeReport(decision, skip));
+        foreach (var run in report.Results.Runs.Where(run => IsPerNodeJobOf(name, run.Job)))
             RecordLocalRun(round, run, report.Clock);
 
         var known = report.Results.Runs.Select(run => run.Execution.Id).ToHashSet();
         var paused = report.Paused.ToHashSet();
-        foreach (var id in table.JobsOf(name).Union(node.Own.Keys).ToList())
+        foreach (var id in table.GetJobsOfNode(name).Union(node.LinesInPartition.Keys).ToList())
         {
-            var line = node.Own.GetValueOrDefault(id)?.Job;
+            var line = node.LinesInPartition.GetValueOrDefault(id)?.Job;
             if ((line ?? partition.Jobs.Find(id)?.Definition) is { IsLocal: false })
-                ElectOnceLine(round, id);
+                ElectOnceLineVariant(round, id);
             // An edit moves the job's cursor, so apply it only after all earlier results have arrived.
-            if (!report.IsComplete || !IsMirrorOn(name, id))
+            if (!report.IsComplete || !IsPerNodeJobOf(name, id))
                 continue;
-            round.Apply(id, decision =>
-                Mirrors.EndUnknown(
+            round.ApplyRuleToJob(id, decision =>
+                Mirrors.EndExecutionsUnknownToNode(
                     decision,
-                    open => !known.Contains(open.Id) && (line is null || !Mirrors.IsRequested(open, round.Now)),
+                    open => !known.Contains(open.Id) && (line is null || !Mirrors.ShouldSendManualRun(open, round.Now)),
                     report.Clock
                 )
             );
             if (line is null)
                 round.DeleteJob(id);
             else
-                round.SaveLineJob(line, round.Now);
-            round.Apply(id, decision => Mirrors.SettleUnreported(decision, report.Clock, paused.Contains(id)));
+                round.SaveCrontabLineJob(line, round.Now);
+            round.ApplyRuleToJob(id, decision =>
+                Mirrors.SkipUnreportedDueTimes(decision, report.Clock, paused.Contains(id))
+            );
         }
     }
 
@@ -124,7 +133,7 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
     private Pause? GetOwnPause(PartitionRound round, WatchingNode node, DeclaredLine line) =>
         line.Pause switch
         {
-            { Reason: CrontabAnswers.DrainReason } when partition.Nodes.IsDrained(node.Node.Incarnation) => null,
+            { Reason: CrontabAnswerBuilder.DrainReason } when partition.Nodes.IsDrained(node.Node.Incarnation) => null,
             { } pause
                 when round.Context.PauseRules.FindFor(line.Job) is { } rule
                     && (rule.Reason, rule.By, rule.Until) == (pause.Reason, pause.By, pause.Until) => null,
@@ -133,7 +142,7 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
 
     // Gaps can be found only in a complete report, which includes unfinished runs, and only for unchanged lines, whose
     // schedule produced those runs.
-    private List<SkipRecord> FindGaps(WatchingNode node, CrontabReport report)
+    private List<SkipRecord> FindUnreportedDueTimes(WatchingNode node, CrontabReport report)
     {
         var skips = report.Results.Skips.ToLookup(skip => skip.Job);
         return !report.IsComplete
@@ -141,33 +150,33 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
             :
             [
                 .. from runs in report.Results.Runs.GroupBy(run => run.Job)
-                where IsMirrorOn(node.Node.Name, runs.Key)
+                where IsPerNodeJobOf(node.Node.Name, runs.Key)
                 let job = partition.Jobs.Find(runs.Key)!
-                where job.Definition.Equals(node.Own.GetValueOrDefault(runs.Key)?.Job)
-                from gap in Mirrors.FindGaps(job, skips[runs.Key], runs)
+                where job.Definition.Equals(node.LinesInPartition.GetValueOrDefault(runs.Key)?.Job)
+                from gap in Mirrors.CreateSkipsForReportGaps(job, skips[runs.Key], runs)
                 select gap,
             ];
     }
 
     /// <summary>Asks the node to reset the clock of all its per-node lines. Their jobs are updated by its next report.
     /// Null unless the command resets a job of a suspended node.</summary>
-    public JobReply.Accepted? AskToResetClock(JobCommand command)
+    public JobReply.Accepted? TryRequestClockReset(JobCommand command)
     {
         if (
             command is not JobCommand.ResetClock
             || partition.Jobs.Find(command.Job) is not { Definition.IsLocal: true } job
         )
             return null;
-        if (table.Find(job.Definition.Crontab!.Nodes[0]) is not { SuspendedUntil: not null } node)
+        if (table.FindNode(job.Definition.Crontab!.Nodes[0]) is not { SuspendedUntil: not null } node)
             return null;
         node.MustResetClock = true;
-        AskToSync(node);
+        RequestCrontabSync(node);
         return new JobReply.Accepted(JobChange.Updated, job.Revision, []);
     }
 
     private void RecordLocalRun(PartitionRound round, LocalRun run, DateTimeOffset nodeClock)
     {
-        round.Apply(run.Job, decision => Mirrors.Record(decision, run, nodeClock));
+        round.ApplyRuleToJob(run.Job, decision => Mirrors.RecordNodeReport(decision, run, nodeClock));
         if (run.Execution.Attempts is [.., var last] && (run.StartedAt ?? last.Result?.StartedAt) is { } start)
             partition.Sampler.RecordReport(Incarnation.Local, new Report.Started(last.Id, start), round.Now);
         if (
@@ -176,50 +185,50 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
         )
             return;
         if (!partition.HasStarted(attempt.Id))
-            partition.Reports.HandleStarted(round, Incarnation.Local, new Report.Started(attempt.Id, at));
+            partition.AttemptReports.HandleStarted(round, Incarnation.Local, new Report.Started(attempt.Id, at));
     }
 
     // The node no longer watches crontabs, for example because cron was reinstalled, so remove its lines.
-    public void DropCrontabsOf(PartitionRound round, NodeInfo node)
+    public void DeleteCrontabJobsOfNode(PartitionRound round, NodeInfo node)
     {
-        if (table.JobsOf(node.Name).Count == 0 || partition.Nodes.HasSuccessor(node.Incarnation))
+        if (table.GetJobsOfNode(node.Name).Count == 0 || partition.Nodes.HasSuccessor(node.Incarnation))
             return;
         var empty = new WatchingNode(node, new CrontabDeclaration("", []), _ => true);
-        table.Declare(empty);
+        table.AddOrReplaceNode(empty);
         Reconcile(
             round,
             empty,
             new CrontabReport(0, node.Incarnation, 0, 0, round.Now, LocalResults.None) { IsComplete = true }
         );
-        table.Forget(empty);
+        table.RemoveNode(empty);
     }
 
-    public void ForgetCrontabsOf(Incarnation gone)
+    public void RemoveDeclarationOfProcess(Incarnation gone)
     {
-        if (table.Find(gone) is not { } node)
+        if (table.FindNode(gone) is not { } node)
             return;
-        table.Forget(node);
-        foreach (var job in table.JobsOf(node.Node.Name))
-            partition.Feed.MarkChanged(job);
+        table.RemoveNode(node);
+        foreach (var job in table.GetJobsOfNode(node.Node.Name))
+            partition.JobFeed.MarkChanged(job);
     }
 
-    private void ElectOnceLine(PartitionRound round, JobId id)
+    private void ElectOnceLineVariant(PartitionRound round, JobId id)
     {
         var job = partition.Jobs.Find(id);
         var holders = table.GetVariantsByNode(id);
-        contested.Remove(id);
+        conflictingOnceLines.Remove(id);
         if (job is { Definition.Crontab: null })
             return;
         var current = job is { Deleted: false } ? job.Definition : null;
-        if (table.WhyInactive(current) is not null)
+        if (table.GetInactiveReason(current) is not null)
             return;
         if (
-            OnceLines.Elect(
+            OnceLines.ChooseDefinitionByMajority(
                 current,
                 holders,
-                table.HasDeclared,
-                node => Targeting.Find(round.Context.Nodes, node) is not null,
-                AwaitsDeclarations(round.Now)
+                table.HasDeclaredLines,
+                node => Targeting.FindNode(round.Context.Nodes, node) is not null,
+                IsAwaitingDeclarations(round.Now)
             )
             is not { } elected
         )
@@ -231,52 +240,52 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
         if (current is null)
             CreateOnceJob(round, elected);
         else
-            round.SaveLineJob(elected, round.Now);
+            round.SaveCrontabLineJob(elected, round.Now);
         // Each node must report whether its variant is the active one.
         if (current is not null && current.Crontab!.Digest != elected.Crontab!.Digest)
             foreach (var node in holders.Keys)
-                AskToSync(table.Find(node));
+                RequestCrontabSync(table.FindNode(node));
         if (holders.Values.Any(variant => variant.Crontab!.Digest != elected.Crontab!.Digest))
-            contested.Add(id);
+            conflictingOnceLines.Add(id);
     }
 
     // A node whose clock is slightly ahead may have run the next due time already, under the line's earlier name.
     private void CreateOnceJob(PartitionRound round, JobDefinition onceLine)
     {
         var declared = table
-            .NodesWith(onceLine.Name)
-            .Select(node => (Node: node, Line: node.Own[onceLine.Name]))
+            .GetNodesWithLine(onceLine.Name)
+            .Select(node => (Node: node, Line: node.LinesInPartition[onceLine.Name]))
             .ToList();
         var since = declared
             .Select(one => one.Line.Since)
             .Where(at => at < round.Now + MisfirePolicy.Threshold)
             .Append(round.Now)
             .Max();
-        round.SaveLineJob(
+        round.SaveCrontabLineJob(
             onceLine,
             since,
             declared.Select(one => GetOwnPause(round, one.Node, one.Line)).FirstOrDefault(pause => pause is not null)
         );
     }
 
-    private bool IsMirrorOn(string node, JobId id) =>
+    private bool IsPerNodeJobOf(string node, JobId id) =>
         partition.Jobs.Find(id)?.Definition.Crontab is { IsLocal: true } source && source.Nodes[0] == node;
 
     /// <summary>Runs after the round's messages. Re-elects the active variant of conflicting once lines, and moves the
     /// jobs of long-absent nodes to the trash.</summary>
-    public void Review(PartitionRound round)
+    public void ReviewConflictsAndAbandonedJobs(PartitionRound round)
     {
-        if (contested.Count > 0)
-            foreach (var id in contested.ToList())
-                ElectOnceLine(round, id);
-        if (!round.Now.HasReached(nextSweep, SweepInterval))
+        if (conflictingOnceLines.Count > 0)
+            foreach (var id in conflictingOnceLines.ToList())
+                ElectOnceLineVariant(round, id);
+        if (!round.Now.HasReached(nextSweepAt, SweepInterval))
             return;
-        nextSweep = round.Now + SweepInterval;
-        var before = absentSince;
-        absentSince = table
-            .AllJobs.Where(id => !partition.Jobs.Find(id)!.Definition.Crontab!.Nodes.Any(table.HasDeclared))
+        nextSweepAt = round.Now + SweepInterval;
+        var before = nodesAbsentSinceByJob;
+        nodesAbsentSinceByJob = table
+            .AllJobs.Where(id => !partition.Jobs.Find(id)!.Definition.Crontab!.Nodes.Any(table.HasDeclaredLines))
             .ToDictionary(id => id, id => before.GetValueOrDefault(id, round.Now));
-        foreach (var (id, since) in absentSince.Where(absent => before.ContainsKey(absent.Key)))
+        foreach (var (id, since) in nodesAbsentSinceByJob.Where(absent => before.ContainsKey(absent.Key)))
             RemoveIfAbandoned(round, partition.Jobs.Find(id)!, since);
     }
 
@@ -288,11 +297,13 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
         if (round.Now - Instants.Earliest(since, unreported) < AbsentNodeRetention)
             return;
         if (job.Definition.IsLocal)
-            round.Apply(job.Name, decision => Mirrors.EndUnknown(decision, _ => true, job.Cursor));
+            round.ApplyRuleToJob(job.Name, decision =>
+                Mirrors.EndExecutionsUnknownToNode(decision, _ => true, job.Cursor)
+            );
         round.DeleteJob(job.Name);
     }
 
-    public void AskAffectedToSync(JobState? job, JobEvent e)
+    public void RequestSyncFromAffectedNodes(JobState? job, JobEvent e)
     {
         if (job?.Definition.Crontab is { IsLocal: true } source)
         {
@@ -303,34 +314,34 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
                     or JobEvent.ExecutionKilled
                     or JobEvent.ExecutionPlanned { Trigger: Trigger.Manual }
             )
-                AskToSync(table.Find(source.Nodes[0]));
+                RequestCrontabSync(table.FindNode(source.Nodes[0]));
         }
         else if (job?.Definition.Crontab is not null && e is JobEvent.Paused or JobEvent.Resumed)
         {
-            foreach (var node in table.NodesWith(e.Job))
-                AskToSync(node);
+            foreach (var node in table.GetNodesWithLine(e.Job))
+                RequestCrontabSync(node);
         }
         else if (e is JobEvent.Put or JobEvent.Deleted or JobEvent.Paused or JobEvent.Resumed)
         {
-            AskDuplicatesToSync(job?.Definition);
-            AskDuplicatesToSync((e as JobEvent.Put)?.Definition);
+            RequestSyncFromNodesWithDuplicate(job?.Definition);
+            RequestSyncFromNodesWithDuplicate((e as JobEvent.Put)?.Definition);
         }
     }
 
-    private void AskDuplicatesToSync(JobDefinition? job)
+    private void RequestSyncFromNodesWithDuplicate(JobDefinition? job)
     {
-        if (job is not { Crontab: null } || ImportedLines.KeyOf(job) is not { } key)
+        if (job is not { Crontab: null } || ImportedLines.GetMatchKey(job) is not { } key)
             return;
-        foreach (var node in table.NodesWith(key))
-            AskToSync(node);
+        foreach (var node in table.GetNodesWithLine(key))
+            RequestCrontabSync(node);
     }
 
-    public void AskToSync(WatchingNode? node)
+    public void RequestCrontabSync(WatchingNode? node)
     {
-        if (node is not null && askedInRound.Add(node.Node.Incarnation))
+        if (node is not null && syncRequestedInRound.Add(node.Node.Incarnation))
             partition.Nodes.QueueOrder(node.Node.Incarnation, new Order.SyncCrontabs());
     }
 
-    private bool AwaitsDeclarations(DateTimeOffset now) =>
+    private bool IsAwaitingDeclarations(DateTimeOffset now) =>
         !now.HasReached(partition.ActiveSince + DeclarationTimeout, DeclarationTimeout);
 }

@@ -9,52 +9,52 @@ namespace Dcron.Actors.Scheduler.Partitions;
 internal sealed class CrontabTable(JobTable jobs)
 {
     private readonly Dictionary<string, WatchingNode> nodes = [];
-    private readonly MultiMap<JobId, WatchingNode> holders = new();
+    private readonly MultiMap<JobId, WatchingNode> nodesByOnceJob = new();
     private readonly MultiMap<LineKey, WatchingNode> nodesByLine = new();
     private readonly MultiMap<string, JobId> jobsByNode = new();
 
     // Built on demand, because most clusters watch no crontabs.
-    private MultiMap<LineKey, JobId>? ordinaryJobs;
+    private MultiMap<LineKey, JobId>? ordinaryJobsByLine;
 
     public IEnumerable<JobId> AllJobs => jobsByNode.Values.Distinct();
 
-    public WatchingNode? Find(string node) => nodes.GetValueOrDefault(node);
+    public WatchingNode? FindNode(string node) => nodes.GetValueOrDefault(node);
 
-    public WatchingNode? Find(Incarnation on) => nodes.Values.FirstOrDefault(known => known.Node.Incarnation == on);
+    public WatchingNode? FindNode(Incarnation on) => nodes.Values.FirstOrDefault(known => known.Node.Incarnation == on);
 
-    public bool HasDeclared(string node) => nodes.ContainsKey(node);
+    public bool HasDeclaredLines(string node) => nodes.ContainsKey(node);
 
-    public IReadOnlyCollection<JobId> JobsOf(string node) => jobsByNode[node];
+    public IReadOnlyCollection<JobId> GetJobsOfNode(string node) => jobsByNode[node];
 
-    public IReadOnlyCollection<WatchingNode> NodesWith(LineKey line) => nodesByLine[line];
+    public IReadOnlyCollection<WatchingNode> GetNodesWithLine(LineKey line) => nodesByLine[line];
 
     public Dictionary<string, JobDefinition> GetVariantsByNode(JobId job) =>
-        holders[job].ToDictionary(holder => holder.Node.Name, holder => holder.Own[job].Job);
+        nodesByOnceJob[job].ToDictionary(holder => holder.Node.Name, holder => holder.LinesInPartition[job].Job);
 
-    public IReadOnlyCollection<WatchingNode> NodesWith(JobId onceLine) => holders[onceLine];
+    public IReadOnlyCollection<WatchingNode> GetNodesWithLine(JobId onceLine) => nodesByOnceJob[onceLine];
 
-    public IReadOnlyCollection<JobId> OrdinaryJobsLike(LineKey line)
+    public IReadOnlyCollection<JobId> FindOrdinaryJobsMatching(LineKey line)
     {
-        if (ordinaryJobs is not null)
-            return ordinaryJobs[line];
-        ordinaryJobs = new();
+        if (ordinaryJobsByLine is not null)
+            return ordinaryJobsByLine[line];
+        ordinaryJobsByLine = new();
         foreach (var job in jobs.All)
-            Index(job.Definition, isPresent: true);
-        return ordinaryJobs[line];
+            UpdateIndexEntries(job.Definition, isPresent: true);
+        return ordinaryJobsByLine[line];
     }
 
-    public void Declare(WatchingNode node)
+    public void AddOrReplaceNode(WatchingNode node)
     {
-        if (Find(node.Node.Name) is { } earlier)
-            Forget(earlier);
+        if (FindNode(node.Node.Name) is { } earlier)
+            RemoveNode(earlier);
         nodes[node.Node.Name] = node;
-        Index(node, isPresent: true);
+        UpdateIndexEntries(node, isPresent: true);
     }
 
-    public void Forget(WatchingNode node)
+    public void RemoveNode(WatchingNode node)
     {
         nodes.Remove(node.Node.Name);
-        Index(node, isPresent: false);
+        UpdateIndexEntries(node, isPresent: false);
     }
 
     public void UpdateIndexes(JobDefinition? before, JobDefinition? after)
@@ -62,44 +62,44 @@ internal sealed class CrontabTable(JobTable jobs)
         if (ReferenceEquals(before, after))
             return;
         if (before is not null)
-            Index(before, isPresent: false);
+            UpdateIndexEntries(before, isPresent: false);
         if (after is not null)
-            Index(after, isPresent: true);
+            UpdateIndexEntries(after, isPresent: true);
     }
 
     /// <summary>Why none of the job's nodes can read its line. Null if one can, or if none reports a cause.</summary>
-    public string? WhyInactive(JobDefinition? job)
+    public string? GetInactiveReason(JobDefinition? job)
     {
-        if (job?.Crontab is not { } source || holders[job.Name].Count > 0)
+        if (job?.Crontab is not { } source || nodesByOnceJob[job.Name].Count > 0)
             return null;
         foreach (var node in source.Nodes)
-            if (Find(node)?.Inactive.GetValueOrDefault(job.Name) is { } cause)
-                return StoredReason.Inactive(node, cause);
+            if (FindNode(node)?.InactiveLineReasons.GetValueOrDefault(job.Name) is { } cause)
+                return StoredReason.FormatInactiveLine(node, cause);
         return null;
     }
 
     /// <summary>The node that may still start a paused per-node line, if any.</summary>
-    public string? UnconfirmedPause(JobState? job) =>
+    public string? FindNodeWithUnconfirmedPause(JobState? job) =>
         job is { Pause: not null, Definition.Crontab: { IsLocal: true, Nodes: [var node] } }
-        && Find(node)?.Paused.Contains(job.Name) != true
+        && FindNode(node)?.PausedJobs.Contains(job.Name) != true
             ? node
             : null;
 
-    private void Index(JobDefinition job, bool isPresent)
+    private void UpdateIndexEntries(JobDefinition job, bool isPresent)
     {
         foreach (var node in job.Crontab?.Nodes ?? [])
-            jobsByNode.Set(node, job.Name, isPresent);
-        if (ordinaryJobs is not null && job.Crontab is null && ImportedLines.KeyOf(job) is { } key)
-            ordinaryJobs.Set(key, job.Name, isPresent);
+            jobsByNode.AddOrRemove(node, job.Name, isPresent);
+        if (ordinaryJobsByLine is not null && job.Crontab is null && ImportedLines.GetMatchKey(job) is { } key)
+            ordinaryJobsByLine.AddOrRemove(key, job.Name, isPresent);
     }
 
-    private void Index(WatchingNode node, bool isPresent)
+    private void UpdateIndexEntries(WatchingNode node, bool isPresent)
     {
-        foreach (var line in node.Own.Values.Where(line => !line.Job.IsLocal))
-            holders.Set(line.Job.Name, node, isPresent);
+        foreach (var line in node.LinesInPartition.Values.Where(line => !line.Job.IsLocal))
+            nodesByOnceJob.AddOrRemove(line.Job.Name, node, isPresent);
         foreach (var line in node.Declaration.Lines)
-            if (ImportedLines.KeyOf(line.Job) is { } key)
-                nodesByLine.Set(key, node, isPresent);
+            if (ImportedLines.GetMatchKey(line.Job) is { } key)
+                nodesByLine.AddOrRemove(key, node, isPresent);
     }
 
     private sealed class MultiMap<TKey, TValue>
@@ -112,7 +112,7 @@ internal sealed class CrontabTable(JobTable jobs)
         public IReadOnlyCollection<TValue> this[TKey key] =>
             sets.TryGetValue(key, out var set) ? set : Array.Empty<TValue>();
 
-        public void Set(TKey key, TValue value, bool isPresent)
+        public void AddOrRemove(TKey key, TValue value, bool isPresent)
         {
             if (!sets.TryGetValue(key, out var set))
                 sets[key] = set = [];
@@ -127,23 +127,25 @@ internal sealed class CrontabTable(JobTable jobs)
 }
 
 /// <summary>A connected node and its watched crontab lines.</summary>
-internal sealed class WatchingNode(NodeInfo node, CrontabDeclaration declaration, Func<JobId, bool> isOwn)
+internal sealed class WatchingNode(NodeInfo node, CrontabDeclaration declaration, Func<JobId, bool> isJobInPartition)
 {
     public NodeInfo Node => node;
 
     public CrontabDeclaration Declaration { get; } = declaration;
 
-    public Dictionary<JobId, DeclaredLine> Own { get; } =
-        declaration.Lines.Where(line => isOwn(line.Job.Name)).ToDictionary(line => line.Job.Name);
+    public Dictionary<JobId, DeclaredLine> LinesInPartition { get; } =
+        declaration.Lines.Where(line => isJobInPartition(line.Job.Name)).ToDictionary(line => line.Job.Name);
 
-    public Dictionary<JobId, string> Inactive { get; } =
-        declaration.Inactive.Where(line => isOwn(line.Job)).ToDictionary(line => line.Job, line => line.Cause);
+    public Dictionary<JobId, string> InactiveLineReasons { get; } =
+        declaration
+            .Inactive.Where(line => isJobInPartition(line.Job))
+            .ToDictionary(line => line.Job, line => line.Cause);
 
-    /// <summary>As in <see cref="IOutcomeContext.SuspendedUntil"/>.</summary>
+    /// <summary>As in <see cref="IOutcomeContext.GetClockSuspensionEnd"/>.</summary>
     public DateTimeOffset? SuspendedUntil { get; set; }
 
     public bool MustResetClock { get; set; }
 
     /// <summary>Jobs that are paused on the node and have no pending resume.</summary>
-    public ImmutableHashSet<JobId> Paused { get; set; } = [];
+    public ImmutableHashSet<JobId> PausedJobs { get; set; } = [];
 }

@@ -8,18 +8,18 @@ namespace Dcron.Actors.Scheduler.Partitions;
 /// <param name="retention">The retention period. It also applies to jobs deleted under a previous setting.</param>
 internal sealed class DeletedJobs(TimeSpan retention)
 {
-    public const int MaxBytes = 16 * 1024 * 1024;
+    public const int MaxTotalBytes = 16 * 1024 * 1024;
 
-    private const int EvictionHeadroom = MaxBytes / 20;
+    private const int EvictionHeadroomBytes = MaxTotalBytes / 20;
 
     // All entries of a name must fit in one message.
-    private const int MaxPredecessors = 8;
-    private const int MaxPredecessorBytes = 512 * 1024;
+    private const int MaxEarlierDeletionsPerName = 8;
+    private const int MaxEarlierDeletionBytesPerName = 512 * 1024;
 
     // Latest first.
-    private readonly SortedDictionary<JobId, List<DeletedJob>> jobs = [];
-    private readonly SortedSet<(DateTimeOffset At, JobId Name)> oldest = [];
-    private int bytes;
+    private readonly SortedDictionary<JobId, List<DeletedJob>> deletionsByName = [];
+    private readonly SortedSet<(DateTimeOffset At, JobId Name)> deletionsByTime = [];
+    private int totalBytes;
 
     /// <param name="before">The job before the event. Null if it did not exist.</param>
     public void Apply(JobState? before, JobEvent e)
@@ -27,7 +27,7 @@ internal sealed class DeletedJobs(TimeSpan retention)
         // Ephemeral jobs delete themselves after running, so they are not kept.
         if (e is JobEvent.Deleted && before is { Deleted: false, Definition.Ephemeral: false })
             Add(DeletedJob.FromState(before, e.At));
-        else if (e is JobEvent.Put { Restored: true } put)
+        else if (e is JobEvent.Put { IsRestoredFromTrash: true } put)
             Remove(e.Job, one =>
                 one.ReadLabels().SetEquals(put.Definition.Labels.Select(label => new JobLabel(label.Key, label.Value)))
             );
@@ -35,36 +35,43 @@ internal sealed class DeletedJobs(TimeSpan retention)
 
     public void Add(DeletedJob job)
     {
-        Remove(job.Name, one => one.At == job.At || one.ReadLabels().SetEquals(job.ReadLabels()));
-        if (!jobs.TryGetValue(job.Name, out var entries))
-            jobs[job.Name] = entries = [];
-        entries.Insert(entries.Count(one => one.At > job.At), job with { KeptFor = retention });
-        oldest.Add((job.At, job.Name));
-        bytes += job.Bytes;
+        Remove(job.Name, one => one.DeletedAt == job.DeletedAt || one.ReadLabels().SetEquals(job.ReadLabels()));
+        if (!deletionsByName.TryGetValue(job.Name, out var entries))
+            deletionsByName[job.Name] = entries = [];
+        entries.Insert(entries.Count(one => one.DeletedAt > job.DeletedAt), job with { RetentionPeriod = retention });
+        deletionsByTime.Add((job.DeletedAt, job.Name));
+        totalBytes += job.EstimatedBytes;
         // Evict the second-newest entry, so that repeated deletions cannot push out the entry of the name's previous
         // owner.
-        while (entries.Count > MaxPredecessors + 1 || entries.Skip(1).Sum(one => one.Bytes) > MaxPredecessorBytes)
-            Remove((entries[1].At, job.Name));
-        while (job.At - oldest.Min.At > retention)
-            Remove(oldest.Min);
-        if (bytes > MaxBytes)
-            MakeRoom();
+        while (
+            entries.Count > MaxEarlierDeletionsPerName + 1
+            || entries.Skip(1).Sum(one => one.EstimatedBytes) > MaxEarlierDeletionBytesPerName
+        )
+            Remove((entries[1].DeletedAt, job.Name));
+        while (job.DeletedAt - deletionsByTime.Min.At > retention)
+            Remove(deletionsByTime.Min);
+        if (totalBytes > MaxTotalBytes)
+            EvictToSizeLimit();
     }
 
     public DeletedJob? Find(JobId job, DateTimeOffset now) =>
-        jobs.TryGetValue(job, out var entries) ? Combine(entries, now) : null;
+        deletionsByName.TryGetValue(job, out var entries) ? CombineUnexpiredDeletions(entries, now) : null;
 
     /// <summary>Returns a page sorted by name, with only the last definition of each job.</summary>
     public (ImmutableArray<DeletedJob> Jobs, bool More) ListAfter(JobId? after, int limit, DateTimeOffset now)
     {
         var page = ImmutableArray.CreateBuilder<DeletedJob>();
-        foreach (var (name, entries) in jobs)
+        foreach (var (name, entries) in deletionsByName)
         {
             if (limit == 0)
                 break;
             if (
                 (after is { } last && name <= last)
-                || Combine(entries.Select(one => one with { Definitions = one.Definitions[..1] }), now) is not { } job
+                || CombineUnexpiredDeletions(
+                    entries.Select(one => one with { Definitions = one.Definitions[..1] }),
+                    now
+                )
+                    is not { } job
             )
                 continue;
             if (page.Count == limit)
@@ -79,41 +86,47 @@ internal sealed class DeletedJobs(TimeSpan retention)
     /// One entry per deletion, oldest first, so that a release that keeps one per name ends up with the latest.
     /// </summary>
     public ImmutableArray<DeletedJob> Snapshot(DateTimeOffset now) =>
-        [.. oldest.Select(key => jobs[key.Name].First(one => one.At == key.At)).Where(job => !IsExpired(job, now))];
+        [
+            .. deletionsByTime
+                .Select(key => deletionsByName[key.Name].First(one => one.DeletedAt == key.At))
+                .Where(job => !IsExpired(job, now)),
+        ];
 
     // Frees extra space, because each call has to read the labels of every entry.
-    private void MakeRoom()
+    private void EvictToSizeLimit()
     {
-        var entries = oldest
-            .Select(key => jobs[key.Name].First(one => one.At == key.At))
+        var entries = deletionsByTime
+            .Select(key => deletionsByName[key.Name].First(one => one.DeletedAt == key.At))
             .Select(job => (Job: job, Labels: job.ReadLabels()))
             .ToList();
         foreach (
-            var (job, _) in LargestShare(entries).Concat(entries).TakeWhile(_ => bytes > MaxBytes - EvictionHeadroom)
+            var (job, _) in SelectEntriesOfDominantLabel(entries)
+                .Concat(entries)
+                .TakeWhile(_ => totalBytes > MaxTotalBytes - EvictionHeadroomBytes)
         )
-            Remove((job.At, job.Name));
+            Remove((job.DeletedAt, job.Name));
     }
 
     // Narrows the entries repeatedly while one label (or the unlabelled group) uses more than half of their space.
     // Labels identify teams.
-    private static List<(DeletedJob Job, HashSet<JobLabel> Labels)> LargestShare(
+    private static List<(DeletedJob Job, HashSet<JobLabel> Labels)> SelectEntriesOfDominantLabel(
         List<(DeletedJob Job, HashSet<JobLabel> Labels)> entries
     )
     {
-        var total = entries.Sum(entry => entry.Job.Bytes);
+        var total = entries.Sum(entry => entry.Job.EstimatedBytes);
         var shares = entries
             .SelectMany(entry => entry.Labels.DefaultIfEmpty(), (entry, label) => (entry, label))
             .GroupBy(one => one.label, one => one.entry);
         var largest = shares
             .Where(share => share.Count() < entries.Count)
-            .MaxBy(share => share.Sum(entry => entry.Job.Bytes))
+            .MaxBy(share => share.Sum(entry => entry.Job.EstimatedBytes))
             ?.ToList();
-        return largest?.Sum(entry => entry.Job.Bytes) > Math.Max(total / 2, EvictionHeadroom)
-            ? LargestShare(largest)
+        return largest?.Sum(entry => entry.Job.EstimatedBytes) > Math.Max(total / 2, EvictionHeadroomBytes)
+            ? SelectEntriesOfDominantLabel(largest)
             : entries;
     }
 
-    private DeletedJob? Combine(IEnumerable<DeletedJob> entries, DateTimeOffset now) =>
+    private DeletedJob? CombineUnexpiredDeletions(IEnumerable<DeletedJob> entries, DateTimeOffset now) =>
         entries.Where(one => !IsExpired(one, now)).ToImmutableArray() is [var latest, .. var earlier]
             ? latest with
             {
@@ -121,22 +134,22 @@ internal sealed class DeletedJobs(TimeSpan retention)
             }
             : null;
 
-    private bool IsExpired(DeletedJob job, DateTimeOffset now) => now - job.At > retention;
+    private bool IsExpired(DeletedJob job, DateTimeOffset now) => now - job.DeletedAt > retention;
 
-    private void Remove((DateTimeOffset At, JobId Name) key) => Remove(key.Name, one => one.At == key.At);
+    private void Remove((DateTimeOffset At, JobId Name) key) => Remove(key.Name, one => one.DeletedAt == key.At);
 
     private void Remove(JobId name, Predicate<DeletedJob> which)
     {
-        if (!jobs.TryGetValue(name, out var entries))
+        if (!deletionsByName.TryGetValue(name, out var entries))
             return;
         foreach (var removed in entries.FindAll(which))
         {
             entries.Remove(removed);
-            oldest.Remove((removed.At, name));
-            bytes -= removed.Bytes;
+            deletionsByTime.Remove((removed.DeletedAt, name));
+            totalBytes -= removed.EstimatedBytes;
         }
 
         if (entries.Count == 0)
-            jobs.Remove(name);
+            deletionsByName.Remove(name);
     }
 }

@@ -4,32 +4,32 @@ namespace Dcron.Actors.Scheduler.Partitions;
 internal sealed class DueQueue
 {
     private readonly PriorityQueue<JobId, DateTimeOffset> queue = new();
-    private readonly Dictionary<JobId, DateTimeOffset> wakes = [];
-    private readonly List<JobId> due = [];
+    private readonly Dictionary<JobId, DateTimeOffset> wakeTimesByJob = [];
+    private readonly List<JobId> dueJobsBuffer = [];
 
     /// <summary>Replaces the job's wake-up time. Null removes it.</summary>
-    public void Set(JobId job, DateTimeOffset? wake)
+    public void SetWakeTime(JobId job, DateTimeOffset? wake)
     {
         if (wake is not { } at)
         {
-            wakes.Remove(job);
+            wakeTimesByJob.Remove(job);
             return;
         }
 
         // The job's older entries stay in the heap and are skipped when they reach the top.
-        if (wakes.TryGetValue(job, out var known) && known == at)
+        if (wakeTimesByJob.TryGetValue(job, out var known) && known == at)
             return;
-        wakes[job] = at;
+        wakeTimesByJob[job] = at;
         queue.Enqueue(job, at);
     }
 
-    public DateTimeOffset? Next
+    public DateTimeOffset? NextWakeAt
     {
         get
         {
             while (queue.TryPeek(out var job, out var at))
             {
-                if (wakes.TryGetValue(job, out var current) && current == at)
+                if (wakeTimesByJob.TryGetValue(job, out var current) && current == at)
                     return at;
                 queue.Dequeue();
             }
@@ -39,19 +39,19 @@ internal sealed class DueQueue
     }
 
     /// <summary>The job with the earliest wake-up time, if any.</summary>
-    public JobId? NextJob => Next is null ? null : queue.Peek();
+    public JobId? NextJob => NextWakeAt is null ? null : queue.Peek();
 
     /// <summary>Removes and returns all jobs that are due. The list is reused by the next call.</summary>
-    public List<JobId> TakeDue(DateTimeOffset now)
+    public List<JobId> TakeDueJobs(DateTimeOffset now)
     {
-        due.Clear();
-        while (Next is { } at && at <= now)
+        dueJobsBuffer.Clear();
+        while (NextWakeAt is { } at && at <= now)
         {
             var job = queue.Dequeue();
-            wakes.Remove(job);
-            due.Add(job);
+            wakeTimesByJob.Remove(job);
+            dueJobsBuffer.Add(job);
         }
 
-        return due;
+        return dueJobsBuffer;
     }
 }

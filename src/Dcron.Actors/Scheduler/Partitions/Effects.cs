@@ -12,28 +12,28 @@ internal static class Effects
         {
             case JobEvent.ExecutionPlanned x:
                 foreach (var attempt in x.Attempts)
-                    Arm(partition, job, x.Execution, x.Trigger, attempt);
+                    QueueArmOrder(partition, job, x.Execution, x.Trigger, attempt);
                 break;
             case JobEvent.AttemptPlanned x:
-                Arm(partition, job, x.Execution, TriggerOf(job, x.Execution), x.Attempt);
+                QueueArmOrder(partition, job, x.Execution, GetTrigger(job, x.Execution), x.Attempt);
                 break;
             case JobEvent.AttemptMoved { To: { } to } x:
-                Arm(partition, job, x.From.Execution, TriggerOf(job, x.From.Execution), to);
+                QueueArmOrder(partition, job, x.From.Execution, GetTrigger(job, x.From.Execution), to);
                 break;
             case JobEvent.AttemptsRevoked x:
                 foreach (var id in x.Attempts)
-                    Disarm(partition, job, id);
+                    StartRevocation(partition, job, id);
                 break;
             case JobEvent.ExecutionKilled x when job.Find(x.Execution) is { } open:
                 foreach (var attempt in open.Attempts)
-                    SendKillIfKilled(partition, open, attempt);
+                    QueueKillOrderIfKilled(partition, open, attempt);
                 break;
         }
     }
 
     /// <summary>Arms an already planned attempt that its executor does not have.</summary>
-    public static void ArmAgain(Partition partition, JobState job, OpenExecution open, OpenAttempt attempt) =>
-        Arm(
+    public static void ResendArmOrder(Partition partition, JobState job, OpenExecution open, OpenAttempt attempt) =>
+        QueueArmOrder(
             partition,
             job,
             open.Id,
@@ -42,7 +42,7 @@ internal static class Effects
         );
 
     /// <summary>A fast-path attempt is never requested manually or delayed.</summary>
-    public static void ArmFirst(Partition partition, JobState job, JobEvent.ExecutionPlanned e) =>
+    public static void QueueFastPathArmOrder(Partition partition, JobState job, JobEvent.ExecutionPlanned e) =>
         partition.Nodes.QueueOrder(
             e.Attempts[0].On,
             new Order.Arm(BuildArmedAttempt(job, e.Execution, e.Trigger, e.Attempts[0], e.At, open: null, turnAt: null))
@@ -62,7 +62,7 @@ internal static class Effects
         {
             case JobEvent.DueTimesSkipped x:
                 var definition = job.Definition;
-                partition.Outbox.Add(
+                partition.HistoryOutbox.Add(
                     new SkipRecord(
                         x.Job,
                         x.After,
@@ -77,9 +77,9 @@ internal static class Effects
                     }
                 );
                 break;
-            case JobEvent.JoinSkipped x when !x.IsExecution:
+            case JobEvent.JoinSkipped x when !x.IsListedAsExecution:
                 var after = job.Definition.Schedule;
-                partition.Outbox.Add(
+                partition.HistoryOutbox.Add(
                     new SkipRecord(x.Job, x.Due.AddSeconds(-1), x.Due, x.Reason, after.Text, after.TimeZone, x.At)
                     {
                         Suffix = x.Suffix,
@@ -90,11 +90,11 @@ internal static class Effects
             case JobEvent.JoinSkipped x:
                 var skipped = new AttemptResult(Outcome.Skipped, null, x.Reason, null, x.At);
                 // A rerun of the skipped execution inherits these.
-                var inputs = InputInheritance.SelectDeclared(
+                var inputs = InputInheritance.SelectDeclaredInputs(
                     job.Definition,
-                    job.DependentInbox.Find(x.Due, x.Suffix)?.Inputs
+                    job.DependentInbox.FindJoin(x.Due, x.Suffix)?.Inputs
                 );
-                partition.Outbox.Add(
+                partition.HistoryOutbox.Add(
                     new AttemptRecord(
                         new AttemptId(x.Execution, "", 1),
                         Trigger.After,
@@ -105,14 +105,14 @@ internal static class Effects
                         job.Definition.History
                     )
                     {
-                        Request = inputs is null ? null : new RunRequest(Forced: false, inputs.Masked()),
+                        Request = inputs is null ? null : new RunRequest(Forced: false, inputs.WithSecretsMasked()),
                     }
                 );
                 break;
             case JobEvent.MarkedSucceeded x:
-                var mark = ClosedExecutions.FromMark(x, job);
+                var mark = ClosedExecutions.CreateFromMarkedSucceeded(x, job);
                 var only = mark.Attempts[0];
-                partition.Outbox.Add(
+                partition.HistoryOutbox.Add(
                     new AttemptRecord(only.Id, mark.Trigger, mark.Revision, only.Result!, "", 0, job.Definition.History)
                     {
                         PlannedAt = x.At,
@@ -125,7 +125,7 @@ internal static class Effects
             case JobEvent.AttemptFinished { Result.StartedAt: null } x:
                 var open = job.Find(x.Attempt.Execution)!;
                 var result = x.Result with { StartedAt = startedAt };
-                partition.Outbox.Add(
+                partition.HistoryOutbox.Add(
                     new AttemptRecord(x.Attempt, open.Trigger, open.Revision, result, "", 0, job.Definition.History)
                     {
                         PlannedAt = open.Find(x.Attempt)?.PlannedAt,
@@ -135,7 +135,7 @@ internal static class Effects
                 break;
             case JobEvent.ExecutionEnded x:
                 if (x.Outcome == Outcome.Cancelled)
-                    RecordDisarmed(partition, x, job);
+                    RecordDisarmedAttempts(partition, x, job);
                 break;
         }
 
@@ -149,7 +149,7 @@ internal static class Effects
         };
         if (newResults > 0)
             foreach (var end in job.ParentOutbox.GetEvictedBy(newResults))
-                RecordUndelivered(partition, e, end);
+                RecordSkipForUndeliveredResult(partition, e, end);
     }
 
     public static Update? ToUpdate(JobEvent e) =>
@@ -159,7 +159,7 @@ internal static class Effects
                 x.At,
                 x.Job,
                 x.Revision,
-                x.Revision == 1 || x.Restored ? JobChange.Created : JobChange.Updated
+                x.Revision == 1 || x.IsRestoredFromTrash ? JobChange.Created : JobChange.Updated
             ),
             JobEvent.Deleted x => new Update.JobChanged(x.At, x.Job, 0, JobChange.Deleted),
             JobEvent.Paused x => new Update.JobChanged(x.At, x.Job, 0, JobChange.Updated),
@@ -175,12 +175,12 @@ internal static class Effects
             _ => null,
         };
 
-    private static void RecordDisarmed(Partition partition, JobEvent.ExecutionEnded e, JobState job)
+    private static void RecordDisarmedAttempts(Partition partition, JobEvent.ExecutionEnded e, JobState job)
     {
         if (job.Find(e.Execution) is not { } open)
             return;
         foreach (var attempt in open.Attempts.Where(a => a.Phase == AttemptPhase.Disarmed))
-            partition.Outbox.Add(
+            partition.HistoryOutbox.Add(
                 new AttemptRecord(
                     attempt.Id,
                     open.Trigger,
@@ -198,13 +198,13 @@ internal static class Effects
     }
 
     // The result is dropped before its dependent jobs received it, so the parent records the skip on their behalf.
-    private static void RecordUndelivered(Partition partition, JobEvent e, UndeliveredEnd end)
+    private static void RecordSkipForUndeliveredResult(Partition partition, JobEvent e, UndeliveredEnd end)
     {
         var reason =
             $"after: {new ExecutionId(e.Job, end.Due, end.Suffix)} ended, but this job could not be told of it, and {ParentOutbox.MaxUndelivered} later ends wait to be told";
         var schedule = new AfterSchedule([e.Job], AfterOn.Success, AfterJoin.All).Text;
         foreach (var dependent in end.Dependents)
-            partition.Outbox.Add(
+            partition.HistoryOutbox.Add(
                 new SkipRecord(dependent, end.Due.AddSeconds(-1), end.Due, reason, schedule, null, e.At)
                 {
                     Suffix = end.Suffix,
@@ -212,7 +212,7 @@ internal static class Effects
             );
     }
 
-    private static void Arm(
+    private static void QueueArmOrder(
         Partition partition,
         JobState job,
         ExecutionId execution,
@@ -232,7 +232,7 @@ internal static class Effects
         var turnAt = PendingPlacement.GetUnblockedTime(
             job.Definition,
             job.Last,
-            partition.Slots.GetLastRequestTime(id),
+            partition.SlotState.GetLastRequestTime(id),
             planned.StartAt
         );
         partition.Nodes.QueueOrder(
@@ -267,14 +267,14 @@ internal static class Effects
             definition.History
         )
         {
-            Overlap = open is null ? definition.Overlap : OverlapRules.PolicyAtExecutor(definition, open),
+            Overlap = open is null ? definition.Overlap : OverlapRules.GetExecutorOverlapPolicy(definition, open),
             TurnAt = turnAt,
             Request = open is null ? null : RunRequests.FromExecution(open),
             Exclusive = definition.Overlap != OverlapPolicy.Allow,
             RetryPossible = definition.Retry.Attempts > id.Number,
             StartBy =
                 trigger == Trigger.Schedule && id.Number == 1
-                    ? Misfires.LatestStart(definition, execution.Due, planned.StartAt)
+                    ? Misfires.GetLatestAllowedStart(definition, execution.Due, planned.StartAt)
                     : null,
             PlannedAt = plannedAt,
             CopyOutput = definition.CopyOutput,
@@ -287,7 +287,7 @@ internal static class Effects
     private static WorkSpec GetWorkToSend(JobDefinition job) =>
         job is { Crontab: not null, Work: ShellWork line } ? new ShellWork { User = line.User } : job.WorkToRun;
 
-    public static void SendKillIfKilled(Partition partition, OpenExecution open, OpenAttempt attempt)
+    public static void QueueKillOrderIfKilled(Partition partition, OpenExecution open, OpenAttempt attempt)
     {
         if (open.KillReason is { } reason && attempt.Phase is AttemptPhase.Armed or AttemptPhase.Revoking)
             partition.Nodes.QueueOrder(
@@ -296,23 +296,23 @@ internal static class Effects
             );
     }
 
-    private static void Disarm(Partition partition, JobState job, AttemptId id)
+    private static void StartRevocation(Partition partition, JobState job, AttemptId id)
     {
         var attempt = job.Find(id.Execution)?.Find(id);
         if (attempt is not { Phase: AttemptPhase.Revoking })
             return;
-        partition.Revocations[id] = partition.NextRevocation();
-        SendDisarm(partition, attempt);
+        partition.RevocationNumbers[id] = partition.NextRevocationNumber();
+        QueueDisarmOrder(partition, attempt);
     }
 
     /// <summary>Sends or repeats the revocation order, with its number.</summary>
-    public static void SendDisarm(Partition partition, OpenAttempt attempt)
+    public static void QueueDisarmOrder(Partition partition, OpenAttempt attempt)
     {
         // The original number is lost in a failover, and any new one works.
-        if (!partition.Revocations.TryGetValue(attempt.Id, out var revocation))
-            partition.Revocations[attempt.Id] = revocation = partition.NextRevocation();
+        if (!partition.RevocationNumbers.TryGetValue(attempt.Id, out var revocation))
+            partition.RevocationNumbers[attempt.Id] = revocation = partition.NextRevocationNumber();
         partition.Nodes.QueueOrder(attempt.On, new Order.Disarm(attempt.Id, revocation));
     }
 
-    private static Trigger TriggerOf(JobState job, ExecutionId id) => job.Find(id)?.Trigger ?? Trigger.Schedule;
+    private static Trigger GetTrigger(JobState job, ExecutionId id) => job.Find(id)?.Trigger ?? Trigger.Schedule;
 }

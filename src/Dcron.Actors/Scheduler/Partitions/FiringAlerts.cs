@@ -6,15 +6,16 @@ namespace Dcron.Actors.Scheduler.Partitions;
 /// <summary>
 /// From the alerts feature to a partition, so that job views carry their alerts. The partition does not store it.
 /// </summary>
-/// <param name="Changed">The jobs whose alerts changed. Null if any may have.</param>
-internal sealed record FiringAlerts(ImmutableDictionary<string, Watch> Watches, IReadOnlyList<JobId>? Changed)
-    : INoSerializationVerificationNeeded,
-        IDeadLetterSuppression
+/// <param name="ChangedJobs">The jobs whose alerts changed. Null if any may have.</param>
+internal sealed record FiringAlerts(
+    ImmutableDictionary<string, Watch> AlertStatesByKey,
+    IReadOnlyList<JobId>? ChangedJobs
+) : INoSerializationVerificationNeeded, IDeadLetterSuppression
 {
     public static readonly FiringAlerts None = new(ImmutableDictionary<string, Watch>.Empty, []);
 
-    public ImmutableArray<JobAlert> ForJob(JobState job) =>
-        Watches.GetValueOrDefault(job.Name.Value) is { Open.IsEmpty: false } watch
+    public ImmutableArray<JobAlert> GetAlertsForJob(JobState job) =>
+        AlertStatesByKey.GetValueOrDefault(job.Name.Value) is { Open.IsEmpty: false } watch
             ? ToJobAlerts(watch, job.CreatedAt)
             : [];
 
@@ -22,7 +23,7 @@ internal sealed record FiringAlerts(ImmutableDictionary<string, Watch> Watches, 
         [
             .. from alert in watch.Open
             where alert.At >= since
-            select new JobAlert(alert.Kind.ToName(), alert.At, AlertWords.CurrentCause(alert))
+            select new JobAlert(alert.Kind.ToName(), alert.At, AlertWords.FormatCurrentCause(alert))
             {
                 Reason = alert.Reason,
             },
@@ -33,13 +34,16 @@ internal sealed record FiringAlerts(ImmutableDictionary<string, Watch> Watches, 
         var before = partition.Alerts;
         partition.Alerts = this;
         foreach (
-            var name in Changed
-                ?? Watches
-                    .Values.Concat(before.Watches.Values)
+            var name in ChangedJobs
+                ?? AlertStatesByKey
+                    .Values.Concat(before.AlertStatesByKey.Values)
                     .Where(watch => watch.IsOfJob)
-                    .Select(watch => JobId.Of(watch.Key))
+                    .Select(watch => JobId.Parse(watch.Key))
         )
-            if (partition.Jobs.Find(name) is { Deleted: false } job && !ForJob(job).SequenceEqual(before.ForJob(job)))
-                partition.Feed.MarkChanged(name);
+            if (
+                partition.Jobs.Find(name) is { Deleted: false } job
+                && !GetAlertsForJob(job).SequenceEqual(before.GetAlertsForJob(job))
+            )
+                partition.JobFeed.MarkChanged(name);
     }
 }

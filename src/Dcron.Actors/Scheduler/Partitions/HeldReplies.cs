@@ -8,40 +8,40 @@ namespace Dcron.Actors.Scheduler.Partitions;
 /// </summary>
 internal sealed class HeldReplies
 {
-    private readonly List<Held> held = [];
+    private readonly List<HeldReply> pendingReplies = [];
 
-    public DateTimeOffset? NextDeadline => held.Count == 0 ? null : held.Min(h => h.Deadline);
+    public DateTimeOffset? NextDeadline => pendingReplies.Count == 0 ? null : pendingReplies.Min(h => h.Deadline);
 
-    public bool IsEmpty => held.Count == 0;
+    public bool IsEmpty => pendingReplies.Count == 0;
 
     /// <param name="jobs">The jobs whose revocations must be confirmed first.</param>
     /// <param name="answer">Called with the nodes that have not confirmed, and the sender for the reply.</param>
-    public void Hold(
+    public void HoldUntilRevocationsConfirmed(
         IReadOnlyCollection<JobId> jobs,
         DateTimeOffset deadline,
         Action<IReadOnlyList<string>, IActorRef> answer
-    ) => held.Add(new Held(jobs, answer, deadline));
+    ) => pendingReplies.Add(new HeldReply(jobs, answer, deadline));
 
     /// <summary>Sends the replies that are confirmed or past their deadline.</summary>
-    public void Release(Partition partition, DateTimeOffset now, IActorRef self)
+    public void SendReadyReplies(Partition partition, DateTimeOffset now, IActorRef self)
     {
-        held.RemoveAll(h =>
+        pendingReplies.RemoveAll(h =>
         {
             var revoking = h
                 .Jobs.Select(partition.Jobs.Find)
-                .SelectMany(partition.GetUnconfirmedNodes)
+                .SelectMany(partition.GetNodesWithUnconfirmedRevocations)
                 .Distinct(StringComparer.Ordinal)
                 .ToList();
             if (revoking.Count > 0 && now < h.Deadline)
                 return false;
-            h.Answer(revoking, self);
+            h.SendReply(revoking, self);
             return true;
         });
     }
 
-    private sealed record Held(
+    private sealed record HeldReply(
         IReadOnlyCollection<JobId> Jobs,
-        Action<IReadOnlyList<string>, IActorRef> Answer,
+        Action<IReadOnlyList<string>, IActorRef> SendReply,
         DateTimeOffset Deadline
     );
 }

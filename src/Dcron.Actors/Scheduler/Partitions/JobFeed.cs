@@ -7,43 +7,48 @@ using Dcron.Actors.Wire;
 namespace Dcron.Actors.Scheduler.Partitions;
 
 /// <summary>Scheduler to its partitions: a projection's forwarded <see cref="FollowJobs"/>.</summary>
-internal sealed record ProjectionSubscribed(IActorRef Projection, int Partitions, bool Reload, long Mark);
+internal sealed record ProjectionSubscribed(
+    IActorRef Projection,
+    int PartitionCount,
+    bool NeedsFullReload,
+    long AwaitedChangeNumber
+);
 
 /// <summary>
 /// Streams a partition's jobs to the projections of API nodes: first all jobs, then batches of changes. It works in
 /// small parts, so that it never delays due jobs, and costs nothing without subscribers.
 /// </summary>
-internal sealed class JobFeed(int index)
+internal sealed class JobFeed(int partitionIndex)
 {
     public static readonly TimeSpan BatchInterval = TimeSpan.FromMilliseconds(500);
     public static readonly TimeSpan SubscriptionTimeout = TimeSpan.FromSeconds(10);
 
-    public const int MaxJobs = 250;
+    public const int MaxJobsPerMessage = 250;
 
     /// <summary>With more fast-path jobs than this, their runs are sent only on request, because building a view costs
     /// more than a run.</summary>
-    public const int MaxSteady = 50;
+    public const int MaxStreamedFastPathJobs = 50;
 
     private readonly Dictionary<IActorRef, Listener> listeners = [];
-    private readonly HashSet<JobId> changed = [];
-    private DateTimeOffset sentAt = DateTimeOffset.MinValue;
+    private readonly HashSet<JobId> changedJobs = [];
+    private DateTimeOffset lastBatchSentAt = DateTimeOffset.MinValue;
     private bool sendImmediately;
-    private bool hasNewMark;
-    private int withheld;
+    private bool isRefreshRequested;
+    private int deferredJobCount;
 
     /// <summary>Null if nothing has changed.</summary>
-    public DateTimeOffset? Next => changed.Count == 0 ? null : sentAt + BatchInterval;
+    public DateTimeOffset? NextBatchAt => changedJobs.Count == 0 ? null : lastBatchSentAt + BatchInterval;
 
     public void MarkChanged(JobId job)
     {
         if (listeners.Count > 0)
-            changed.Add(job);
+            changedJobs.Add(job);
     }
 
     /// <summary>Does nothing while the updates of fast-path jobs are deferred.</summary>
-    public void MarkSteadyChanged(JobId job)
+    public void MarkFastPathJobChanged(JobId job)
     {
-        if (withheld == 0)
+        if (deferredJobCount == 0)
             MarkChanged(job);
     }
 
@@ -57,28 +62,28 @@ internal sealed class JobFeed(int index)
     {
         if (listeners.Count == 0 || ReferenceEquals(before, known.Dependents))
             return;
-        foreach (var job in (IEnumerable<JobId>?)known.Changed ?? before.Keys.Concat(known.Dependents.Keys))
+        foreach (var job in (IEnumerable<JobId>?)known.ChangedParents ?? before.Keys.Concat(known.Dependents.Keys))
         {
             if (jobs.Find(job) is null)
                 continue;
             if (!before.GetValueOrDefault(job, []).SequenceEqual(known.Dependents.GetValueOrDefault(job, [])))
-                changed.Add(job);
+                changedJobs.Add(job);
         }
     }
 
     public void Subscribe(ProjectionSubscribed request, DateTimeOffset now)
     {
-        if (request.Reload || !listeners.TryGetValue(request.Projection, out var listener))
+        if (request.NeedsFullReload || !listeners.TryGetValue(request.Projection, out var listener))
             listeners[request.Projection] = listener = new Listener(request.Projection);
         listener.ExpiresAt = now + SubscriptionTimeout;
         listener.AwaitsReply = true;
-        listener.Partitions = request.Partitions;
-        if (request.Mark > listener.Mark)
+        listener.PartitionCount = request.PartitionCount;
+        if (request.AwaitedChangeNumber > listener.AwaitedChangeNumber)
         {
             sendImmediately = true;
-            hasNewMark = true;
+            isRefreshRequested = true;
         }
-        listener.Mark = Math.Max(listener.Mark, request.Mark);
+        listener.AwaitedChangeNumber = Math.Max(listener.AwaitedChangeNumber, request.AwaitedChangeNumber);
     }
 
     /// <summary>
@@ -92,17 +97,17 @@ internal sealed class JobFeed(int index)
         foreach (var (projection, listener) in listeners)
             if (listener.ExpiresAt <= now)
                 listeners.Remove(projection);
-        UpdateWithheld(partition.Jobs.Steady);
+        UpdateDeferredJobs(partition.Jobs.FastPathJobIds);
         if (listeners.Count == 0)
-            changed.Clear();
+            changedJobs.Clear();
 
         var changes =
-            changed.Count > 0 && (sendImmediately || now.HasReached(sentAt + BatchInterval, BatchInterval))
-                ? TakeChanged(partition, now)
+            changedJobs.Count > 0 && (sendImmediately || now.HasReached(lastBatchSentAt + BatchInterval, BatchInterval))
+                ? TakeChangedJobs(partition, now)
                 : Part.None;
         if (changes != Part.None)
-            sentAt = now;
-        sendImmediately = changes != Part.None && changed.Count > 0;
+            lastBatchSentAt = now;
+        sendImmediately = changes != Part.None && changedJobs.Count > 0;
         foreach (var listener in listeners.Values)
         {
             if (changes != Part.None || listener.AwaitsReply)
@@ -116,45 +121,52 @@ internal sealed class JobFeed(int index)
         void Send(Listener listener, Part part)
         {
             listener.AwaitsReply = false;
-            var reachedMark = listener.HasAllJobs && changed.Count == 0 ? listener.Mark : 0;
-            var update = new JobsUpdate(term, index, listener.Partitions, ++listener.Number, part.Jobs, part.Gone)
+            var reachedMark = listener.HasAllJobs && changedJobs.Count == 0 ? listener.AwaitedChangeNumber : 0;
+            var update = new JobsUpdate(
+                term,
+                partitionIndex,
+                listener.PartitionCount,
+                ++listener.LastUpdateNumber,
+                part.Jobs,
+                part.DeletedJobIds
+            )
             {
-                Withheld = withheld,
+                Withheld = deferredJobCount,
             };
             update = update with
             {
-                Left = part.Left,
-                Unrecorded = part.Unrecorded,
+                Left = part.RunningAfterDeletion,
+                Unrecorded = part.NotYetInHistory,
                 Whole = listener.HasAllJobs,
                 Mark = reachedMark,
             };
             listener.Projection.Tell(
-                listener.IsRemote && part.Bytes > MessageSize.MaxBytes
-                    ? AnswerLimit.Fit(update, partition.Log)
+                listener.IsRemote && part.EncodedBytes > MessageSize.MaxBytes
+                    ? ResponseSizeLimiter.FitToMessageSize(update, partition.Log)
                     : update,
                 self
             );
         }
     }
 
-    private void UpdateWithheld(IReadOnlyCollection<JobId> steady)
+    private void UpdateDeferredJobs(IReadOnlyCollection<JobId> steady)
     {
-        var areMany = steady.Count > MaxSteady;
-        if (withheld > 0 && (hasNewMark || !areMany))
-            changed.UnionWith(steady);
-        withheld = areMany ? steady.Count : 0;
-        hasNewMark = false;
+        var areMany = steady.Count > MaxStreamedFastPathJobs;
+        if (deferredJobCount > 0 && (isRefreshRequested || !areMany))
+            changedJobs.UnionWith(steady);
+        deferredJobCount = areMany ? steady.Count : 0;
+        isRefreshRequested = false;
     }
 
-    private Part TakeChanged(Partition partition, DateTimeOffset now)
+    private Part TakeChangedJobs(Partition partition, DateTimeOffset now)
     {
         var part = new PartBuilder(partition, now, listeners.Values.Any(l => l.IsRemote));
-        foreach (var job in changed)
+        foreach (var job in changedJobs)
         {
             if (part.IsFull || !part.TryAdd(job))
                 break;
             // A HashSet allows removal during enumeration.
-            changed.Remove(job);
+            changedJobs.Remove(job);
         }
 
         return part.Build();
@@ -164,7 +176,7 @@ internal sealed class JobFeed(int index)
     {
         var part = new PartBuilder(partition, now, listener.IsRemote);
         var more = false;
-        foreach (var job in partition.Jobs.ListAfter(listener.LastSentJob, MaxJobs))
+        foreach (var job in partition.Jobs.ListAfter(listener.LastSentJob, MaxJobsPerMessage))
         {
             if (more = part.IsFull || !part.TryAdd(job.Name))
                 break;
@@ -174,17 +186,17 @@ internal sealed class JobFeed(int index)
         listener.HasAllJobs = !more;
         // Deleted jobs that do not fit are sent later as changes.
         if (!more)
-            changed.UnionWith(FindDeletedWithRemains(partition).Where(job => !part.TryAdd(job)));
+            changedJobs.UnionWith(FindDeletedJobsWithLeftovers(partition).Where(job => !part.TryAdd(job)));
         return part.Build();
     }
 
-    private static IEnumerable<JobId> FindDeletedWithRemains(Partition partition) =>
+    private static IEnumerable<JobId> FindDeletedJobsWithLeftovers(Partition partition) =>
         partition
-            .Jobs.Unsteady.Where(j => j is { Deleted: true, Open.IsEmpty: false })
+            .Jobs.SlowPathJobs.Where(j => j is { Deleted: true, Open.IsEmpty: false })
             .Select(j => j.Name)
             .Union(
                 partition
-                    .Closed.Unrecorded.Select(id => id.Job)
+                    .ClosedExecutions.NotYetInHistory.Select(id => id.Job)
                     .Where(job => partition.Jobs.Find(job) is not { Deleted: false })
             );
 
@@ -193,12 +205,12 @@ internal sealed class JobFeed(int index)
         public IActorRef Projection { get; } = projection;
         public bool IsRemote { get; } = ForwardingRef.IsRemote(projection);
         public DateTimeOffset ExpiresAt { get; set; }
-        public int Partitions { get; set; }
+        public int PartitionCount { get; set; }
 
         /// <summary>Whether the listener expects a reply even if nothing has changed.</summary>
         public bool AwaitsReply { get; set; }
-        public long Mark { get; set; }
-        public long Number { get; set; }
+        public long AwaitedChangeNumber { get; set; }
+        public long LastUpdateNumber { get; set; }
 
         /// <summary>The last job sent during the initial load.</summary>
         public JobId? LastSentJob { get; set; }
@@ -207,37 +219,40 @@ internal sealed class JobFeed(int index)
 
     private sealed record Part(
         ImmutableArray<JobView> Jobs,
-        ImmutableArray<JobId> Gone,
-        ImmutableArray<ExecutionView> Left,
-        ImmutableArray<ExecutionId> Unrecorded
+        ImmutableArray<JobId> DeletedJobIds,
+        ImmutableArray<ExecutionView> RunningAfterDeletion,
+        ImmutableArray<ExecutionId> NotYetInHistory
     )
     {
         public static readonly Part None = new([], [], [], []);
 
         /// <summary>0 if there is no remote listener, because the size is then not measured.</summary>
-        public int Bytes { get; init; }
+        public int EncodedBytes { get; init; }
     }
 
-    private sealed class PartBuilder(Partition partition, DateTimeOffset now, bool isMeasured)
+    private sealed class PartBuilder(Partition partition, DateTimeOffset now, bool enforcesSizeLimit)
     {
         private readonly ImmutableArray<JobView>.Builder jobs = ImmutableArray.CreateBuilder<JobView>();
-        private readonly ImmutableArray<JobId>.Builder gone = ImmutableArray.CreateBuilder<JobId>();
-        private readonly ImmutableArray<ExecutionView>.Builder left = ImmutableArray.CreateBuilder<ExecutionView>();
-        private readonly ImmutableArray<ExecutionId>.Builder unrecorded = ImmutableArray.CreateBuilder<ExecutionId>();
-        private readonly ILookup<JobId, ExecutionId> allUnrecorded = partition.Closed.Unrecorded.ToLookup(id => id.Job);
+        private readonly ImmutableArray<JobId>.Builder deletedJobIds = ImmutableArray.CreateBuilder<JobId>();
+        private readonly ImmutableArray<ExecutionView>.Builder runningAfterDeletion =
+            ImmutableArray.CreateBuilder<ExecutionView>();
+        private readonly ImmutableArray<ExecutionId>.Builder notYetInHistory =
+            ImmutableArray.CreateBuilder<ExecutionId>();
+        private readonly ILookup<JobId, ExecutionId> notYetInHistoryByJob =
+            partition.ClosedExecutions.NotYetInHistory.ToLookup(id => id.Job);
         private readonly MessageBudget budget = new();
 
-        public bool IsFull => jobs.Count >= MaxJobs;
+        public bool IsFull => jobs.Count >= MaxJobsPerMessage;
 
         public Part Build() =>
             new(
                 jobs.DrainToImmutable(),
-                gone.DrainToImmutable(),
-                left.DrainToImmutable(),
-                unrecorded.DrainToImmutable()
+                deletedJobIds.DrainToImmutable(),
+                runningAfterDeletion.DrainToImmutable(),
+                notYetInHistory.DrainToImmutable()
             )
             {
-                Bytes = budget.Bytes,
+                EncodedBytes = budget.UsedBytes,
             };
 
         /// <summary>Returns false if the job does not fit and belongs in the next part.</summary>
@@ -247,16 +262,18 @@ internal sealed class JobFeed(int index)
             try
             {
                 var state = partition.Jobs.Find(job);
-                var view = state is { Deleted: false } ? JobViews.ForJob(state, partition, now) : null;
-                var remains = state is { Deleted: true } ? JobViews.ForOpenExecutions(state, partition, now) : [];
-                if (isMeasured && !budget.TryAdd(SizeOf(job, view, remains)))
+                var view = state is { Deleted: false } ? JobViews.CreateJobView(state, partition, now) : null;
+                var remains = state is { Deleted: true }
+                    ? JobViews.CreateOpenExecutionViews(state, partition, now)
+                    : [];
+                if (enforcesSizeLimit && !budget.TryAdd(SizeOf(job, view, remains)))
                     return false;
                 if (view is null)
-                    gone.Add(job);
+                    deletedJobIds.Add(job);
                 else
                     jobs.Add(view);
-                left.AddRange(remains);
-                unrecorded.AddRange(allUnrecorded[job]);
+                runningAfterDeletion.AddRange(remains);
+                notYetInHistory.AddRange(notYetInHistoryByJob[job]);
             }
             catch (Exception e)
             {
@@ -269,6 +286,6 @@ internal sealed class JobFeed(int index)
         private int SizeOf(JobId job, JobView? view, ImmutableArray<ExecutionView> remains) =>
             (view is null ? MessageSize.Of(job.Value) : MessageSize.Of(view))
             + remains.Sum(MessageSize.Of)
-            + allUnrecorded[job].Sum(MessageSize.Of);
+            + notYetInHistoryByJob[job].Sum(MessageSize.Of);
     }
 }

@@ -6,53 +6,54 @@ internal sealed class JobTable
     private readonly Dictionary<JobId, JobState> jobs = [];
 
     // The entries of these jobs in the jobs dictionary are stale and have no executions.
-    private readonly Dictionary<JobId, SteadyJob> steady = [];
-    private JobId[]? ordered;
+    private readonly Dictionary<JobId, SteadyJob> fastPathJobs = [];
+    private JobId[]? sortedJobIds;
 
     public int Count => jobs.Count;
 
     /// <summary>The calendars that jobs are bound to when they are stored.</summary>
     public CalendarCatalogue Calendars { get; set; } = CalendarCatalogue.Empty;
 
-    /// <summary>Builds the state of every fast-path job. With thousands of them, <see cref="Unsteady"/> and
-    /// <see cref="GetJobsOn"/> are far cheaper.</summary>
+    /// <summary>Builds the state of every fast-path job. With thousands of them, <see cref="SlowPathJobs"/> and
+    /// <see cref="GetJobsOnProcess"/> are far cheaper.</summary>
     public IEnumerable<JobState> All => jobs.Values.Select(GetCurrentState);
 
     /// <summary>Jobs that are not on the fast path, including all that are paused, deleted or revoking.</summary>
-    public IEnumerable<JobState> Unsteady => jobs.Values.Where(job => !steady.ContainsKey(job.Name));
+    public IEnumerable<JobState> SlowPathJobs => jobs.Values.Where(job => !fastPathJobs.ContainsKey(job.Name));
 
-    public IReadOnlyCollection<JobId> Steady => steady.Keys;
+    public IReadOnlyCollection<JobId> FastPathJobIds => fastPathJobs.Keys;
 
     /// <summary>Jobs with an unfinished attempt on the given process.</summary>
-    public IEnumerable<JobState> GetJobsOn(Incarnation on) =>
+    public IEnumerable<JobState> GetJobsOnProcess(Incarnation on) =>
         jobs
-            .Values.Where(job => FindSteady(job.Name)?.HasAttemptsOn(on) ?? HasUnfinishedAttemptOn(job, on))
+            .Values.Where(job => FindFastPathJob(job.Name)?.HasAttemptsOn(on) ?? HasUnfinishedAttemptOn(job, on))
             .Select(GetCurrentState);
 
     /// <summary>Omits fast-path jobs with nothing due by the instant: building their state is expensive.</summary>
-    public IEnumerable<JobState> OpenSince(DateTimeOffset instant) =>
+    public IEnumerable<JobState> GetJobsWithOpenExecutions(DateTimeOffset instant) =>
         jobs
             .Values.Where(job => !job.Open.IsEmpty)
-            .Concat(steady.Values.Where(job => job.WasDueBy(instant)).Select(job => job.State));
+            .Concat(fastPathJobs.Values.Where(job => job.HasOpenExecutionDueBy(instant)).Select(job => job.State));
 
     /// <summary>All jobs, except fast-path ones that are armed only within the period, because building their state is
     /// expensive.</summary>
-    public IEnumerable<JobState> GetPossiblyLate(DateTimeOffset from, DateTimeOffset through) =>
-        Unsteady.Concat(
-            steady
+    public IEnumerable<JobState> GetPossiblyLateJobs(DateTimeOffset from, DateTimeOffset through) =>
+        SlowPathJobs.Concat(
+            fastPathJobs
                 .Values.Where(job =>
-                    !job.IsArmedWithin(from, through) || job.InitialState.Definition.Crontab is not null
+                    !job.AreAllArmedExecutionsDueWithin(from, through)
+                    || job.InitialState.Definition.Crontab is not null
                 )
                 .Select(job => job.State)
         );
 
-    public IEnumerable<(JobId Job, Incarnation On)> Placements =>
+    public IEnumerable<(JobId Job, Incarnation On)> OpenAttemptPlacements =>
         jobs
             .Values.Where(job => !job.Open.IsEmpty)
             .SelectMany(job => job.Open.SelectMany(open => open.Attempts), (job, attempt) => (job.Name, attempt.On))
-            .Concat(steady.SelectMany(job => job.Value.Processes, (job, on) => (job.Key, on)));
+            .Concat(fastPathJobs.SelectMany(job => job.Value.ArmedExecutorProcesses, (job, on) => (job.Key, on)));
 
-    public JobState? Find(JobId id) => FindSteady(id)?.State ?? jobs.GetValueOrDefault(id);
+    public JobState? Find(JobId id) => FindFastPathJob(id)?.State ?? jobs.GetValueOrDefault(id);
 
     public OpenAttempt? FindOpenAttempt(AttemptId id)
     {
@@ -64,48 +65,48 @@ internal sealed class JobTable
         return null;
     }
 
-    public SteadyJob? FindSteady(JobId id) => steady.TryGetValue(id, out var job) ? job : null;
+    public SteadyJob? FindFastPathJob(JobId id) => fastPathJobs.TryGetValue(id, out var job) ? job : null;
 
     /// <summary>
     /// Moves the job to the fast path, where it stays until the rules change it. Null if it does not qualify.
     /// </summary>
-    public SteadyJob? MakeSteady(JobId id, PlanningContext context)
+    public SteadyJob? TryEnterFastPath(JobId id, PlanningContext context)
     {
-        if (FindSteady(id) is { } known)
+        if (FindFastPathJob(id) is { } known)
             return known;
         if (!jobs.TryGetValue(id, out var job) || SteadyJob.TryCreate(job, context) is not { } made)
             return null;
         jobs[id] = made.InitialState;
-        return steady[id] = made;
+        return fastPathJobs[id] = made;
     }
 
     /// <summary>Call it after a change of the planning context that the fast path would not detect.</summary>
     public void LeaveFastPath(JobId id)
     {
-        if (steady.Remove(id, out var job))
+        if (fastPathJobs.Remove(id, out var job))
             jobs[id] = job.State;
     }
 
     public void Set(JobId id, JobState? state)
     {
         state = state?.BindCalendars(Calendars);
-        if (FindSteady(id)?.IsCurrentState(state) == true)
+        if (FindFastPathJob(id)?.IsCurrentState(state) == true)
             return;
-        steady.Remove(id);
+        fastPathJobs.Remove(id);
         if (state is null)
         {
             if (jobs.Remove(id))
-                ordered = null;
+                sortedJobIds = null;
             return;
         }
 
         if (!jobs.ContainsKey(id))
-            ordered = null;
+            sortedJobIds = null;
         jobs[id] = state;
     }
 
     /// <summary>For recovery only: runs no rules and produces no events.</summary>
-    public void BindAll()
+    public void BindAllToCalendars()
     {
         foreach (var job in jobs.Values.ToList())
             jobs[job.Name] = job.BindCalendars(Calendars);
@@ -119,22 +120,23 @@ internal sealed class JobTable
     /// </summary>
     public IEnumerable<JobState> ListAfter(JobId? after, int limit)
     {
-        ordered ??= [.. jobs.Keys.Order()];
+        sortedJobIds ??= [.. jobs.Keys.Order()];
         var start = 0;
         if (after is { } id)
         {
-            start = Array.BinarySearch(ordered, id);
+            start = Array.BinarySearch(sortedJobIds, id);
             start = start < 0 ? ~start : start + 1;
         }
 
-        return ordered.Skip(start).Select(name => Find(name)!).Where(j => !j.Deleted).Take(limit + 1);
+        return sortedJobIds.Skip(start).Select(name => Find(name)!).Where(j => !j.Deleted).Take(limit + 1);
     }
 
     public ImmutableArray<JobState> Snapshot() => [.. All];
 
-    public int CountOpen() => jobs.Values.Sum(job => job.Open.Length) + steady.Values.Sum(job => job.ArmedCount);
+    public int CountOpenExecutions() =>
+        jobs.Values.Sum(job => job.Open.Length) + fastPathJobs.Values.Sum(job => job.ArmedCount);
 
-    private JobState GetCurrentState(JobState job) => FindSteady(job.Name)?.State ?? job;
+    private JobState GetCurrentState(JobState job) => FindFastPathJob(job.Name)?.State ?? job;
 
     public static bool HasUnfinishedAttemptOn(JobState job, Incarnation on)
     {

@@ -12,13 +12,15 @@ internal static class JobViews
     // message. A query for the execution itself includes them.
     private const int MaxOverrideBytes = 1000;
 
-    public static JobView ForJob(JobState job, Partition partition, DateTimeOffset now)
+    public static JobView CreateJobView(JobState job, Partition partition, DateTimeOffset now)
     {
-        var fault = partition.Quarantine.FaultOf(job.Name);
+        var fault = partition.Quarantine.GetQuarantineReason(job.Name);
         // Start from the clock rather than the cursor: to a user, an armed due time is still upcoming.
         var after = job.CooldownUntil is { } until && until > now ? until.AddTicks(-1) : now;
         var (next, excluded) =
-            job.Pause is null && fault is null ? DueTimes.Upcoming(job.Definition, after, MaxNextDueTimes) : ([], []);
+            job.Pause is null && fault is null
+                ? DueTimes.GetUpcoming(job.Definition, after, MaxNextDueTimes)
+                : ([], []);
         return new JobView(
             job.Definition,
             job.Revision,
@@ -27,37 +29,37 @@ internal static class JobViews
             job.Pause,
             job.Cursor,
             next,
-            ForOpenExecutions(job, partition, now),
+            CreateOpenExecutionViews(job, partition, now),
             job.Last
         )
         {
             Counters = job.Counters,
-            Recent = job.Recent,
+            RecentOutcomes = job.Recent,
             ConsecutiveFailures = job.ConsecutiveFailures,
-            Problem = partition.Outcomes.ProblemOf(job, now),
-            Alerts = partition.Alerts.ForJob(job),
-            NextExcluded = excluded,
+            Problem = partition.OutcomeMonitor.GetCurrentProblem(job, now),
+            Alerts = partition.Alerts.GetAlertsForJob(job),
+            NextExcludedDueTimes = excluded,
             CooldownUntil = job.CooldownUntil,
-            Fault = fault,
+            QuarantineReason = fault,
             Dependents = partition.Dependents.GetValueOrDefault(job.Name, []),
-            Waiting = job.DependentInbox.Joins.IsEmpty ? [] : GetWaitingJoins(job),
+            WaitingJoins = job.DependentInbox.Joins.IsEmpty ? [] : GetWaitingJoins(job),
             Backfill = job.Backfill,
         };
     }
 
-    public static ImmutableArray<ExecutionView> ForOpenExecutions(
+    public static ImmutableArray<ExecutionView> CreateOpenExecutionViews(
         JobState job,
         Partition partition,
         DateTimeOffset now
     ) =>
         ImmutableArray.CreateRange(
             job.Open,
-            static (open, of) => OmitLargeOverrides(ForExecution(of.job, open, of.partition, of.now)),
+            static (open, of) => OmitLargeOverrides(CreateOpenExecutionView(of.job, open, of.partition, of.now)),
             (job, partition, now)
         );
 
     /// <summary>Every attempt of the execution must have a result.</summary>
-    public static ExecutionView ForEndedExecution(OpenExecution ended)
+    public static ExecutionView CreateEndedExecutionView(OpenExecution ended)
     {
         var view = CreateExecutionView(
             ended,
@@ -75,7 +77,7 @@ internal static class JobViews
         return OmitLargeOverrides(view with { Request = RunRequests.FromExecution(ended) ?? RunRequest.None });
     }
 
-    public static ExecutionView ForExecution(
+    public static ExecutionView CreateOpenExecutionView(
         JobState job,
         OpenExecution open,
         Partition partition,
@@ -85,7 +87,7 @@ internal static class JobViews
             open,
             ImmutableArray.CreateRange(
                 open.Attempts,
-                static (attempt, of) => ForAttempt(of.job, of.open, attempt, of.partition, of.now),
+                static (attempt, of) => CreateAttemptView(of.job, of.open, attempt, of.partition, of.now),
                 (job, open, partition, now)
             )
         );
@@ -110,16 +112,16 @@ internal static class JobViews
         !open.Request.Overrides.IsEmpty && MessageSize.Of(open.Request.Overrides) > MaxOverrideBytes
             ? open with
             {
-                Request = open.Request with { Overrides = RunOverrides.Omitted },
+                Request = open.Request with { Overrides = RunOverrides.TooLargePlaceholder },
             }
             : open;
 
-    private const string UnreportedReason = "its node is not connected, and reports the result when it returns";
+    private const string NodeDisconnectedReason = "its node is not connected, and reports the result when it returns";
 
-    private const string InDoubtReason =
+    private const string StartInDoubtReason =
         "its node is down and the attempt may or may not have started: waiting for the node to return and report";
 
-    public static AttemptView ForAttempt(
+    public static AttemptView CreateAttemptView(
         JobState job,
         OpenExecution open,
         OpenAttempt attempt,
@@ -127,7 +129,7 @@ internal static class JobViews
         DateTimeOffset now
     )
     {
-        DateTimeOffset? started = partition.Started.TryGetValue(attempt.Id, out var at)
+        DateTimeOffset? started = partition.AttemptStartTimes.TryGetValue(attempt.Id, out var at)
             ? at
             : attempt.Result?.StartedAt;
         var waits = started is null ? OverlapRules.WhyWaiting(job, open, attempt, now) : null;
@@ -142,27 +144,31 @@ internal static class JobViews
             _ => throw new InvalidOperationException($"Unknown attempt phase {attempt.Phase}."),
         };
         var awaited = attempt.Phase is AttemptPhase.Armed or AttemptPhase.Revoking
-            ? partition.Adoption.AwaitedUntil(attempt.On)
+            ? partition.Adoption.GetAdoptionDeadline(attempt.On)
             : null;
         return new AttemptView(attempt.Id, state, attempt.StartAt, started, attempt.Result)
         {
             Reason = GetReason(),
             PlannedAt = attempt.PlannedAt,
-            AwaitedUntil = awaited,
+            NodeRestartDeadline = awaited,
         };
 
         string GetReason()
         {
             if (awaited is { } until)
-                return $"node {attempt.Id.Node} is away; the attempt is awaited until {Instants.Text(until)}";
+                return $"node {attempt.Id.Node} is away; the attempt is awaited until {Instants.Format(until)}";
             if (waits is not null)
                 return waits;
             if (attempt.Phase == AttemptPhase.Unplaced)
                 return PendingPlacement.WhyUnplaced(job, partition.CreateContext(now), open, attempt);
-            if (attempt.Phase == AttemptPhase.Armed && started is null && partition.Adoption.IsAwaited(attempt.On))
-                return InDoubtReason;
-            if (job.Definition.IsLocal && !attempt.IsFinished && !partition.Crontabs.HasDeclared(attempt.Id.Node))
-                return UnreportedReason;
+            if (
+                attempt.Phase == AttemptPhase.Armed
+                && started is null
+                && partition.Adoption.IsAwaitingReturn(attempt.On)
+            )
+                return StartInDoubtReason;
+            if (job.Definition.IsLocal && !attempt.IsFinished && !partition.Crontabs.HasDeclaredLines(attempt.Id.Node))
+                return NodeDisconnectedReason;
             return "";
         }
     }

@@ -9,28 +9,28 @@ internal sealed class JobsByNode(JobTable jobs, KnownNodes nodes)
     /// <summary>Building the index costs about this many scans.</summary>
     private const int ScansBeforeIndexing = 2;
 
-    private Dictionary<Incarnation, HashSet<JobId>>? index;
-    private int lookups;
+    private Dictionary<Incarnation, HashSet<JobId>>? jobsByProcess;
+    private int lookupCount;
 
     /// <summary>
     /// Jobs with an unfinished attempt on the process. Call it before this round's orders for that process are dropped.
     /// </summary>
-    public List<JobState> GetJobsOn(Incarnation on)
+    public List<JobState> GetJobsOnProcess(Incarnation on)
     {
-        if (++lookups <= ScansBeforeIndexing)
-            return [.. jobs.GetJobsOn(on)];
-        if (index is null)
+        if (++lookupCount <= ScansBeforeIndexing)
+            return [.. jobs.GetJobsOnProcess(on)];
+        if (jobsByProcess is null)
         {
-            index = [];
-            foreach (var (job, process) in jobs.Placements)
+            jobsByProcess = [];
+            foreach (var (job, process) in jobs.OpenAttemptPlacements)
                 GetOrAddEntry(process).Add(job);
         }
 
         var found = GetOrAddEntry(on);
-        found.UnionWith(nodes.OrderedInThisRound(on));
+        found.UnionWith(nodes.GetJobsWithPendingOrders(on));
         return [.. found.Select(jobs.Find).OfType<JobState>().Where(job => JobTable.HasUnfinishedAttemptOn(job, on))];
     }
 
     private HashSet<JobId> GetOrAddEntry(Incarnation process) =>
-        index!.TryGetValue(process, out var known) ? known : index[process] = [];
+        jobsByProcess!.TryGetValue(process, out var known) ? known : jobsByProcess[process] = [];
 }

@@ -24,8 +24,8 @@ internal sealed record JobsToEvaluate(List<(JobId Job, RunFailure? Setback)> Job
     private static bool NeedsEvaluation(JobEvent e) =>
         e switch
         {
-            JobEvent.Put put => put.Definition.Expect != Expectations.None || put.Restored,
-            JobEvent.Paused paused => paused.By is Pause.ByFailureGuard or Pause.ByRunawayGuard,
+            JobEvent.Put put => put.Definition.Expect != Expectations.None || put.IsRestoredFromTrash,
+            JobEvent.Paused paused => paused.By is Pause.FailureGuardAuthor or Pause.RunawayGuardAuthor,
             JobEvent.ExecutionEnded ended => OverlapStreak.IsOverlapResult(ended.Outcome, ended.Reason),
             JobEvent.JoinSkipped skipped => OverlapStreak.IsOverlapResult(Outcome.Skipped, skipped.Reason),
             _ => false,

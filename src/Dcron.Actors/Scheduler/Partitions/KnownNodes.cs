@@ -8,33 +8,33 @@ namespace Dcron.Actors.Scheduler.Partitions;
 internal sealed class KnownNodes
 {
     private readonly Dictionary<Incarnation, ExecutorEntry> entries = [];
-    private readonly Dictionary<string, List<ExecutorEntry>> byName = [];
-    private readonly Dictionary<Incarnation, List<ExecutorEntry>> byPredecessor = [];
-    private readonly List<ExecutorEntry> withPendingOrders = [];
-    private readonly List<ExecutorEntry> uncounted = [];
-    private readonly NodeList eligible = new();
-    private HashSet<string> drained = [];
-    private HashSet<Incarnation>? awaited;
+    private readonly Dictionary<string, List<ExecutorEntry>> entriesByNodeName = [];
+    private readonly Dictionary<Incarnation, List<ExecutorEntry>> entriesByPredecessor = [];
+    private readonly List<ExecutorEntry> entriesWithPendingOrders = [];
+    private readonly List<ExecutorEntry> entriesWithStaleLoad = [];
+    private readonly NodeList eligibleNodes = new();
+    private HashSet<string> drainedNodeNames = [];
+    private HashSet<Incarnation>? processesWithoutLedger;
 
     /// <summary>
     /// Number of executors that have not sent this partition their ledger yet. Null until the set of executors is
     /// known.
     /// </summary>
-    public int? AwaitedCount => awaited?.Count;
+    public int? MissingLedgerCount => processesWithoutLedger?.Count;
 
     /// <summary>A live view of the nodes that can accept new work, sorted by name.</summary>
-    public IReadOnlyList<NodeInfo> Eligible => eligible;
+    public IReadOnlyList<NodeInfo> EligibleNodes => eligibleNodes;
 
-    public void Await(IEnumerable<Incarnation> processes) =>
-        awaited = [.. processes.Where(process => !entries.ContainsKey(process))];
+    public void ExpectLedgersFrom(IEnumerable<Incarnation> processes) =>
+        processesWithoutLedger = [.. processes.Where(process => !entries.ContainsKey(process))];
 
     /// <summary>
     /// A superset of the jobs that this round placed on the process. Disarm orders count, because an attempt planned
     /// and revoked in one decision is never armed.
     /// </summary>
-    public IEnumerable<JobId> OrderedInThisRound(Incarnation on)
+    public IEnumerable<JobId> GetJobsWithPendingOrders(Incarnation on)
     {
-        foreach (var order in entries.GetValueOrDefault(on)?.Orders ?? [])
+        foreach (var order in entries.GetValueOrDefault(on)?.PendingOrders ?? [])
         {
             if (order is Order.Arm arm)
                 yield return arm.Attempt.Id.Execution.Job;
@@ -46,48 +46,48 @@ internal sealed class KnownNodes
     /// <param name="predecessors">Earlier processes of the node, whose attempts it reports on.</param>
     public void MarkReady(NodeInfo node, IActorRef link, long session, ImmutableArray<Incarnation> predecessors)
     {
-        Forget(node.Incarnation);
-        awaited?.ExceptWith(predecessors.Add(node.Incarnation));
+        RemoveEntry(node.Incarnation);
+        processesWithoutLedger?.ExceptWith(predecessors.Add(node.Incarnation));
         var entry = entries[node.Incarnation] = new ExecutorEntry(node, link, session, predecessors);
-        Add(byName, node.Name, entry);
+        AddToIndex(entriesByNodeName, node.Name, entry);
         foreach (var predecessor in predecessors)
-            Add(byPredecessor, predecessor, entry);
+            AddToIndex(entriesByPredecessor, predecessor, entry);
         RefreshEligibility(node.Name);
     }
 
     /// <param name="why">The node's new availability status.</param>
     public void MarkUnavailable(Incarnation on, NodeStanding why)
     {
-        awaited?.Remove(on);
+        processesWithoutLedger?.Remove(on);
         if (!entries.TryGetValue(on, out var entry))
             return;
-        entry.Eligible = false;
-        entry.Standing = why;
+        entry.IsEligible = false;
+        entry.Availability = why;
         RefreshEligibility(entry.Node.Name);
     }
 
     /// <summary>The availability of the process's node, which may also have an earlier or later process. Null if the
     /// process is unknown.</summary>
-    public RosterChange? StandingOf(Incarnation on, DateTimeOffset at)
+    public RosterChange? GetNodeAvailability(Incarnation on, DateTimeOffset at)
     {
         if (!entries.TryGetValue(on, out var entry))
             return null;
-        var able = eligible.Find(entry.Node.Name);
+        var able = eligibleNodes.Find(entry.Node.Name);
         var standing =
             able is not null ? NodeStanding.Able
-            : entry.Eligible ? NodeStanding.Draining
-            : entry.Standing;
+            : entry.IsEligible ? NodeStanding.Draining
+            : entry.Availability;
         return new RosterChange(at, entry.Node.Name, standing, (able ?? entry.Node).Tags);
     }
 
     /// <summary>Updates the drained nodes, and returns the processes whose drain state changed.</summary>
     public IReadOnlyList<Incarnation> ApplyDrains(Drains drains)
     {
-        var before = drained;
-        drained = [.. drains.Nodes.Select(drain => drain.Node)];
+        var before = drainedNodeNames;
+        drainedNodeNames = [.. drains.Nodes.Select(drain => drain.Node)];
         var changed = entries
             .Values.Select(s => s.Node)
-            .Where(node => drained.Contains(node.Name) != before.Contains(node.Name))
+            .Where(node => drainedNodeNames.Contains(node.Name) != before.Contains(node.Name))
             .ToList();
         foreach (var node in changed)
             RefreshEligibility(node.Name);
@@ -95,28 +95,28 @@ internal sealed class KnownNodes
     }
 
     /// <summary>The process's node. Null if it is drained or the process is unknown.</summary>
-    public NodeInfo? FindUndrained(Incarnation on) =>
-        entries.TryGetValue(on, out var entry) && !drained.Contains(entry.Node.Name) ? entry.Node : null;
+    public NodeInfo? FindNodeIfNotDrained(Incarnation on) =>
+        entries.TryGetValue(on, out var entry) && !drainedNodeNames.Contains(entry.Node.Name) ? entry.Node : null;
 
-    public bool Knows(Incarnation on) => entries.ContainsKey(on);
+    public bool ContainsProcess(Incarnation on) => entries.ContainsKey(on);
 
     /// <summary>Whether the process is reachable and not stopping. Its node may be drained.</summary>
-    public bool IsEligible(Incarnation on) => entries.TryGetValue(on, out var entry) && entry.Eligible;
+    public bool IsEligible(Incarnation on) => entries.TryGetValue(on, out var entry) && entry.IsEligible;
 
     public bool IsDrained(Incarnation on) =>
-        entries.TryGetValue(on, out var entry) && drained.Contains(entry.Node.Name);
+        entries.TryGetValue(on, out var entry) && drainedNodeNames.Contains(entry.Node.Name);
 
     /// <summary>Removes the process and returns its predecessors, which are left without a successor.</summary>
     public ImmutableArray<Incarnation> RemoveProcess(Incarnation on)
     {
-        if (Forget(on) is not { } entry)
+        if (RemoveEntry(on) is not { } entry)
             return [];
         RefreshEligibility(entry.Node.Name);
         return entry.Predecessors;
     }
 
     /// <summary>Whether a later process of the same node is known and can report what this one started.</summary>
-    public bool HasSuccessor(Incarnation on) => byPredecessor.ContainsKey(on);
+    public bool HasSuccessor(Incarnation on) => entriesByPredecessor.ContainsKey(on);
 
     /// <summary>Whether the process can report what an earlier process of its node started.</summary>
     public bool IsSuccessorOf(Incarnation on, Incarnation earlier) =>
@@ -126,7 +126,7 @@ internal sealed class KnownNodes
     public Incarnation GetResponsibleProcess(Incarnation on)
     {
         // A dead process may still be known when its successor answers, and its ledger may even arrive last.
-        return byPredecessor
+        return entriesByPredecessor
             .GetValueOrDefault(on)
             ?.FindLast(entry => !HasSuccessor(entry.Node.Incarnation))
             ?.Node.Incarnation
@@ -140,11 +140,11 @@ internal sealed class KnownNodes
     {
         if (!entries.TryGetValue(to, out var entry))
             return;
-        if (entry.Orders.Count == 0)
-            withPendingOrders.Add(entry);
-        entry.Orders.Add(order);
-        if (order is Order.Arm && entry.Placed++ == entry.Counted)
-            uncounted.Add(entry);
+        if (entry.PendingOrders.Count == 0)
+            entriesWithPendingOrders.Add(entry);
+        entry.PendingOrders.Add(order);
+        if (order is Order.Arm && entry.PlacedSinceLoadReport++ == entry.PlacementsIncludedInLoad)
+            entriesWithStaleLoad.Add(entry);
     }
 
     public void UpdateLoads(NodeLoads loads)
@@ -153,78 +153,95 @@ internal sealed class KnownNodes
         {
             if (
                 reported is not { Armed: { } armed, Running: { } running }
-                || !byName.TryGetValue(reported.Name, out var named)
+                || !entriesByNodeName.TryGetValue(reported.Name, out var named)
             )
                 continue;
             foreach (var entry in named)
             {
                 // Attempts placed in the meantime are included in this report or the next.
-                entry.Placed = 0;
-                entry.Node = entry.Node with { Busy = armed + running, Capacity = reported.MaxRunning ?? 0 };
-                uncounted.Add(entry);
+                entry.PlacedSinceLoadReport = 0;
+                entry.Node = entry.Node with
+                {
+                    AssignedAttemptCount = armed + running,
+                    Capacity = reported.MaxRunning ?? 0,
+                };
+                entriesWithStaleLoad.Add(entry);
             }
         }
 
-        Recount();
+        AddPlacementsToLoads();
     }
 
     /// <summary>Adds the attempts placed since the last report to the nodes' loads.</summary>
-    public void Recount()
+    public void AddPlacementsToLoads()
     {
-        foreach (var entry in uncounted)
+        foreach (var entry in entriesWithStaleLoad)
         {
-            entry.Counted = entry.Placed;
+            entry.PlacementsIncludedInLoad = entry.PlacedSinceLoadReport;
             RefreshEligibility(entry.Node.Name);
         }
 
-        uncounted.Clear();
+        entriesWithStaleLoad.Clear();
     }
 
     public void SendOrders(IActorRef self)
     {
-        foreach (var entry in withPendingOrders)
+        foreach (var entry in entriesWithPendingOrders)
         {
-            if (entry.Orders.Count == 0)
+            if (entry.PendingOrders.Count == 0)
                 continue;
-            entry.Link.Tell(new SendOrders(entry.Session, [.. entry.Orders]), self);
-            entry.Orders.Clear();
+            entry.Link.Tell(new SendOrders(entry.Session, [.. entry.PendingOrders]), self);
+            entry.PendingOrders.Clear();
         }
 
-        withPendingOrders.Clear();
+        entriesWithPendingOrders.Clear();
     }
 
     // The process that reported last gets the node's work, unless it has a successor: a dead process's ledger may
     // arrive late.
     private void RefreshEligibility(string name)
     {
-        var entry = byName.GetValueOrDefault(name)?.FindLast(s => s.Eligible && !HasSuccessor(s.Node.Incarnation));
-        if (entry is null || drained.Contains(name))
-            eligible.Remove(name);
+        var entry = entriesByNodeName
+            .GetValueOrDefault(name)
+            ?.FindLast(s => s.IsEligible && !HasSuccessor(s.Node.Incarnation));
+        if (entry is null || drainedNodeNames.Contains(name))
+            eligibleNodes.Remove(name);
         else
-            eligible.Set(entry.Placed == 0 ? entry.Node : entry.Node with { Busy = entry.Node.Busy + entry.Placed });
+            eligibleNodes.AddOrReplace(
+                entry.PlacedSinceLoadReport == 0
+                    ? entry.Node
+                    : entry.Node with
+                    {
+                        AssignedAttemptCount = entry.Node.AssignedAttemptCount + entry.PlacedSinceLoadReport,
+                    }
+            );
     }
 
-    private ExecutorEntry? Forget(Incarnation on)
+    private ExecutorEntry? RemoveEntry(Incarnation on)
     {
         if (!entries.Remove(on, out var entry))
             return null;
-        entry.Orders.Clear();
-        if (entry.Placed != entry.Counted)
-            uncounted.Remove(entry);
-        Remove(byName, entry.Node.Name, entry);
+        entry.PendingOrders.Clear();
+        if (entry.PlacedSinceLoadReport != entry.PlacementsIncludedInLoad)
+            entriesWithStaleLoad.Remove(entry);
+        RemoveFromIndex(entriesByNodeName, entry.Node.Name, entry);
         foreach (var predecessor in entry.Predecessors)
-            Remove(byPredecessor, predecessor, entry);
+            RemoveFromIndex(entriesByPredecessor, predecessor, entry);
         return entry;
     }
 
-    private static void Add<TKey>(Dictionary<TKey, List<ExecutorEntry>> index, TKey key, ExecutorEntry entry)
+    private static void AddToIndex<TKey>(Dictionary<TKey, List<ExecutorEntry>> index, TKey key, ExecutorEntry entry)
         where TKey : notnull
     {
         if (!index.TryAdd(key, [entry]))
             index[key].Add(entry);
     }
 
-    private static void Remove<TKey>(Dictionary<TKey, List<ExecutorEntry>> index, TKey key, ExecutorEntry entry)
+    private static void RemoveFromIndex<TKey>(
+        Dictionary<TKey, List<ExecutorEntry>> index,
+        TKey key,
+        ExecutorEntry entry
+    )
         where TKey : notnull
     {
         if (index[key].Remove(entry) && index[key].Count == 0)
@@ -242,16 +259,16 @@ internal sealed class KnownNodes
         public NodeInfo Node { get; set; } = node;
 
         /// <summary>Counts only the attempts that this partition has armed.</summary>
-        public int Placed { get; set; }
+        public int PlacedSinceLoadReport { get; set; }
 
-        public int Counted { get; set; }
+        public int PlacementsIncludedInLoad { get; set; }
 
         public IActorRef Link { get; } = link;
         public long Session { get; } = session;
-        public bool Eligible { get; set; } = true;
+        public bool IsEligible { get; set; } = true;
 
         /// <summary>Says why the executor is not eligible.</summary>
-        public NodeStanding Standing { get; set; } = NodeStanding.Able;
-        public List<Order> Orders { get; } = [];
+        public NodeStanding Availability { get; set; } = NodeStanding.Able;
+        public List<Order> PendingOrders { get; } = [];
     }
 }

@@ -7,16 +7,22 @@ internal sealed class NodeChanges(Partition partition, PartitionRound round)
     /// While more executors than this have yet to report, jobs waiting for a node are retried every second instead of
     /// in every round.
     /// </summary>
-    private const int MaxAwaitedForEagerPlanning = 50;
+    private const int MaxMissingLedgersForEagerPlanning = 50;
 
-    private readonly JobsByNode byNode = new(partition.Jobs, partition.Nodes);
+    private readonly JobsByNode jobsByNode = new(partition.Jobs, partition.Nodes);
     private bool hasNewNodes;
 
     /// <summary>Plans the waiting jobs if this round brought new nodes.</summary>
     public void PlanWaitingJobs()
     {
-        if (hasNewNodes && !(round.Context.AwaitsNodes && partition.Nodes.AwaitedCount > MaxAwaitedForEagerPlanning))
-            round.PlanDueJobs([.. partition.Waiting]);
+        if (
+            hasNewNodes
+            && !(
+                round.Context.IsAwaitingExecutorReports
+                && partition.Nodes.MissingLedgerCount > MaxMissingLedgersForEagerPlanning
+            )
+        )
+            round.PlanDueJobs([.. partition.JobsWaitingForNode]);
     }
 
     /// <summary>Reconciles an executor's ledger with the partition's plans.</summary>
@@ -24,17 +30,17 @@ internal sealed class NodeChanges(Partition partition, PartitionRound round)
     {
         var jobsOnNode = ready
             .Predecessors.Prepend(ready.Node.Incarnation)
-            .SelectMany(byNode.GetJobsOn)
+            .SelectMany(jobsByNode.GetJobsOnProcess)
             .DistinctBy(job => job.Name)
             .ToList();
         partition.Nodes.MarkReady(ready.Node, ready.Link, ready.Session, ready.Predecessors);
-        partition.Stopped.MarkReady(ready.Node);
-        RecordStanding(ready.Node.Incarnation);
+        partition.StoppedNodes.MarkReady(ready.Node);
+        RecordNodeAvailability(ready.Node.Incarnation);
         partition.Adoption.UpdateReturnGraces(ready, jobsOnNode);
         round.RefreshContext();
-        var held = ready.Entries.ToDictionary(e => e.Id);
-        DisarmForgotten(ready);
-        CutOffUnwanted(ready);
+        var held = ready.LedgerEntries.ToDictionary(e => e.Id);
+        DisarmOrphanedAttempts(ready);
+        StopOrphanedAdoptedCommands(ready);
         foreach (var job in jobsOnNode)
         {
             foreach (var attempt in job.Open.SelectMany(o => o.Attempts))
@@ -44,75 +50,77 @@ internal sealed class NodeChanges(Partition partition, PartitionRound round)
                 if (attempt.On == ready.Node.Incarnation)
                 {
                     held.Remove(attempt.Id, out var entry);
-                    Reconcile(job, attempt, entry);
+                    ReconcileAttemptWithLedger(job, attempt, entry);
                 }
                 else if (
                     ready.Predecessors.Contains(attempt.On)
                     && held.GetValueOrDefault(attempt.Id) is { Phase: LedgerPhase.Running, StartedAt: { } at }
                 )
                 {
-                    partition.Started[attempt.Id] = at;
-                    partition.Feed.MarkChanged(job.Name);
-                    Effects.SendKillIfKilled(partition, job.Find(attempt.Id.Execution)!, attempt);
+                    partition.AttemptStartTimes[attempt.Id] = at;
+                    partition.JobFeed.MarkChanged(job.Name);
+                    Effects.QueueKillOrderIfKilled(partition, job.Find(attempt.Id.Execution)!, attempt);
                     // The predecessor cannot answer the revocation, and the job is not planned until it is answered.
                     if (attempt.Phase == AttemptPhase.Revoking)
-                        round.ApplyToAttempt(attempt.Id, d => Results.HandleRevocationRefused(d, attempt.Id));
+                        round.ApplyRuleToAttempt(attempt.Id, d => Results.HandleRevocationRefused(d, attempt.Id));
                 }
             }
         }
 
         RevokeIfDrained(ready.Node.Incarnation);
-        RevokeMismatched(ready.Node, jobsOnNode);
-        var knownThere = ready.Entries.Select(e => e.Id).ToHashSet();
+        RevokeAttemptsWithMismatchedTags(ready.Node, jobsOnNode);
+        var knownThere = ready.LedgerEntries.Select(e => e.Id).ToHashSet();
         foreach (var predecessor in ready.Predecessors)
         {
             partition.Adoption.CancelWait(predecessor);
-            ApplyToJobsOn(predecessor, d => Results.HandleNodeReturned(d, predecessor, knownThere.Contains));
+            ApplyRuleToJobsOnProcess(predecessor, d =>
+                Results.HandleNodeRestarted(d, predecessor, knownThere.Contains)
+            );
         }
 
         if (!ready.WatchesCrontabs)
-            partition.CrontabReconciler.DropCrontabsOf(round, ready.Node);
+            partition.CrontabReconciler.DeleteCrontabJobsOfNode(round, ready.Node);
         hasNewNodes = true;
     }
 
-    private void Reconcile(JobState job, OpenAttempt attempt, LedgerEntry? entry)
+    private void ReconcileAttemptWithLedger(JobState job, OpenAttempt attempt, LedgerEntry? entry)
     {
         var open = job.Find(attempt.Id.Execution)!;
         if (entry is { Phase: LedgerPhase.Running, StartedAt: { } at })
         {
-            partition.Started[attempt.Id] = at;
-            partition.Feed.MarkChanged(job.Name);
+            partition.AttemptStartTimes[attempt.Id] = at;
+            partition.JobFeed.MarkChanged(job.Name);
         }
 
         if (entry is not null)
-            Effects.SendKillIfKilled(partition, open, attempt);
+            Effects.QueueKillOrderIfKilled(partition, open, attempt);
         switch (attempt.Phase, entry?.Phase)
         {
             case (AttemptPhase.Armed, null):
-                round.ApplyToAttempt(attempt.Id, d =>
+                round.ApplyRuleToAttempt(attempt.Id, d =>
                 {
                     if (Results.TryPrepareRearm(d, attempt))
-                        Effects.ArmAgain(partition, job, open, attempt);
+                        Effects.ResendArmOrder(partition, job, open, attempt);
                 });
                 break;
             case (AttemptPhase.Revoking, null):
-                round.ApplyToAttempt(attempt.Id, d => Results.HandleDisarmed(d, attempt.Id));
+                round.ApplyRuleToAttempt(attempt.Id, d => Results.HandleRevocationConfirmed(d, attempt.Id));
                 break;
             case (AttemptPhase.Revoking, LedgerPhase.Armed):
-                Effects.SendDisarm(partition, attempt);
-                round.Revoked = true;
+                Effects.QueueDisarmOrder(partition, attempt);
+                round.HasSentRevocation = true;
                 break;
             case (AttemptPhase.Revoking, _):
-                round.ApplyToAttempt(attempt.Id, d => Results.HandleRevocationRefused(d, attempt.Id));
+                round.ApplyRuleToAttempt(attempt.Id, d => Results.HandleRevocationRefused(d, attempt.Id));
                 break;
         }
     }
 
     // Disarms attempts that an earlier scheduler abandoned. This must precede any arm order, because the same attempt
     // may be planned again.
-    private void DisarmForgotten(NodeReady ready)
+    private void DisarmOrphanedAttempts(NodeReady ready)
     {
-        foreach (var entry in ready.Entries.Where(e => e.Phase == LedgerPhase.Armed))
+        foreach (var entry in ready.LedgerEntries.Where(e => e.Phase == LedgerPhase.Armed))
         {
             var open = partition.Jobs.Find(entry.Id.Execution.Job)?.Find(entry.Id.Execution);
             if (
@@ -125,53 +133,53 @@ internal sealed class NodeChanges(Partition partition, PartitionRound round)
 
     // Stops adopted commands without an open attempt: their result would be ignored, and the job's next run may have
     // started.
-    private void CutOffUnwanted(NodeReady ready)
+    private void StopOrphanedAdoptedCommands(NodeReady ready)
     {
-        foreach (var entry in ready.Entries.Where(e => e is { Adopted: true, Phase: LedgerPhase.Running }))
+        foreach (var entry in ready.LedgerEntries.Where(e => e is { Adopted: true, Phase: LedgerPhase.Running }))
         {
             var isWanted =
                 partition.Jobs.FindOpenAttempt(entry.Id)
                     is { Phase: AttemptPhase.Armed or AttemptPhase.Revoking } attempt
-                && partition.Reports.MayReportOn(ready.Node.Incarnation, attempt, null);
+                && partition.AttemptReports.MayReportOnAttempt(ready.Node.Incarnation, attempt, null);
             if (!isWanted)
                 partition.Nodes.QueueOrder(ready.Node.Incarnation, new Order.CutOff(entry.Id));
         }
     }
 
     // Runs for every ledger, because the tags may have changed while no scheduler was active.
-    private void RevokeMismatched(NodeInfo node, List<JobState> jobsOnNode)
+    private void RevokeAttemptsWithMismatchedTags(NodeInfo node, List<JobState> jobsOnNode)
     {
         foreach (
             var job in jobsOnNode.Where(job =>
                 !Targeting.Matches(job.Definition.EffectiveTarget, node) && partition.Jobs.Find(job.Name) is not null
             )
         )
-            round.Decide(job.Name, before =>
+            round.DecideAndCommit(job.Name, before =>
                 round.ApplyRuleAndPlan(before, d =>
-                    Results.RevokeUnstarted(d, node.Incarnation, "its node no longer has the target's tags")
+                    Results.RevokeUnstartedAttempts(d, node.Incarnation, "its node no longer has the target's tags")
                 )
             );
     }
 
     public void HandleNodesAwaited(NodesAwaited awaited)
     {
-        partition.Nodes.Await(awaited.Processes);
+        partition.Nodes.ExpectLedgersFrom(awaited.Processes);
         round.RefreshContext();
         hasNewNodes = true;
     }
 
     public void HandleNodeUnavailable(NodeUnavailable unavailable)
     {
-        MakeUnavailable(unavailable.On, unavailable.Removed ? NodeStanding.Gone : NodeStanding.Unreachable);
+        MakeUnavailable(unavailable.Process, unavailable.IsRemoved ? NodeStanding.Gone : NodeStanding.Unreachable);
     }
 
     public void HandleNodeLeaving(NodeLeaving leaving)
     {
         // Only an undrained node counts as stopping: the absence of a drained one is expected.
-        if (partition.Nodes.FindUndrained(leaving.On) is { } node)
-            partition.Stopped.MarkStopping(node, round.Now);
-        MakeUnavailable(leaving.On, NodeStanding.Draining);
-        ApplyToJobsOn(leaving.On, d => Results.HandleNodeLeaving(d, leaving.On));
+        if (partition.Nodes.FindNodeIfNotDrained(leaving.Process) is { } node)
+            partition.StoppedNodes.MarkStopping(node, round.Now);
+        MakeUnavailable(leaving.Process, NodeStanding.Draining);
+        ApplyRuleToJobsOnProcess(leaving.Process, d => Results.HandleNodeLeaving(d, leaving.Process));
     }
 
     public void HandleDrains(Drains drains)
@@ -180,53 +188,58 @@ internal sealed class NodeChanges(Partition partition, PartitionRound round)
         round.RefreshContext();
         foreach (var on in changed)
         {
-            RecordStanding(on);
+            RecordNodeAvailability(on);
             RevokeIfDrained(on);
-            partition.CrontabReconciler.AskToSync(partition.Crontabs.Find(on));
+            partition.CrontabReconciler.RequestCrontabSync(partition.Crontabs.FindNode(on));
         }
 
         // An undrained node may be able to run the waiting jobs.
         if (changed.Count > 0)
-            round.PlanDueJobs([.. partition.Waiting]);
+            round.PlanDueJobs([.. partition.JobsWaitingForNode]);
     }
 
     private void RevokeIfDrained(Incarnation on)
     {
         if (partition.Nodes.IsDrained(on))
-            ApplyToJobsOn(on, d => Results.HandleNodeLeaving(d, on));
+            ApplyRuleToJobsOnProcess(on, d => Results.HandleNodeLeaving(d, on));
     }
 
     public void HandleNodeGone(NodeGone gone)
     {
-        partition.CrontabReconciler.ForgetCrontabsOf(gone.On);
+        partition.CrontabReconciler.RemoveDeclarationOfProcess(gone.Process);
         // If the node has returned, its new process reports on these attempts.
-        if (!partition.Nodes.HasSuccessor(gone.On))
-            SettleGoneNode(gone);
-        foreach (var earlier in partition.ReturnGraces.InheritedBy(gone.On).ToList())
+        if (!partition.Nodes.HasSuccessor(gone.Process))
+            ResolveAttemptsOfGoneNode(gone);
+        foreach (var earlier in partition.ReturnGraces.GetProcessesInheritedBy(gone.Process).ToList())
         {
             // The departed process supervised its predecessor's commands, so their grace period restarts.
             partition.Adoption.CancelWait(earlier);
-            HandleNodeGone(gone with { On = earlier });
+            HandleNodeGone(gone with { Process = earlier });
         }
     }
 
-    private void SettleGoneNode(NodeGone gone)
+    private void ResolveAttemptsOfGoneNode(NodeGone gone)
     {
-        partition.Stopped.MarkGone(gone.On, round.Now);
-        MakeUnavailable(gone.On, NodeStanding.Gone);
-        var hasWork = HasOpenAttemptsOn(gone.On);
-        var predecessors = partition.Nodes.RemoveProcess(gone.On);
+        partition.StoppedNodes.MarkStopped(gone.Process, round.Now);
+        MakeUnavailable(gone.Process, NodeStanding.Gone);
+        var hasWork = HasOpenAttemptsOn(gone.Process);
+        var predecessors = partition.Nodes.RemoveProcess(gone.Process);
         round.RefreshContext();
         if (hasWork)
-            ApplyToJobsOn(gone.On, d =>
-                Results.HandleNodeGone(d, gone.On, gone.StoppedBy, partition.Adoption.GetDoubtMode(gone.On))
+            ApplyRuleToJobsOnProcess(gone.Process, d =>
+                Results.HandleNodeGone(
+                    d,
+                    gone.Process,
+                    gone.StoppedNoLaterThan,
+                    partition.Adoption.GetInDoubtPolicy(gone.Process)
+                )
             );
-        if (hasWork && HasOpenAttemptsOn(gone.On))
-            partition.Adoption.StartWaiting(gone, round.Now);
+        if (hasWork && HasOpenAttemptsOn(gone.Process))
+            partition.Adoption.StartWaitingForReturn(gone, round.Now);
         else
-            partition.ReturnGraces.Forget(gone.On);
+            partition.ReturnGraces.RemoveProcess(gone.Process);
         foreach (var predecessor in predecessors)
-            HandleNodeGone(new NodeGone(predecessor, gone.StoppedBy));
+            HandleNodeGone(new NodeGone(predecessor, gone.StoppedNoLaterThan));
     }
 
     public void HandleNodesKnown(NodesKnown known)
@@ -240,37 +253,37 @@ internal sealed class NodeChanges(Partition partition, PartitionRound round)
         gone.Remove(Incarnation.Local);
         // A successor that has not reported to this scheduler yet may still supervise these processes' commands, so
         // resolve them only when it is gone.
-        gone.RemoveWhere(process => known.Members.Contains(partition.ReturnGraces.SupervisorOf(process)));
+        gone.RemoveWhere(process => known.Members.Contains(partition.ReturnGraces.GetSupervisingProcess(process)));
         foreach (var incarnation in gone)
             HandleNodeGone(
-                known.List?.CanReassignWork(incarnation) != false
+                known.MembershipTable?.CanReassignWork(incarnation) != false
                     ? new NodeGone(incarnation)
-                    : NodeGone.Unfenced(incarnation)
+                    : NodeGone.CreateUnfenced(incarnation)
             );
     }
 
     private void MakeUnavailable(Incarnation on, NodeStanding why)
     {
         partition.Nodes.MarkUnavailable(on, why);
-        RecordStanding(on);
+        RecordNodeAvailability(on);
         round.RefreshContext();
     }
 
-    private void RecordStanding(Incarnation on)
+    private void RecordNodeAvailability(Incarnation on)
     {
-        if (partition.Nodes.StandingOf(on, round.Now) is { } standing)
-            partition.Roster.Record(standing);
+        if (partition.Nodes.GetNodeAvailability(on, round.Now) is { } standing)
+            partition.Roster.RecordChange(standing);
     }
 
-    public void ApplyToJobsOn(Incarnation on, Action<Decision> rule)
+    public void ApplyRuleToJobsOnProcess(Incarnation on, Action<Decision> rule)
     {
-        foreach (var job in byNode.GetJobsOn(on))
+        foreach (var job in jobsByNode.GetJobsOnProcess(on))
         {
             // The job's displayed waiting reason may have changed.
-            partition.Feed.MarkChanged(job.Name);
-            round.Decide(job.Name, before => round.ApplyRuleAndPlan(before, rule));
+            partition.JobFeed.MarkChanged(job.Name);
+            round.DecideAndCommit(job.Name, before => round.ApplyRuleAndPlan(before, rule));
         }
     }
 
-    public bool HasOpenAttemptsOn(Incarnation on) => byNode.GetJobsOn(on).Count > 0;
+    public bool HasOpenAttemptsOn(Incarnation on) => jobsByNode.GetJobsOnProcess(on).Count > 0;
 }

@@ -7,52 +7,52 @@ namespace Dcron.Actors.Scheduler.Partitions;
 /// </summary>
 internal sealed class NodeRoster
 {
-    private readonly Dictionary<string, RosterChange> last = new(StringComparer.Ordinal);
-    private readonly List<RosterChange> unsaved = [];
+    private readonly Dictionary<string, RosterChange> lastChangeByNode = new(StringComparer.Ordinal);
+    private readonly List<RosterChange> unsavedChanges = [];
 
     /// <summary>The changes that are persisted or being persisted.</summary>
-    public Roster Saved { get; private set; } = Roster.None;
+    public Roster SavedRoster { get; private set; } = Roster.None;
 
     /// <summary>All changes, including unsaved ones.</summary>
-    public Roster Current => unsaved.Count == 0 ? Saved : Saved.Add(unsaved);
+    public Roster Current => unsavedChanges.Count == 0 ? SavedRoster : SavedRoster.Add(unsavedChanges);
 
     /// <summary>Restores from a snapshot.</summary>
-    public void Recover(Roster roster) => Saved = roster;
+    public void Recover(Roster roster) => SavedRoster = roster;
 
     /// <summary>Replays a journal entry.</summary>
     public void Recover(ImmutableArray<RosterChange> changes)
     {
         if (!changes.IsEmpty)
-            Saved = Saved.Add(changes);
+            SavedRoster = SavedRoster.Add(changes);
     }
 
     /// <summary>Records a new term, after which the availability of every node is unknown.</summary>
     public void BeginTerm(DateTimeOffset at)
     {
-        if (!Saved.Changes.IsEmpty)
-            unsaved.Add(RosterChange.ForFailover(at));
+        if (!SavedRoster.Changes.IsEmpty)
+            unsavedChanges.Add(RosterChange.ForFailover(at));
     }
 
-    public void Record(RosterChange change)
+    public void RecordChange(RosterChange change)
     {
         if (
-            last.TryGetValue(change.Node, out var known)
+            lastChangeByNode.TryGetValue(change.Node, out var known)
             && known.Standing == change.Standing
             && known.Tags.SequenceEqual(change.Tags)
         )
             return;
-        last[change.Node] = change;
-        unsaved.Add(change);
+        lastChangeByNode[change.Node] = change;
+        unsavedChanges.Add(change);
     }
 
     /// <summary>Returns the changes for the next journal entry.</summary>
-    public ImmutableArray<RosterChange> TakeUnsaved()
+    public ImmutableArray<RosterChange> TakeUnsavedChanges()
     {
-        if (unsaved.Count == 0)
+        if (unsavedChanges.Count == 0)
             return [];
-        ImmutableArray<RosterChange> taken = [.. unsaved];
-        unsaved.Clear();
-        Saved = Saved.Add(taken);
+        ImmutableArray<RosterChange> taken = [.. unsavedChanges];
+        unsavedChanges.Clear();
+        SavedRoster = SavedRoster.Add(taken);
         return taken;
     }
 }

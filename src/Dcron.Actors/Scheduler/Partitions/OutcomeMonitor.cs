@@ -7,110 +7,113 @@ namespace Dcron.Actors.Scheduler.Partitions;
 /// </summary>
 internal sealed class OutcomeMonitor(Partition partition) : IOutcomeContext
 {
-    private readonly StallTimes times = new(partition.Settings.StallAfter);
+    private readonly StallTimes stallThresholds = new(partition.Settings.StallThreshold);
 
     // Most jobs are rarely due, and evaluating each schedule in each pass would keep an idle node busy.
     private readonly Dictionary<
         JobId,
         (DateTimeOffset Cursor, DateTimeOffset UpdatedAt, DateTimeOffset? Due)
-    > firstDue = [];
-    private Dictionary<JobId, DateTimeOffset> symptomSince = [];
-    private Dictionary<JobId, JobProblem> problems = [];
+    > firstDueTimeCache = [];
+    private Dictionary<JobId, DateTimeOffset> problemFirstSeenAt = [];
+    private Dictionary<JobId, JobProblem> confirmedProblems = [];
     private bool wasFullPass;
 
     public DateTimeOffset Now { get; private set; }
 
-    public DateTimeOffset Horizon => Now + partition.Settings.ArmAhead;
+    public DateTimeOffset PlanningHorizon => Now + partition.Settings.ArmAhead;
 
-    public IReadOnlyCollection<JobId> Jobs => problems.Keys;
+    public IReadOnlyCollection<JobId> JobsWithProblems => confirmedProblems.Keys;
 
-    /// <summary>As in <see cref="Core.Alerts.JobAlertFacts.IsSettled"/>.</summary>
-    public bool IsSettled { get; private set; }
+    /// <summary>As in <see cref="Core.Alerts.JobAlertFacts.IsProblemDetectionComplete"/>.</summary>
+    public bool IsWarmUpOver { get; private set; }
 
     /// <summary>Checks the job again, so that its view shows at once that a problem is resolved.</summary>
-    public JobProblem? ProblemOf(JobState job, DateTimeOffset now)
+    public JobProblem? GetCurrentProblem(JobState job, DateTimeOffset now)
     {
-        if (!problems.ContainsKey(job.Name))
+        if (!confirmedProblems.ContainsKey(job.Name))
             return null;
         Now = now;
-        return Check(job);
+        return DetectProblem(job);
     }
 
-    /// <summary>Returns all current misses, confirmed or not, as in <see cref="WorkSample.Misses"/>.</summary>
-    public ImmutableArray<(string? Node, JobId Job, MissReason Reason)> Review(DateTimeOffset now)
+    /// <summary>Returns all current misses, confirmed or not, as in <see cref="WorkSample.MissedRuns"/>.</summary>
+    public ImmutableArray<(string? Node, JobId Job, MissReason Reason)> ScanForMisses(DateTimeOffset now)
     {
         Now = now;
-        IsSettled = (now - partition.ActiveSince).Duration() >= 2 * times.StallAfter;
-        if (firstDue.Count > 2 * partition.Jobs.Count)
-            firstDue.Clear();
+        IsWarmUpOver = (now - partition.ActiveSince).Duration() >= 2 * stallThresholds.StallAfter;
+        if (firstDueTimeCache.Count > 2 * partition.Jobs.Count)
+            firstDueTimeCache.Clear();
         var since = new Dictionary<JobId, DateTimeOffset>();
         var lasting = new Dictionary<JobId, JobProblem>();
         var misses = ImmutableArray.CreateBuilder<(string?, JobId, MissReason)>();
         // Scanning all jobs is memory-bound, so every second pass checks only known problems.
         wasFullPass = !wasFullPass;
         var jobs = wasFullPass
-            ? partition.Jobs.GetPossiblyLate(now - times.LateThreshold, Horizon + times.LateThreshold)
-            : symptomSince.Keys.Select(partition.Jobs.Find).OfType<JobState>();
+            ? partition.Jobs.GetPossiblyLateJobs(
+                now - stallThresholds.LateThreshold,
+                PlanningHorizon + stallThresholds.LateThreshold
+            )
+            : problemFirstSeenAt.Keys.Select(partition.Jobs.Find).OfType<JobState>();
         foreach (var job in jobs)
         {
-            if (Check(job) is not { } problem)
+            if (DetectProblem(job) is not { } problem)
                 continue;
-            var first = since[job.Name] = Instants.Earlier(symptomSince.GetValueOrDefault(job.Name, now), now);
+            var first = since[job.Name] = Instants.Earlier(problemFirstSeenAt.GetValueOrDefault(job.Name, now), now);
             misses.Add((job.Definition.IsLocal ? job.Definition.Crontab!.Nodes[0] : null, job.Name, problem.Reason));
-            if (now - first >= times.ConfirmationPeriod || problem.Reason == MissReason.LineInactive)
+            if (now - first >= stallThresholds.ConfirmationPeriod || problem.Reason == MissReason.LineInactive)
                 lasting[job.Name] = problem;
         }
 
-        foreach (var job in lasting.Keys.Union(problems.Keys))
-            if (lasting.GetValueOrDefault(job) != problems.GetValueOrDefault(job))
-                partition.Feed.MarkChanged(job);
-        symptomSince = since;
-        problems = lasting;
+        foreach (var job in lasting.Keys.Union(confirmedProblems.Keys))
+            if (lasting.GetValueOrDefault(job) != confirmedProblems.GetValueOrDefault(job))
+                partition.JobFeed.MarkChanged(job);
+        problemFirstSeenAt = since;
+        confirmedProblems = lasting;
         return misses.DrainToImmutable();
     }
 
-    public DateTimeOffset? FirstUnsettled(JobState job)
+    public DateTimeOffset? GetFirstDueTimeAfterCursor(JobState job)
     {
         if (
-            firstDue.TryGetValue(job.Name, out var known)
+            firstDueTimeCache.TryGetValue(job.Name, out var known)
             && (known.Cursor, known.UpdatedAt) == (job.Cursor, job.UpdatedAt)
             && !(known.Due <= Now)
         )
             return known.Due;
         var due = job.Definition.IsLocal ? job.Definition.NextDue(job.Cursor) : job.NextDue;
-        firstDue[job.Name] = (job.Cursor, job.UpdatedAt, due);
+        firstDueTimeCache[job.Name] = (job.Cursor, job.UpdatedAt, due);
         return due;
     }
 
     public DateTimeOffset? FindStartTime(AttemptId attempt) =>
-        partition.Started.TryGetValue(attempt, out var at) ? at : null;
+        partition.AttemptStartTimes.TryGetValue(attempt, out var at) ? at : null;
 
-    public bool IsWorking(string node) => Targeting.Find(partition.Nodes.Eligible, node) is not null;
+    public bool IsNodeActive(string node) => Targeting.FindNode(partition.Nodes.EligibleNodes, node) is not null;
 
-    public bool IsInQueue(string node, SlotPool pool, DateTimeOffset ready) =>
-        partition.Sampler.IsInQueue(node, pool, ready);
+    public bool IsWaitingInMovingSlotQueue(string node, SlotPool pool, DateTimeOffset ready) =>
+        partition.Sampler.IsInProgressingQueue(node, pool, ready);
 
-    public bool HasConcurrencyLimit(JobDefinition job) => partition.Slots.IsLimited(job);
+    public bool HasConcurrencyLimit(JobDefinition job) => partition.SlotState.HasConcurrencyLimit(job);
 
-    public TimeSpan NodeGrace(JobState job) =>
-        partition.Nodes.Eligible.Any(node => Targeting.Matches(job.Definition.EffectiveTarget, node))
+    public TimeSpan GetMaxWaitForEligibleNode(JobState job) =>
+        partition.Nodes.EligibleNodes.Any(node => Targeting.Matches(job.Definition.EffectiveTarget, node))
             ? TimeSpan.Zero
-            : partition.Settings.NoNodeGrace;
+            : partition.Settings.NoEligibleNodeGrace;
 
-    public string? WhyInactive(JobState job) => partition.Crontabs.WhyInactive(job.Definition);
+    public string? WhyCrontabLineInactive(JobState job) => partition.Crontabs.GetInactiveReason(job.Definition);
 
-    public DateTimeOffset? SuspendedUntil(string node) => partition.Crontabs.Find(node)?.SuspendedUntil;
+    public DateTimeOffset? GetClockSuspensionEnd(string node) => partition.Crontabs.FindNode(node)?.SuspendedUntil;
 
     public string WhyWaiting(JobState job, OpenExecution open, OpenAttempt attempt) =>
-        StoredReason.Display(JobViews.ForAttempt(job, open, attempt, partition, Now).Reason);
+        StoredReason.ToDisplayText(JobViews.CreateAttemptView(job, open, attempt, partition, Now).Reason);
 
     // Quarantined jobs have their own finding, and their schedule may throw.
-    private JobProblem? Check(JobState job)
+    private JobProblem? DetectProblem(JobState job)
     {
         try
         {
-            return partition.Quarantine.FaultOf(job.Name) is null
-                ? OutcomeCheck.Find(job, this, times.LateThreshold)
+            return partition.Quarantine.GetQuarantineReason(job.Name) is null
+                ? OutcomeCheck.FindProblem(job, this, stallThresholds.LateThreshold)
                 : null;
         }
         catch (Exception e)

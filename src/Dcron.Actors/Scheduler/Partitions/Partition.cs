@@ -18,7 +18,7 @@ internal sealed class Partition(
     PartitionOptions? options = null
 )
 {
-    private long lastRevocation;
+    private long lastRevocationNumber;
 
     public int Index { get; } = index;
 
@@ -42,24 +42,24 @@ internal sealed class Partition(
 
     public KnownNodes Nodes { get; } = new();
 
-    public StoppedNodes Stopped { get; } = new(Draining.GetMaxDuration(settings));
+    public StoppedNodes StoppedNodes { get; } = new(Draining.GetMaxDuration(settings));
 
     public NodeRoster Roster { get; } = new();
 
-    public DueQueue Queue { get; } = new();
+    public DueQueue DueQueue { get; } = new();
 
     /// <summary>Start times of the attempts reported as running. Not durable, because ledgers restore it.</summary>
-    public Dictionary<AttemptId, DateTimeOffset> Started { get; } = [];
+    public Dictionary<AttemptId, DateTimeOffset> AttemptStartTimes { get; } = [];
 
     /// <summary>
     /// Records that the history still needs: attempts that ended without a known start, and skipped due times. They are
     /// derived from events and kept in snapshots. Resending them after a recovery is harmless.
     /// </summary>
-    public HistoryOutbox Outbox { get; } = new();
+    public HistoryOutbox HistoryOutbox { get; } = new();
 
-    public ClosedExecutions Closed { get; } = new();
+    public ClosedExecutions ClosedExecutions { get; } = new();
 
-    public DeletedJobs Deleted { get; } = new(settings.TrashMaxAge);
+    public DeletedJobs DeletedJobs { get; } = new(settings.TrashMaxAge);
 
     /// <summary>Results that still need an external notification.</summary>
     public PendingNotifications Notifications { get; } = new();
@@ -67,37 +67,38 @@ internal sealed class Partition(
     /// <summary>
     /// The latest revocation number of each attempt being revoked, to recognize answers to earlier revocations.
     /// </summary>
-    public Dictionary<AttemptId, long> Revocations { get; } = [];
+    public Dictionary<AttemptId, long> RevocationNumbers { get; } = [];
 
     /// <summary>When this scheduler took over.</summary>
     public DateTimeOffset ActiveSince { get; private set; } = DateTimeOffset.MinValue;
 
     /// <summary>Whether the partition has, or has had, a job that is placed by load.</summary>
-    public bool WantsLoads { get; private set; }
+    public bool NeedsNodeLoads { get; private set; }
 
     /// <summary>Slot usage under concurrency limits.</summary>
-    public PartitionSlots SlotUsage => field ??= new(Settings.Limits, Jobs, Quarantine, Feed);
+    public PartitionSlots SlotUsage => field ??= new(Settings.ConcurrencyLimits, Jobs, Quarantine, JobFeed);
 
-    public SlotState Slots => SlotUsage.State;
+    public SlotState SlotState => SlotUsage.State;
 
     public HeldReplies HeldReplies { get; } = new();
 
     /// <summary>The stream of job changes to API nodes.</summary>
-    public JobFeed Feed { get; } = new(index);
+    public JobFeed JobFeed { get; } = new(index);
 
     /// <summary>Null if there has never been a calendar.</summary>
-    public CalendarEntry? Calendars => Jobs.Calendars.Version == 0 ? null : CalendarEntry.FromCatalogue(Jobs.Calendars);
+    public CalendarEntry? CalendarSnapshot =>
+        Jobs.Calendars.Version == 0 ? null : CalendarEntry.FromCatalogue(Jobs.Calendars);
 
-    public PartitionCalendars CalendarChanges => field ??= new(this);
+    public PartitionCalendars CalendarHandler => field ??= new(this);
 
     /// <summary>The latest pause rules that this partition has received.</summary>
     public PauseRules PauseRules { get; set; } = PauseRules.None;
 
     public PartitionDependencies Dependencies => field ??= new(Jobs, Quarantine);
 
-    public UndeliveredEnds UndeliveredEnds => Dependencies.UndeliveredEnds;
+    public UndeliveredEnds UndeliveredParentResults => Dependencies.UndeliveredParentResults;
 
-    public Inquiries Inquiries => Dependencies.Inquiries;
+    public UpstreamProbeTracker UpstreamProbes => Dependencies.UpstreamProbes;
 
     public ImmutableDictionary<JobId, ImmutableArray<JobId>> Dependents
     {
@@ -109,18 +110,19 @@ internal sealed class Partition(
 
     public Quarantine Quarantine { get; } = new(log);
 
-    public PartitionAdoption Adoption => field ??= new(Nodes, Settings.DoubtGrace, Options.ReturnGraceLog, Log);
+    public PartitionAdoption Adoption =>
+        field ??= new(Nodes, Settings.UnconfirmedAttemptGrace, Options.ReturnGraceLog, Log);
 
     public ReturnGraces ReturnGraces => Adoption.ReturnGraces;
 
-    public WorkSampler Sampler { get; } = new(new StallTimes(settings.StallAfter));
+    public WorkSampler Sampler { get; } = new(new StallTimes(settings.StallThreshold));
 
-    public OutcomeMonitor Outcomes => field ??= new(this);
+    public OutcomeMonitor OutcomeMonitor => field ??= new(this);
 
-    public AttemptReports Reports => field ??= new(this);
+    public AttemptReports AttemptReports => field ??= new(this);
 
     /// <summary>Jobs that are overdue only because no node could run them. A new node wakes them.</summary>
-    public HashSet<JobId> Waiting { get; } = [];
+    public HashSet<JobId> JobsWaitingForNode { get; } = [];
 
     private static readonly TimeSpan ExpectedDueHorizon = TimeSpan.FromMinutes(1);
 
@@ -132,20 +134,20 @@ internal sealed class Partition(
     public PlanningContext CreateContext(DateTimeOffset now)
     {
         var armAhead = Settings.ArmAhead > TimeSpan.Zero ? Settings.ArmAhead + PlanningOffset : TimeSpan.Zero;
-        return new PlanningContext(now, armAhead, Settings.NoNodeGrace, Nodes.Eligible)
+        return new PlanningContext(now, armAhead, Settings.NoEligibleNodeGrace, Nodes.EligibleNodes)
         {
             ActiveSince = ActiveSince,
-            AwaitsNodes =
-                Settings.AcceptsLinks
-                && Nodes.AwaitedCount != 0
+            IsAwaitingExecutorReports =
+                Settings.AcceptsLinkedExecutors
+                && Nodes.MissingLedgerCount != 0
                 && !now.HasReached(ActiveSince + LedgerTimeout, LedgerTimeout),
-            HasStarted = HasStarted,
-            Stopped = Stopped.GetStoppedAt(now),
+            HasAttemptStarted = HasStarted,
+            StoppedNodes = StoppedNodes.GetStoppedNodes(now),
             Calendars = Jobs.Calendars,
             PauseRules = PauseRules,
             Rollback = Options.Rollback,
-            Runaway = Settings.Runaway,
-            Slots = Slots,
+            RunawayLimits = Settings.RunawayProtection,
+            Slots = SlotState,
             Dependents = Dependents,
         };
     }
@@ -156,19 +158,19 @@ internal sealed class Partition(
         ActiveSince = now;
         Roster.BeginTerm(now);
         // Based on the clock, so that the numbers keep increasing if the partition restarts within a term.
-        lastRevocation = now.UtcTicks;
+        lastRevocationNumber = now.UtcTicks;
         var context = CreateContext(now);
         foreach (var job in Jobs.All)
         {
-            Requeue(job.Name, job, context);
+            RescheduleJob(job.Name, job, context);
             Crontabs.UpdateIndexes(null, job.Definition);
         }
     }
 
     /// <summary>The nodes that may still start what a pause, an edit or a delete has stopped.</summary>
-    public IEnumerable<string> GetUnconfirmedNodes(JobState? job)
+    public IEnumerable<string> GetNodesWithUnconfirmedRevocations(JobState? job)
     {
-        if (Crontabs.UnconfirmedPause(job) is { } node)
+        if (Crontabs.FindNodeWithUnconfirmedPause(job) is { } node)
             return [node];
         if (job is not { IsRevoking: true })
             return [];
@@ -178,18 +180,18 @@ internal sealed class Partition(
             .Select(attempt => attempt.Id.Node);
     }
 
-    public long NextRevocation() => ++lastRevocation;
+    public long NextRevocationNumber() => ++lastRevocationNumber;
 
-    public bool HasStarted(AttemptId id) => Started.ContainsKey(id);
+    public bool HasStarted(AttemptId id) => AttemptStartTimes.ContainsKey(id);
 
     /// <summary>
     /// Builds the journal entry for the events, including the state that must be durable no later than they are.
     /// </summary>
-    public PartitionEvents NewEntry(ImmutableArray<JobEvent> events) =>
+    public PartitionEvents CreateJournalEntry(ImmutableArray<JobEvent> events) =>
         new(events)
         {
-            Roster = Roster.TakeUnsaved(),
-            Adopting = ReturnGraces.TakeUnsaved(),
+            RosterChanges = Roster.TakeUnsavedChanges(),
+            ReturnGraceChanges = ReturnGraces.TakeUnsavedRecords(),
             NeedsNotification = Settings.HasNotifier,
         };
 
@@ -198,8 +200,8 @@ internal sealed class Partition(
     /// recovery can continue.</param>
     public void Recover(PartitionEvents entry, bool followsGap = false)
     {
-        Roster.Recover(entry.Roster);
-        ReturnGraces.Recover(entry.Adopting);
+        Roster.Recover(entry.RosterChanges);
+        ReturnGraces.Recover(entry.ReturnGraceChanges);
         Notifications.Apply(entry);
         foreach (var e in entry.Events)
         {
@@ -221,8 +223,8 @@ internal sealed class Partition(
             }
 
             if (before is not null)
-                Closed.Apply(before, e);
-            Deleted.Apply(before, e);
+                ClosedExecutions.Apply(before, e);
+            DeletedJobs.Apply(before, e);
             if (before is not null)
                 Effects.QueueHistoryRecords(this, e, before);
         }
@@ -231,7 +233,7 @@ internal sealed class Partition(
     public void Recover(CalendarEntry entry)
     {
         Jobs.Calendars = entry.ApplyTo(Jobs.Calendars);
-        Jobs.BindAll();
+        Jobs.BindAllToCalendars();
     }
 
     public void Recover(PartitionSnapshot snapshot)
@@ -241,31 +243,31 @@ internal sealed class Partition(
         foreach (var job in snapshot.Jobs)
             Jobs.Set(job.Name, job);
         foreach (var attempt in snapshot.UnrecordedAttempts)
-            Outbox.Add(attempt);
+            HistoryOutbox.Add(attempt);
         foreach (var skip in snapshot.UnrecordedSkips)
-            Outbox.Add(skip);
-        foreach (var job in snapshot.Deleted)
-            Deleted.Add(job);
-        foreach (var ended in snapshot.Ended)
-            Closed.Add(ended.Execution, ended.At);
+            HistoryOutbox.Add(skip);
+        foreach (var job in snapshot.DeletedJobs)
+            DeletedJobs.Add(job);
+        foreach (var ended in snapshot.RecentlyEndedExecutions)
+            ClosedExecutions.Add(ended.Execution, ended.EndedAt);
         PauseRules = snapshot.PauseRules;
         Roster.Recover(snapshot.Roster);
-        ReturnGraces.Recover(snapshot.Adopting);
+        ReturnGraces.Recover(snapshot.ReturnGraces);
         Notifications.Recover(snapshot.PendingNotifications);
     }
 
     public PartitionSnapshot Snapshot(long term, DateTimeOffset now)
     {
-        var unrecorded = Outbox.Unacknowledged;
+        var unrecorded = HistoryOutbox.UnacknowledgedRecords;
         return new PartitionSnapshot(Jobs.Snapshot(), unrecorded.Attempts, unrecorded.Skips)
         {
-            Calendars = Calendars,
+            Calendars = CalendarSnapshot,
             PauseRules = PauseRules,
-            Roster = Roster.Saved,
-            Adopting = ReturnGraces.Snapshot(Nodes, Jobs),
-            Ended = Closed.Snapshot(now),
-            Deleted = Deleted.Snapshot(now),
-            PendingNotifications = Settings.HasNotifier ? Notifications.All : [],
+            Roster = Roster.SavedRoster,
+            ReturnGraces = ReturnGraces.Snapshot(Nodes, Jobs),
+            RecentlyEndedExecutions = ClosedExecutions.Snapshot(now),
+            DeletedJobs = DeletedJobs.Snapshot(now),
+            PendingNotifications = Settings.HasNotifier ? Notifications.AllPendingResults : [],
             Term = term,
         };
     }
@@ -273,7 +275,11 @@ internal sealed class Partition(
     /// <summary>The partition's next due time. Null if nothing is due within a minute.</summary>
     public ExpectedDue? GetNextExpectedDue(DateTimeOffset now)
     {
-        if (Queue.NextJob is not { } id || Jobs.Find(id) is not { } job || Quarantine.FaultOf(id) is not null)
+        if (
+            DueQueue.NextJob is not { } id
+            || Jobs.Find(id) is not { } job
+            || Quarantine.GetQuarantineReason(id) is not null
+        )
             return null;
         if (job.CooldownUntil is { } until && job.NextDue < until)
             return null;
@@ -288,38 +294,47 @@ internal sealed class Partition(
 
     public WorkSample SampleWork(DateTimeOffset now)
     {
-        var jobs = Jobs.OpenSince(Sampler.Cutoff(now))
-            .Where(job => job.Definition.Crontab is not { IsLocal: true } line || Outcomes.IsWorking(line.Nodes[0]))
-            .Where(job => Quarantine.FaultOf(job.Name) is null);
-        var context = new SampleContext(now, ActiveSince, Started, Nodes.Eligible, Jobs.Find, Adoption.IsAwaited);
-        return Sampler.Sample(jobs, context) with
+        var jobs = Jobs.GetJobsWithOpenExecutions(Sampler.GetSamplingCutoff(now))
+            .Where(job =>
+                job.Definition.Crontab is not { IsLocal: true } line || OutcomeMonitor.IsNodeActive(line.Nodes[0])
+            )
+            .Where(job => Quarantine.GetQuarantineReason(job.Name) is null);
+        var context = new SampleContext(
+            now,
+            ActiveSince,
+            AttemptStartTimes,
+            Nodes.EligibleNodes,
+            Jobs.Find,
+            Adoption.IsAwaitingReturn
+        );
+        return Sampler.TakeSample(jobs, context) with
         {
-            Quarantined = [.. Quarantine.Jobs.Where(id => Jobs.Find(id) is { Pause: null, Deleted: false })],
-            Misses = Outcomes.Review(now),
+            QuarantinedJobs = [.. Quarantine.Jobs.Where(id => Jobs.Find(id) is { Pause: null, Deleted: false })],
+            MissedRuns = OutcomeMonitor.ScanForMisses(now),
         };
     }
 
-    public void Requeue(JobId id, JobState? job, PlanningContext context)
+    public void RescheduleJob(JobId id, JobState? job, PlanningContext context)
     {
-        Waiting.Remove(id);
-        Dependencies.Track(id, job, context.Now);
+        JobsWaitingForNode.Remove(id);
+        Dependencies.TrackJob(id, job, context.Now);
         if (job is null)
         {
-            Queue.Set(id, null);
+            DueQueue.SetWakeTime(id, null);
             return;
         }
 
-        WantsLoads |= job.Definition.Target.Place == PlacementPolicy.LeastRunning;
+        NeedsNodeLoads |= job.Definition.Target.Place == PlacementPolicy.LeastRunning;
         try
         {
             var next = job.NextDue;
-            Queue.Set(id, Planning.GetWakeTime(job, next, context));
-            if (next <= context.Horizon && !job.IsRevoking)
-                Waiting.Add(id);
+            DueQueue.SetWakeTime(id, Planning.GetNextPlanningTime(job, next, context));
+            if (next <= context.PlanningHorizon && !job.IsRevoking)
+                JobsWaitingForNode.Add(id);
         }
         catch (Exception e)
         {
-            Queue.Set(id, null);
+            DueQueue.SetWakeTime(id, null);
             Quarantine.Add(id, e);
         }
     }

@@ -26,33 +26,33 @@ internal sealed class PartitionActor : UntypedPersistentActor
     private const int MaxEventsInEntry = 4000;
 
     /// <summary>Keeps a message well below the remoting frame size.</summary>
-    private const int MaxUpdates = 2000;
+    private const int MaxUpdatesPerMessage = 2000;
 
-    private static readonly TimeSpan RepeatRevocationAfter = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan RevocationResendInterval = TimeSpan.FromSeconds(2);
 
     private readonly int index;
     private readonly long term;
     private readonly IActorRef scheduler;
     private readonly ICanTell history;
-    private readonly IActorRef mediator;
+    private readonly IActorRef pubSubMediator;
     private readonly TimeProvider clock;
     private readonly Partition partition;
-    private readonly SnapshotPace snapshots;
+    private readonly SnapshotTrigger snapshotTrigger;
     private readonly WakeTimer timer;
     private readonly List<object> inbox = [];
-    private readonly List<ExecutionId> settledNotifications = [];
+    private readonly List<ExecutionId> completedNotifications = [];
     private readonly ICanTell notifier = Context.ActorSelection($"/user/{ClusterPeers.NotifierName}");
-    private PartitionRound? inFlight;
-    private DateTimeOffset? inFlightSince;
-    private TimeSpan? lastWrite;
-    private bool up;
-    private bool dependentsKnown;
-    private bool awaitsStoreCheck;
-    private bool awaitsPauses;
+    private PartitionRound? roundBeingPersisted;
+    private DateTimeOffset? writeStartedAt;
+    private TimeSpan? lastWriteDuration;
+    private bool hasEnteredTerm;
+    private bool hasReceivedDependents;
+    private bool isAwaitingMembershipCheck;
+    private bool isAwaitingPauseRules;
     private bool isRoundRequested;
-    private DateTimeOffset? repeatRevocationsAt;
-    private (long Through, bool HasGap) replayed;
-    private long previousSnapshot;
+    private DateTimeOffset? resendRevocationsAt;
+    private (long Through, bool HasGap) replayProgress;
+    private long lastSnapshotSequenceNr;
     private bool hasRequestedLoads;
 
     public PartitionActor(
@@ -70,22 +70,22 @@ internal sealed class PartitionActor : UntypedPersistentActor
         this.term = term;
         this.scheduler = scheduler;
         this.history = history;
-        this.mediator = mediator;
+        this.pubSubMediator = mediator;
         this.clock = clock;
         partition = new Partition(settings, Context.GetLogger(), index, options);
-        awaitsStoreCheck = settings.UsesMembershipTable;
-        awaitsPauses = options.StartsPaused;
-        snapshots = new SnapshotPace(partition);
+        isAwaitingMembershipCheck = settings.UsesMembershipTable;
+        isAwaitingPauseRules = options.StartsPaused;
+        snapshotTrigger = new SnapshotTrigger(partition);
         timer = new WakeTimer(clock, Self);
     }
 
     public override string PersistenceId => $"partition-{index}";
 
-    private FormatGate? Formats => partition.Options.Formats;
+    private FormatGate? FormatGate => partition.Options.FormatGate;
 
     protected override void PostStop()
     {
-        if (up)
+        if (hasEnteredTerm)
             scheduler.Tell(new PartitionDown(index));
         timer.Dispose();
         base.PostStop();
@@ -104,9 +104,10 @@ internal sealed class PartitionActor : UntypedPersistentActor
     {
         // A jump in sequence numbers before a TermEntered is no gap: the journal may have discarded the old writer's
         // entries.
-        replayed = (
+        replayProgress = (
             LastSequenceNr,
-            replayed.HasGap || (message is not (SnapshotOffer or TermEntered) && LastSequenceNr > replayed.Through + 1)
+            replayProgress.HasGap
+                || (message is not (SnapshotOffer or TermEntered) && LastSequenceNr > replayProgress.Through + 1)
         );
         switch (message)
         {
@@ -115,15 +116,15 @@ internal sealed class PartitionActor : UntypedPersistentActor
                 throw CreateTermEndedError(taken);
             case SnapshotOffer { Snapshot: PartitionSnapshot snapshot } offer:
                 partition.Recover(snapshot);
-                previousSnapshot = offer.Metadata.SequenceNr;
+                lastSnapshotSequenceNr = offer.Metadata.SequenceNr;
                 break;
             case PartitionEvents entry:
-                partition.Recover(entry, replayed.HasGap);
-                snapshots.Count(entry);
+                partition.Recover(entry, replayProgress.HasGap);
+                snapshotTrigger.RecordEntry(entry);
                 break;
             case CalendarEntry entry:
                 partition.Recover(entry);
-                snapshots.Count(entry);
+                snapshotTrigger.RecordEntry(entry);
                 break;
             case PauseRules rules:
                 partition.PauseRules = rules;
@@ -135,7 +136,7 @@ internal sealed class PartitionActor : UntypedPersistentActor
             case RecoveryCompleted:
                 // After a store failover, the recovered state may be stale although the node has not noticed the
                 // rollback yet.
-                if (awaitsStoreCheck)
+                if (isAwaitingMembershipCheck)
                     Context.ActorSelection($"/user/{ClusterPeers.MembershipName}").Tell(new VerifyMembership(), Self);
                 EnterTerm();
                 break;
@@ -152,12 +153,12 @@ internal sealed class PartitionActor : UntypedPersistentActor
     // The first write of a term fences the old scheduler, whose next write finds its sequence number taken.
     private void EnterTerm() => Persist(new TermEntered(term), _ =>
         {
-            up = true;
+            hasEnteredTerm = true;
             partition.StartSequenceNr = LastSequenceNr;
             partition.BeginTerm(clock.Now());
-            if (partition.Slots.IsInUse)
+            if (partition.SlotState.HasLimitsOrUsage)
                 scheduler.Tell(BuildSlotReport());
-            scheduler.Tell(new PartitionUp(index) { Parents = partition.Dependencies.Parents });
+            scheduler.Tell(new PartitionUp(index) { ParentsByJob = partition.Dependencies.ParentsByJob });
             RequestRound();
         });
 
@@ -168,10 +169,10 @@ internal sealed class PartitionActor : UntypedPersistentActor
             index,
             partition.StartSequenceNr,
             0,
-            [.. partition.Jobs.All.Select(j => partition.Slots.UpdateUsage(j.Name, j, context)).OfType<JobSlots>()]
+            [.. partition.Jobs.All.Select(j => partition.SlotState.UpdateUsage(j.Name, j, context)).OfType<JobSlots>()]
         )
         {
-            Limits = partition.Slots.Limits,
+            Limits = partition.SlotState.Limits,
         };
     }
 
@@ -186,16 +187,16 @@ internal sealed class PartitionActor : UntypedPersistentActor
                 OnDependentsKnown(m);
                 break;
             case MembershipVerified:
-                awaitsStoreCheck = false;
+                isAwaitingMembershipCheck = false;
                 RequestRound();
                 break;
-            case ApplyPauses m when awaitsPauses:
-                awaitsPauses = false;
+            case ApplyPauses m when isAwaitingPauseRules:
+                isAwaitingPauseRules = false;
                 inbox.Insert(0, m);
                 RequestRound();
                 break;
             case ProjectionSubscribed m:
-                partition.Feed.Subscribe(m, clock.Now());
+                partition.JobFeed.Subscribe(m, clock.Now());
                 RequestRound();
                 break;
             case StartRound:
@@ -206,11 +207,11 @@ internal sealed class PartitionActor : UntypedPersistentActor
                 AnswerHeartbeat(m);
                 break;
             case SchedulerRecorded m:
-                partition.Outbox.Acknowledge(m.Number);
+                partition.HistoryOutbox.Acknowledge(m.Number);
                 RequestRound();
                 break;
             case NotificationsSettled m:
-                settledNotifications.AddRange(m.Executions);
+                completedNotifications.AddRange(m.Executions);
                 RequestRound();
                 break;
             case NodeLoads m:
@@ -250,7 +251,7 @@ internal sealed class PartitionActor : UntypedPersistentActor
     // record is partial.
     private void CheckHistory(DateTimeOffset now)
     {
-        foreach (var id in partition.Closed.TakeDueChecks(now))
+        foreach (var id in partition.ClosedExecutions.TakeDueHistoryChecks(now))
             _ = history
                 .Ask<RangeRead>(new ReadRange(id.Job, id.Due.AddSeconds(-1), id.Due), partition.Settings.ClientTimeout)
                 .PipeTo(
@@ -263,24 +264,34 @@ internal sealed class PartitionActor : UntypedPersistentActor
 
     private void OnHistoryChecked(HistoryChecked answer)
     {
-        if (answer.Range is not { } range || !partition.Closed.ConfirmRecorded(answer.Execution, range, clock.Now()))
+        if (
+            answer.Range is not { } range
+            || !partition.ClosedExecutions.ConfirmRecorded(answer.Execution, range, clock.Now())
+        )
             return;
-        partition.Feed.MarkChanged(answer.Execution.Job);
+        partition.JobFeed.MarkChanged(answer.Execution.Job);
         RequestRound();
     }
 
     private void OnDependentsKnown(DependentsKnown known)
     {
-        partition.Feed.MarkChangedDependents(partition.Jobs, partition.Dependents, known);
+        partition.JobFeed.MarkChangedDependents(partition.Jobs, partition.Dependents, known);
         partition.Dependents = known.Dependents;
-        dependentsKnown = true;
+        hasReceivedDependents = true;
         RequestRound();
     }
 
     // Messages already in the mailbox precede StartRound, and so join the same round.
     private void RequestRound()
     {
-        if (!up || !dependentsKnown || awaitsStoreCheck || awaitsPauses || inFlight is not null || isRoundRequested)
+        if (
+            !hasEnteredTerm
+            || !hasReceivedDependents
+            || isAwaitingMembershipCheck
+            || isAwaitingPauseRules
+            || roundBeingPersisted is not null
+            || isRoundRequested
+        )
             return;
         isRoundRequested = true;
         Self.Tell(StartRound.Instance);
@@ -291,38 +302,38 @@ internal sealed class PartitionActor : UntypedPersistentActor
         var now = clock.Now();
         var round = new PartitionRound(partition, now);
         foreach (var message in inbox)
-            if (!round.Handle(message))
+            if (!round.TryHandleMessage(message))
                 Unhandled(message);
         inbox.Clear();
         round.ReviewCrontabs();
         round.ProcessNodeWaits();
-        round.PlanDueJobs(partition.Queue.TakeDue(now));
-        RepeatRevocations(round, now);
+        round.PlanDueJobs(partition.DueQueue.TakeDueJobs(now));
+        ResendRevocationsIfDue(round, now);
         if (
             round.Events.Count == 0
-            && round.Calendars is null
-            && round.NewRules is null
-            && settledNotifications.Count == 0
-            && !partition.ReturnGraces.MustSave
+            && round.CalendarChanges is null
+            && round.NewPauseRules is null
+            && completedNotifications.Count == 0
+            && !partition.ReturnGraces.NeedsImmediateSave
         )
         {
             CompleteRound(round);
             return;
         }
 
-        inFlight = round;
-        inFlightSince = now;
+        roundBeingPersisted = round;
+        writeStartedAt = now;
         List<object> entries = [];
         foreach (var part in round.Events.InBatches(MaxEventsInEntry))
-            entries.Add(partition.NewEntry(part).WithAllowedFormat(Formats));
-        if (partition.ReturnGraces.MustSave)
-            entries.Add(partition.NewEntry([]));
-        if (settledNotifications.Count > 0)
-            entries.Add(new PartitionEvents([]) { SettledNotifications = [.. settledNotifications] });
-        settledNotifications.Clear();
-        if (round.Calendars is { } calendars)
+            entries.Add(partition.CreateJournalEntry(part).WithAllowedFormat(FormatGate));
+        if (partition.ReturnGraces.NeedsImmediateSave)
+            entries.Add(partition.CreateJournalEntry([]));
+        if (completedNotifications.Count > 0)
+            entries.Add(new PartitionEvents([]) { CompletedNotifications = [.. completedNotifications] });
+        completedNotifications.Clear();
+        if (round.CalendarChanges is { } calendars)
             entries.Add(calendars);
-        if (round.NewRules is { } rules)
+        if (round.NewPauseRules is { } rules)
             entries.Add(rules);
         var left = entries.Count;
         var began = clock.GetTimestamp();
@@ -330,23 +341,23 @@ internal sealed class PartitionActor : UntypedPersistentActor
         {
             if (entry is PartitionEvents events)
             {
-                snapshots.Count(events);
+                snapshotTrigger.RecordEntry(events);
                 partition.Notifications.Apply(events);
             }
 
             if (--left > 0)
                 return;
-            lastWrite = clock.Now() - now;
-            inFlight = null;
-            inFlightSince = null;
+            lastWriteDuration = clock.Now() - now;
+            roundBeingPersisted = null;
+            writeStartedAt = null;
             var writing = clock.GetElapsedTime(began);
             var durable = clock.GetUtcNow();
             JournalMeters.RecordJournalWrite(writing, round.Events.Count);
             CompleteRound(round);
-            OutcomeMeters.Count(round.Events);
-            round.Spans?.Emit(term, writing, durable);
-            if (snapshots.TakeDue())
-                SaveSnapshot(partition.Snapshot(term, clock.Now()).WithAllowedFormat(Formats));
+            OutcomeMeters.CountOutcomes(round.Events);
+            round.TraceSpans?.Emit(term, writing, durable);
+            if (snapshotTrigger.TryBeginSnapshot())
+                SaveSnapshot(partition.Snapshot(term, clock.Now()).WithAllowedFormat(FormatGate));
         });
     }
 
@@ -354,66 +365,72 @@ internal sealed class PartitionActor : UntypedPersistentActor
     private void AnswerHeartbeat(HeartbeatPing asked)
     {
         var now = clock.Now();
-        if (inFlightSince is { } since && now - since > WatchdogActor.HeartbeatTimeout)
+        if (writeStartedAt is { } since && now - since > WatchdogActor.HeartbeatTimeout)
             return;
-        Sender.Tell(new HeartbeatPong(asked.Index, asked.Number, partition.GetNextExpectedDue(now)));
+        Sender.Tell(new HeartbeatPong(asked.TargetIndex, asked.PingNumber, partition.GetNextExpectedDue(now)));
         scheduler.Tell(
-            new JournalReported(index, new JournalView(PersistenceId, LastSequenceNr, previousSnapshot, lastWrite))
+            new JournalReported(
+                index,
+                new JournalView(PersistenceId, LastSequenceNr, lastSnapshotSequenceNr, lastWriteDuration)
+            )
         );
     }
 
-    private void RepeatRevocations(PartitionRound round, DateTimeOffset now)
+    private void ResendRevocationsIfDue(PartitionRound round, DateTimeOffset now)
     {
-        if (repeatRevocationsAt is not { } at || !now.HasReached(at, RepeatRevocationAfter))
+        if (resendRevocationsAt is not { } at || !now.HasReached(at, RevocationResendInterval))
             return;
-        repeatRevocationsAt = round.RepeatRevocations() ? now + RepeatRevocationAfter : null;
+        resendRevocationsAt = round.ResendRevocations() ? now + RevocationResendInterval : null;
     }
 
     private void CompleteRound(PartitionRound round)
     {
         // Send these before the replies: a client may follow up at once with a request that depends on them.
-        foreach (var message in round.ToScheduler)
+        foreach (var message in round.MessagesToScheduler)
             scheduler.Tell(message);
-        var updates = round.Complete(Self);
+        var updates = round.SendOrdersAndReplies(Self);
         if (round.SlotReport is { } slots)
             scheduler.Tell(slots);
-        foreach (var part in MessageBudget.Split(updates, MaxUpdates, MessageSize.Of))
-            mediator.Tell(new Publish(UpdatesTopic.Name, new UpdateBatch(part)));
+        foreach (var part in MessageBudget.SplitIntoBatches(updates, MaxUpdatesPerMessage, MessageSize.Of))
+            pubSubMediator.Tell(new Publish(UpdatesTopic.Name, new UpdateBatch(part)));
         var now = clock.Now();
-        foreach (var message in partition.UndeliveredEnds.TakeDue(partition.Jobs, now))
+        foreach (var message in partition.UndeliveredParentResults.TakeMessagesToSend(partition.Jobs, now))
             scheduler.Tell(message);
-        foreach (var inquiry in partition.Inquiries.TakeDue(partition.Jobs, now))
+        foreach (var inquiry in partition.UpstreamProbes.TakeDueProbes(partition.Jobs, now))
             scheduler.Tell(inquiry);
-        foreach (var send in partition.Outbox.TakeDue(now))
+        foreach (var send in partition.HistoryOutbox.TakeBatchesToSend(now))
             history.Tell(new RecordFromScheduler(send.Batch.Number, send.Batch.Attempts, send.Batch.Skips), Self);
         CheckHistory(now);
         if (partition.Settings.HasNotifier)
-            Notify(updates, now);
-        if (partition.Options.ReportsSetbacks?.Invoke() == true && JobsToEvaluate.FromEvents(round.Events) is { } news)
+            SendExecutionNotifications(updates, now);
+        if (
+            partition.Options.ShouldReportFailures?.Invoke() == true
+            && JobsToEvaluate.FromEvents(round.Events) is { } news
+        )
             scheduler.Tell(news);
-        if (round.Revoked)
-            repeatRevocationsAt ??= now + RepeatRevocationAfter;
-        var hasMoreUpdates = partition.Feed.SendUpdates(partition, term, now, Self);
+        if (round.HasSentRevocation)
+            resendRevocationsAt ??= now + RevocationResendInterval;
+        var hasMoreUpdates = partition.JobFeed.SendUpdates(partition, term, now, Self);
         timer.WakeAt(
             Instants.Earliest(
-                partition.Queue.Next,
-                partition.Feed.Next,
+                partition.DueQueue.NextWakeAt,
+                partition.JobFeed.NextBatchAt,
                 partition.HeldReplies.NextDeadline,
                 partition.Adoption.NextDeadline,
-                partition.Outbox.Count > 0 ? now + HistoryOutbox.AcknowledgementTimeout : null,
-                repeatRevocationsAt,
-                partition.UndeliveredEnds.RepeatAt,
-                partition.Inquiries.Next,
-                partition.Notifications.RepeatAt,
-                partition.Closed.Next
+                partition.HistoryOutbox.Count > 0 ? now + HistoryOutbox.AcknowledgementTimeout : null,
+                resendRevocationsAt,
+                partition.UndeliveredParentResults.NextResendAt,
+                partition.UpstreamProbes.NextCheckAt,
+                partition.Notifications.NextResendAt,
+                partition.ClosedExecutions.NextHistoryCheckAt
             )
         );
-        RequestLoads();
-        if (inbox.Count > 0 || settledNotifications.Count > 0 || hasMoreUpdates)
+        RequestNodeLoadsIfNeeded();
+        if (inbox.Count > 0 || completedNotifications.Count > 0 || hasMoreUpdates)
             RequestRound();
     }
 
-    private void Notify(IEnumerable<Update> updates, DateTimeOffset now)
+    private void SendExecutionNotifications(IEnumerable<Update> updates, DateTimeOffset now)
     {
         ImmutableArray<ExecutionId> started =
         [
@@ -424,13 +441,13 @@ internal sealed class PartitionActor : UntypedPersistentActor
         ];
         if (!started.IsEmpty)
             notifier.Tell(new ExecutionsStarted(started), Self);
-        if (partition.Notifications.TakeDue(now) is { IsEmpty: false } ended)
+        if (partition.Notifications.TakeResultsToSend(now) is { IsEmpty: false } ended)
             notifier.Tell(new ExecutionsEnded(ended), Self);
     }
 
-    private void RequestLoads()
+    private void RequestNodeLoadsIfNeeded()
     {
-        if (hasRequestedLoads || !partition.WantsLoads)
+        if (hasRequestedLoads || !partition.NeedsNodeLoads)
             return;
         hasRequestedLoads = true;
         scheduler.Tell(new LoadsWanted());
@@ -439,13 +456,13 @@ internal sealed class PartitionActor : UntypedPersistentActor
     // Keep two snapshots and the events since the older one, so that a corrupt newer snapshot loses nothing.
     private void TrimJournal(long saved)
     {
-        if (previousSnapshot > 0)
+        if (lastSnapshotSequenceNr > 0)
         {
-            DeleteMessages(previousSnapshot);
-            DeleteSnapshots(new SnapshotSelectionCriteria(previousSnapshot - 1));
+            DeleteMessages(lastSnapshotSequenceNr);
+            DeleteSnapshots(new SnapshotSelectionCriteria(lastSnapshotSequenceNr - 1));
         }
 
-        previousSnapshot = saved;
+        lastSnapshotSequenceNr = saved;
     }
 
     private sealed class StartRound

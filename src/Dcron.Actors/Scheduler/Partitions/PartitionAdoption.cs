@@ -6,26 +6,26 @@ namespace Dcron.Actors.Scheduler.Partitions;
 /// <summary>Keeps the attempts of a departed process open until a successor adopts them or the wait expires.</summary>
 internal sealed class PartitionAdoption(
     KnownNodes nodes,
-    TimeSpan doubtGrace,
+    TimeSpan inDoubtGracePeriod,
     ReturnGraceLog graceLog,
     ILoggingAdapter log
 )
 {
-    private readonly UncertainNodes uncertain = new();
+    private readonly UncertainNodes awaitedProcesses = new();
     private bool isEndingWait;
 
     public ReturnGraces ReturnGraces { get; } = new();
 
-    public DateTimeOffset? NextDeadline => uncertain.Next;
+    public DateTimeOffset? NextDeadline => awaitedProcesses.NextDeadline;
 
     /// <inheritdoc cref="UncertainNodes.IsAwaited"/>
-    public bool IsAwaited(Incarnation on) => uncertain.IsAwaited(on);
+    public bool IsAwaitingReturn(Incarnation on) => awaitedProcesses.IsAwaited(on);
 
     /// <summary>
     /// Until when a departed process's attempts stay open for a successor to adopt. Null if they are not awaited.
     /// </summary>
-    public DateTimeOffset? AwaitedUntil(Incarnation on) =>
-        uncertain.GetDeadline(on) is { } until && ReturnGraces.GetGrace(on) > TimeSpan.Zero ? until : null;
+    public DateTimeOffset? GetAdoptionDeadline(Incarnation on) =>
+        awaitedProcesses.GetDeadline(on) is { } until && ReturnGraces.GetGracePeriod(on) > TimeSpan.Zero ? until : null;
 
     /// <param name="affectedJobs">The jobs with open attempts on the process or on its predecessors.</param>
     public void UpdateReturnGraces(NodeReady ready, List<JobState> affectedJobs)
@@ -34,7 +34,7 @@ internal sealed class PartitionAdoption(
         // The ledger of a dead process may arrive after that of its successor.
         if (nodes.HasSuccessor(self))
             return;
-        ReturnGraces.Record(
+        ReturnGraces.RecordGracePeriod(
             self,
             ready.Node,
             ready.ReturnGrace,
@@ -43,9 +43,9 @@ internal sealed class PartitionAdoption(
         foreach (var predecessor in ready.Predecessors)
         {
             if (affectedJobs.Exists(job => JobTable.HasUnfinishedAttemptOn(job, predecessor)))
-                ReturnGraces.Record(predecessor, ready.Node, ready.ReturnGrace, hasWork: true);
+                ReturnGraces.RecordGracePeriod(predecessor, ready.Node, ready.ReturnGrace, hasWork: true);
             else
-                ReturnGraces.Forget(predecessor);
+                ReturnGraces.RemoveProcess(predecessor);
         }
     }
 
@@ -57,63 +57,63 @@ internal sealed class PartitionAdoption(
         {
             if (nodes.IsEligible(record.Supervisor))
                 continue;
-            if (uncertain.IsAwaited(record.Process))
+            if (awaitedProcesses.IsAwaited(record.Process))
                 graceLog.LogNodeDowned(log, record);
-            ReturnGraces.Withdraw(record);
+            ReturnGraces.CancelGracePeriod(record);
             // With the grace withdrawn, the successor's departure no longer resolves this process's attempts, so
             // resolve them now.
             if (record.Supervisor != record.Process)
                 round.NodeChanges.HandleNodeGone(new NodeGone(record.Process));
-            uncertain.Expire(record.Process, round.Now);
+            awaitedProcesses.ExpireWait(record.Process, round.Now);
         }
     }
 
-    public void StartWaiting(NodeGone gone, DateTimeOffset now)
+    public void StartWaitingForReturn(NodeGone gone, DateTimeOffset now)
     {
-        var until = now + GetGracePeriod(gone.On);
-        uncertain.Add(gone, until);
-        if (ReturnGraces.Find(gone.On) is { } process)
+        var until = now + GetGracePeriod(gone.Process);
+        awaitedProcesses.Add(gone, until);
+        if (ReturnGraces.Find(gone.Process) is { } process)
             graceLog.LogWaitStarted(log, process, until);
     }
 
     /// <summary>Cancels the wait, because the node has returned.</summary>
-    public void CancelWait(Incarnation on) => uncertain.CancelWait(on);
+    public void CancelWait(Incarnation on) => awaitedProcesses.CancelWait(on);
 
     /// <summary>Marks attempts as lost if their node did not return in time.</summary>
     public void ExpireWaits(PartitionRound round)
     {
-        foreach (var gone in uncertain.TakeDue(round.Now))
-            StopWaiting(round, gone);
+        foreach (var gone in awaitedProcesses.TakeExpiredWaits(round.Now))
+            HandleWaitExpired(round, gone);
     }
 
-    private void StopWaiting(PartitionRound round, NodeGone gone)
+    private void HandleWaitExpired(PartitionRound round, NodeGone gone)
     {
-        if (ReturnGraces.Find(gone.On) is { } process && round.NodeChanges.HasOpenAttemptsOn(gone.On))
+        if (ReturnGraces.Find(gone.Process) is { } process && round.NodeChanges.HasOpenAttemptsOn(gone.Process))
             graceLog.LogWaitExpired(log, process);
         isEndingWait = true;
-        round.NodeChanges.ApplyToJobsOn(gone.On, d =>
-            Results.HandleNodeGone(d, gone.On, gone.StoppedBy, InDoubtPolicy.Expired)
+        round.NodeChanges.ApplyRuleToJobsOnProcess(gone.Process, d =>
+            Results.HandleNodeGone(d, gone.Process, gone.StoppedNoLaterThan, InDoubtPolicy.KeepNoneOpen)
         );
         isEndingWait = false;
-        ReturnGraces.Forget(gone.On);
+        ReturnGraces.RemoveProcess(gone.Process);
     }
 
     // Null unless a wait is expiring. A node that returns at once records a more exact reason, which a record with a
     // start time could overwrite (see Evidence).
-    public DateTimeOffset? GetStartOfExpiredAttempt(JobEvent e, Dictionary<AttemptId, DateTimeOffset> started) =>
+    public DateTimeOffset? GetStartTimeOfExpiredAttempt(JobEvent e, Dictionary<AttemptId, DateTimeOffset> started) =>
         isEndingWait && e is JobEvent.AttemptFinished lost && started.TryGetValue(lost.Attempt, out var at) ? at : null;
 
     /// <summary>How long the attempts of a process stay open once it is gone.</summary>
     private TimeSpan GetGracePeriod(Incarnation on) =>
-        ReturnGraces.GetGrace(on) is var grace && grace > doubtGrace ? grace : doubtGrace;
+        ReturnGraces.GetGracePeriod(on) is var grace && grace > inDoubtGracePeriod ? grace : inDoubtGracePeriod;
 
     public TimeSpan GetLongestGracePeriod(JobState job) =>
         job
             .Open.SelectMany(open => open.Attempts)
             .Select(attempt => GetGracePeriod(attempt.On))
-            .Append(doubtGrace)
+            .Append(inDoubtGracePeriod)
             .Max();
 
-    public InDoubtPolicy GetDoubtMode(Incarnation on) =>
-        ReturnGraces.GetGrace(on) > TimeSpan.Zero ? InDoubtPolicy.AwaitsAll : InDoubtPolicy.AwaitsUnconfirmed;
+    public InDoubtPolicy GetInDoubtPolicy(Incarnation on) =>
+        ReturnGraces.GetGracePeriod(on) > TimeSpan.Zero ? InDoubtPolicy.KeepAllOpen : InDoubtPolicy.KeepUnconfirmedOpen;
 }

@@ -5,43 +5,48 @@ namespace Dcron.Actors.Scheduler.Partitions;
 /// <summary>Applies calendar changes to a partition's jobs, and guards a calendar during its deletion.</summary>
 internal sealed class PartitionCalendars(Partition partition)
 {
-    private const int MaxListedUsers = 5;
+    private const int MaxListedJobs = 5;
 
     // Jobs may not start using this calendar.
-    private CalendarId? beingDeleted;
+    private CalendarId? calendarBeingDeleted;
 
     public void HandleCalendarsUpdate(PartitionRound round, CalendarsUpdate update)
     {
-        beingDeleted = null;
+        calendarBeingDeleted = null;
         if (update.Catalogue.Version > partition.Jobs.Calendars.Version)
             ApplyCalendars(round, update);
         // Wait on a repeated update too: the revocations of the first one may still be unconfirmed.
         var revoking = partition.Jobs.All.Where(job => job.IsRevoking).Select(job => job.Name).ToList();
-        round.Reply(_ =>
-            partition.HeldReplies.Hold(revoking, round.Now + partition.Settings.RevocationTimeout, (nodes, self) =>
-                update.ReplyTo.Tell(new CalendarsRecorded(partition.Index, update.Catalogue.Version, nodes), self)
+        round.QueueReply(_ =>
+            partition.HeldReplies.HoldUntilRevocationsConfirmed(
+                revoking,
+                round.Now + partition.Settings.RevocationTimeout,
+                (nodes, self) =>
+                    update.ReplyTo.Tell(new CalendarsRecorded(partition.Index, update.Catalogue.Version, nodes), self)
             )
         );
     }
 
     public void HandleAskCalendarUsers(PartitionRound round, AskCalendarUsers ask)
     {
-        beingDeleted = ask.Calendar;
+        calendarBeingDeleted = ask.Calendar;
         var users = partition
             .Jobs.All.Where(job => !job.Deleted && job.Definition.Calendars.Contains(ask.Calendar))
             .Select(job => job.Name)
             .Order()
             .ToList();
-        round.Reply(self =>
+        round.QueueReply(self =>
             ask.ReplyTo.Tell(
-                new CalendarUsers(partition.Index, ask.Calendar, users.Count, [.. users.Take(MaxListedUsers)]),
+                new CalendarUsers(partition.Index, ask.Calendar, users.Count, [.. users.Take(MaxListedJobs)]),
                 self
             )
         );
     }
 
     public JobReply.Refused? RefuseIfCalendarIsBeingDeleted(JobCommand command) =>
-        command is JobCommand.Put put && beingDeleted is { } closing && put.Definition.Calendars.Contains(closing)
+        command is JobCommand.Put put
+        && calendarBeingDeleted is { } closing
+        && put.Definition.Calendars.Contains(closing)
             ? new JobReply.Refused($"calendar '{closing}', which job '{put.Job}' names, is being deleted")
             : null;
 
@@ -52,8 +57,8 @@ internal sealed class PartitionCalendars(Partition partition)
         {
             if (ReferenceEquals(job.BindCalendars(update.Catalogue), job))
                 continue;
-            var known = round.Context with { Fault = partition.Quarantine.FaultOf(job.Name) };
-            round.Decide(job.Name, before => JobDecisions.CalendarsChanged(before!, known));
+            var known = round.Context with { QuarantineReason = partition.Quarantine.GetQuarantineReason(job.Name) };
+            round.DecideAndCommit(job.Name, before => JobDecisions.CalendarsChanged(before!, known));
         }
     }
 }

@@ -4,46 +4,46 @@ namespace Dcron.Actors.Scheduler.Partitions;
 internal sealed class PartitionDependencies(JobTable jobs, Quarantine quarantine)
 {
     /// <summary>Results that dependent jobs have not acknowledged yet.</summary>
-    public UndeliveredEnds UndeliveredEnds { get; } = new();
+    public UndeliveredEnds UndeliveredParentResults { get; } = new();
 
     /// <summary>The jobs that wait for their parents.</summary>
-    public Inquiries Inquiries { get; } = new();
+    public UpstreamProbeTracker UpstreamProbes { get; } = new();
 
     /// <summary>The dependents of each job in the whole cluster.</summary>
     public ImmutableDictionary<JobId, ImmutableArray<JobId>> Dependents { get; set; } =
         ImmutableDictionary<JobId, ImmutableArray<JobId>>.Empty;
 
     /// <summary>The parents of each dependent job of this partition.</summary>
-    public ImmutableDictionary<JobId, ImmutableArray<JobId>> Parents =>
+    public ImmutableDictionary<JobId, ImmutableArray<JobId>> ParentsByJob =>
         jobs.All.Where(j => !j.Deleted && !j.Parents.IsEmpty).ToImmutableDictionary(j => j.Name, j => j.Parents);
 
-    public void Track(JobId id, JobState? job, DateTimeOffset now)
+    public void TrackJob(JobId id, JobState? job, DateTimeOffset now)
     {
-        UndeliveredEnds.Track(id, job);
-        Inquiries.Track(id, job, now);
+        UndeliveredParentResults.TrackParentJob(id, job);
+        UpstreamProbes.Track(id, job, now);
     }
 
     /// <summary>Tells the scheduler which parents the job has after a command that holds a reservation.</summary>
-    public void SettleReservation(PartitionRound round, RoutedCommand asked)
+    public void CompleteReservation(PartitionRound round, RoutedCommand asked)
     {
         var id = asked.Command.Job;
-        if (asked.Reservation > 0)
-            round.SendToScheduler(new ParentsSaved(id, asked.Reservation, ParentsOf(jobs.Find(id))));
+        if (asked.ReservationNumber > 0)
+            round.SendToScheduler(new ParentsSaved(id, asked.ReservationNumber, GetParents(jobs.Find(id))));
     }
 
     public void HandleParentResults(PartitionRound round, ParentResults results)
     {
         // Do not acknowledge for a quarantined job, so that the results are resent until it is updated.
-        if (quarantine.FaultOf(results.Dependent) is not null)
+        if (quarantine.GetQuarantineReason(results.Dependent) is not null)
             return;
         // Acknowledge for a job that no longer exists, but not for one whose rules throw.
         var acknowledge = jobs.Find(results.Dependent) is null;
         if (!acknowledge)
         {
-            round.Decide(results.Dependent, before =>
+            round.DecideAndCommit(results.Dependent, before =>
             {
                 var decision = round.ApplyRuleAndPlan(before, d =>
-                    Joins.ApplyParentResults(d, results.Parent, results.Epoch, results.Ends)
+                    Joins.ApplyParentResults(d, results.Parent, results.Epoch, results.UnacknowledgedResults)
                 );
                 acknowledge = true;
                 return decision;
@@ -52,33 +52,50 @@ internal sealed class PartitionDependencies(JobTable jobs, Quarantine quarantine
 
         if (acknowledge)
             round.SendToScheduler(
-                new ParentResultsAcknowledged(results.Parent, results.Dependent, results.Epoch, results.Ends[^1].Number)
+                new ParentResultsAcknowledged(
+                    results.Parent,
+                    results.Dependent,
+                    results.Epoch,
+                    results.UnacknowledgedResults[^1].Number
+                )
             );
     }
 
     public void HandleResultsAcknowledged(PartitionRound round, ParentResultsAcknowledged ack)
     {
-        UndeliveredEnds.Acknowledge(ack);
+        UndeliveredParentResults.Acknowledge(ack);
         if (jobs.Find(ack.Parent) is not { } job || job.ParentOutbox.Epoch != ack.Epoch)
             return;
-        if (!job.ParentOutbox.Undelivered.Any(u => u.Number <= ack.Number && u.Dependents.Contains(ack.Dependent)))
+        if (
+            !job.ParentOutbox.Undelivered.Any(u =>
+                u.Number <= ack.LastResultNumber && u.Dependents.Contains(ack.Dependent)
+            )
+        )
             return;
-        round.Decide(ack.Parent, before => Joins.RecordDelivery(before!, round.Context, ack.Dependent, ack.Number));
+        round.DecideAndCommit(ack.Parent, before =>
+            Joins.RecordDelivery(before!, round.Context, ack.Dependent, ack.LastResultNumber)
+        );
     }
 
-    public void HandleInquiry(PartitionRound round, UpstreamProbe inquiry)
+    public void HandleUpstreamProbe(PartitionRound round, UpstreamProbe inquiry)
     {
-        if (inquiry.Next is { } asked)
+        if (inquiry.NextJobToCheck is { } asked)
         {
-            var known = round.Context with { Fault = quarantine.FaultOf(asked) };
-            if (inquiry.CheckNext(jobs.Find(asked), known) is { } further)
+            var known = round.Context with { QuarantineReason = quarantine.GetQuarantineReason(asked) };
+            if (inquiry.CheckNextJob(jobs.Find(asked), known) is { } further)
                 round.SendToScheduler(further);
         }
-        else if (jobs.Find(inquiry.Dependent) is not null && quarantine.FaultOf(inquiry.Dependent) is null)
+        else if (jobs.Find(inquiry.Dependent) is not null && quarantine.GetQuarantineReason(inquiry.Dependent) is null)
         {
-            round.Decide(inquiry.Dependent, before =>
+            round.DecideAndCommit(inquiry.Dependent, before =>
                 round.ApplyRuleAndPlan(before, d =>
-                    Joins.ApplyMissingParentResult(d, inquiry.Parent, inquiry.Due, inquiry.Suffix, inquiry.Cause!)
+                    Joins.ApplyMissingParentResult(
+                        d,
+                        inquiry.Parent,
+                        inquiry.Due,
+                        inquiry.Suffix,
+                        inquiry.MissingResultCause!
+                    )
                 )
             );
         }
@@ -86,10 +103,10 @@ internal sealed class PartitionDependencies(JobTable jobs, Quarantine quarantine
 
     public static void ReportParentChanges(PartitionRound round, JobId id, JobState? before, JobState? after)
     {
-        var parents = ParentsOf(after);
-        if (!ParentsOf(before).SequenceEqual(parents))
+        var parents = GetParents(after);
+        if (!GetParents(before).SequenceEqual(parents))
             round.SendToScheduler(new ParentsSaved(id, 0, parents));
     }
 
-    private static ImmutableArray<JobId> ParentsOf(JobState? job) => job is { Deleted: false } ? job.Parents : [];
+    private static ImmutableArray<JobId> GetParents(JobState? job) => job is { Deleted: false } ? job.Parents : [];
 }

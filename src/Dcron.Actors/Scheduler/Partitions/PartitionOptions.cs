@@ -7,18 +7,18 @@ namespace Dcron.Actors.Scheduler.Partitions;
 /// A partition's dependencies besides the settings. The host supplies the services, and the scheduler adds the rest in
 /// each term.
 /// </summary>
-/// <param name="Formats">Decides whether formats that older releases cannot read may be written. If null, they
+/// <param name="FormatGate">Decides whether formats that older releases cannot read may be written. If null, they
 /// may.</param>
 /// <param name="Traces">Null if tracing is disabled.</param>
 /// <param name="Rollback">The latest known store rollback.</param>
 /// <param name="StartsPaused">The term begins with a pause of all jobs.</param>
-/// <param name="ReportsSetbacks">Whether a feature accepts <see cref="JobsToEvaluate"/>.</param>
+/// <param name="ShouldReportFailures">Whether a feature accepts <see cref="JobsToEvaluate"/>.</param>
 internal sealed record PartitionOptions(
-    FormatGate? Formats = null,
+    FormatGate? FormatGate = null,
     ExecutionTraces? Traces = null,
     StoreRollback? Rollback = null,
     bool StartsPaused = false,
-    Func<bool>? ReportsSetbacks = null
+    Func<bool>? ShouldReportFailures = null
 )
 {
     public ReturnGraceLog ReturnGraceLog { get; init; } = new();

@@ -10,20 +10,23 @@ internal static class PartitionQueries
     {
         var job = partition.Jobs.Find(query.Job);
         var found = job is { Deleted: false }
-            ? new JobFound(JobViews.ForJob(job, partition, now))
+            ? new JobFound(JobViews.CreateJobView(job, partition, now))
             {
                 Calendars = job.Definition.AppliedCalendars,
                 Roster = query.WithRoster ? partition.Roster.Current : Roster.None,
             }
             : new JobFound(null);
         if (query.WithDeleted)
-            found = found with { Deleted = partition.Deleted.Find(query.Job, now) };
+            found = found with { Deleted = partition.DeletedJobs.Find(query.Job, now) };
         return !query.WithRuns
             ? found
             : found with
             {
-                Left = job is { Deleted: true } ? JobViews.ForOpenExecutions(job, partition, now) : [],
-                Closed = [.. partition.Closed.ForJob(query.Job, now).Select(JobViews.ForEndedExecution)],
+                Left = job is { Deleted: true } ? JobViews.CreateOpenExecutionViews(job, partition, now) : [],
+                Closed =
+                [
+                    .. partition.ClosedExecutions.GetForJob(query.Job, now).Select(JobViews.CreateEndedExecutionView),
+                ],
             };
     }
 
@@ -31,13 +34,13 @@ internal static class PartitionQueries
     {
         if (query.Deleted)
         {
-            var (deleted, more) = partition.Deleted.ListAfter(query.After, query.Limit, now);
+            var (deleted, more) = partition.DeletedJobs.ListAfter(query.After, query.Limit, now);
             return new JobsListed([], more) { Deleted = deleted };
         }
 
         var jobs = partition.Jobs.ListAfter(query.After, query.Limit).ToList();
         return new JobsListed(
-            [.. jobs.Take(query.Limit).Select(j => JobViews.ForJob(j, partition, now))],
+            [.. jobs.Take(query.Limit).Select(j => JobViews.CreateJobView(j, partition, now))],
             jobs.Count > query.Limit
         );
     }
@@ -51,13 +54,15 @@ internal static class PartitionQueries
     {
         var job = partition.Jobs.Find(query.Id.Job);
         if (job?.Find(query.Id) is { } open)
-            return new OpenFound(JobViews.ForExecution(job, open, partition, now));
+            return new OpenFound(JobViews.CreateOpenExecutionView(job, open, partition, now));
         return new OpenFound(null)
         {
-            Closed = partition.Closed.Find(query.Id, now) is { } closed ? JobViews.ForEndedExecution(closed) : null,
+            Closed = partition.ClosedExecutions.Find(query.Id, now) is { } closed
+                ? JobViews.CreateEndedExecutionView(closed)
+                : null,
         };
     }
 }
 
 /// <summary>A client query, answered from durable state.</summary>
-internal sealed record PartitionQuery(Func<Partition, DateTimeOffset, object> Answer, IActorRef Asker);
+internal sealed record PartitionQuery(Func<Partition, DateTimeOffset, object> BuildResponse, IActorRef ReplyTo);

@@ -5,20 +5,18 @@ using Dcron.Actors.Telemetry;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>
-/// One round of a partition. It handles all queued messages with the pure rules, and collects the events to persist and
-/// the messages to send. Nothing is sent before <see cref="Complete"/>, which the actor calls once the events are
-/// durable. A partition has one round at a time.
-/// </summary>
+/// <summary>One round of a partition. It handles all queued messages with the pure rules, and collects the events to
+/// persist and the messages to send. Nothing is sent before <see cref="SendOrdersAndReplies"/>, which the actor calls
+/// once the events are durable. A partition has one round at a time.</summary>
 internal sealed class PartitionRound
 {
-    private static readonly TimeSpan SettledAfter = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan RebootJobGraceMargin = TimeSpan.FromSeconds(5);
 
     private readonly Partition partition;
     private readonly CalendarCatalogue calendarsBefore;
     private readonly List<Update> updates = [];
     private readonly List<Action<IActorRef>> replies = [];
-    private readonly List<object> toScheduler = [];
+    private readonly List<object> messagesToScheduler = [];
     private NodeChanges? nodeChanges;
 
     public PartitionRound(Partition partition, DateTimeOffset now)
@@ -27,7 +25,7 @@ internal sealed class PartitionRound
         calendarsBefore = partition.Jobs.Calendars;
         Now = now;
         Context = partition.CreateContext(now);
-        Spans = partition.Options.Traces is { } traces ? new RoundSpans(traces) : null;
+        TraceSpans = partition.Options.Traces is { } traces ? new RoundSpans(traces) : null;
         partition.CrontabReconciler.BeginRound();
         partition.SlotUsage.BeginRound();
     }
@@ -44,30 +42,30 @@ internal sealed class PartitionRound
     /// <summary>
     /// Persisted after the events. If it is lost, the calendars are resent, and applying them again is idempotent.
     /// </summary>
-    public CalendarEntry? Calendars { get; private set; }
+    public CalendarEntry? CalendarChanges { get; private set; }
 
     /// <summary>
     /// Rules to persist, or null if unchanged. They follow the events, so that a partial write causes the rules to be
     /// applied again.
     /// </summary>
-    public PauseRules? NewRules { get; private set; }
+    public PauseRules? NewPauseRules { get; private set; }
 
     /// <summary>
     /// Messages for the scheduler, or for other partitions through it, to send once the events are durable.
     /// </summary>
-    public IReadOnlyList<object> ToScheduler => toScheduler;
+    public IReadOnlyList<object> MessagesToScheduler => messagesToScheduler;
 
     /// <summary>The slot report to send once the round is durable, if any.</summary>
     public SlotsReported? SlotReport => partition.SlotUsage.BuildReport(partition.Index, partition.StartSequenceNr);
 
     /// <summary>Null if tracing is disabled.</summary>
-    public RoundSpans? Spans { get; }
+    public RoundSpans? TraceSpans { get; }
 
     /// <summary>Whether this round sent a revocation that needs confirmation.</summary>
-    public bool Revoked { get; set; }
+    public bool HasSentRevocation { get; set; }
 
     /// <summary>Returns false for an unknown message type.</summary>
-    public bool Handle(object message)
+    public bool TryHandleMessage(object message)
     {
         switch (message)
         {
@@ -75,7 +73,7 @@ internal sealed class PartitionRound
                 HandleCommand(m);
                 break;
             case NodeReports m:
-                partition.Reports.HandleReports(this, m);
+                partition.AttemptReports.HandleReports(this, m);
                 break;
             case CrontabsReported m:
                 partition.CrontabReconciler.HandleReport(this, m);
@@ -111,18 +109,18 @@ internal sealed class PartitionRound
                 partition.Dependencies.HandleResultsAcknowledged(this, m);
                 break;
             case UpstreamProbe m:
-                partition.Dependencies.HandleInquiry(this, m);
+                partition.Dependencies.HandleUpstreamProbe(this, m);
                 break;
             case ClusterStarted m:
                 HandleClusterStarted(m);
                 break;
             case CalendarsUpdate m:
-                partition.CalendarChanges.HandleCalendarsUpdate(this, m);
+                partition.CalendarHandler.HandleCalendarsUpdate(this, m);
                 break;
             case AskCalendarUsers m:
-                partition.CalendarChanges.HandleAskCalendarUsers(this, m);
+                partition.CalendarHandler.HandleAskCalendarUsers(this, m);
                 break;
-            case SlotsGranted m when m.Began != partition.StartSequenceNr:
+            case SlotsGranted m when m.StartSequenceNr != partition.StartSequenceNr:
                 break; // granted before this partition restarted
             case SlotsGranted m:
                 partition.SlotUsage.HandleSlotsGranted(this, m);
@@ -139,7 +137,10 @@ internal sealed class PartitionRound
             // Answered at the end of the round, so that it sees only durable state.
             case PartitionQuery m:
                 replies.Add(self =>
-                    m.Asker.Tell(AnswerLimit.FitForRecipient(m.Asker, m.Answer(partition, Now), partition.Log), self)
+                    m.ReplyTo.Tell(
+                        ResponseSizeLimiter.FitForRecipient(m.ReplyTo, m.BuildResponse(partition, Now), partition.Log),
+                        self
+                    )
                 );
                 break;
             default:
@@ -149,8 +150,8 @@ internal sealed class PartitionRound
         return true;
     }
 
-    /// <inheritdoc cref="CrontabReconciler.Review"/>
-    public void ReviewCrontabs() => partition.CrontabReconciler.Review(this);
+    /// <inheritdoc cref="CrontabReconciler.ReviewConflictsAndAbandonedJobs"/>
+    public void ReviewCrontabs() => partition.CrontabReconciler.ReviewConflictsAndAbandonedJobs(this);
 
     /// <summary>
     /// Runs after the round's messages. Plans waiting jobs on new nodes, and marks attempts as lost if their node did
@@ -169,69 +170,74 @@ internal sealed class PartitionRound
         {
             if (TryPlanFast(job))
                 continue;
-            Decide(job, before =>
+            DecideAndCommit(job, before =>
             {
                 var decision = new Decision(before, Context);
-                Planning.Plan(decision);
+                Planning.PlanDueTimes(decision);
                 return decision;
             });
         }
     }
 
     /// <summary>Resends unconfirmed revocations. Returns false if there are none.</summary>
-    public bool RepeatRevocations()
+    public bool ResendRevocations()
     {
         var revoking = partition
-            .Jobs.Unsteady.SelectMany(j => j.Open)
+            .Jobs.SlowPathJobs.SelectMany(j => j.Open)
             .SelectMany(o => o.Attempts)
             .Where(a => a.Phase == AttemptPhase.Revoking)
             .ToList();
         foreach (var attempt in revoking)
-            Effects.SendDisarm(partition, attempt);
+            Effects.QueueDisarmOrder(partition, attempt);
         return revoking.Count > 0;
     }
 
     /// <summary>
     /// Sends the round's orders and replies, and returns its updates. Call it once the events are durable.
     /// </summary>
-    public List<Update> Complete(IActorRef self)
+    public List<Update> SendOrdersAndReplies(IActorRef self)
     {
         partition.Nodes.SendOrders(self);
         foreach (var reply in replies)
             reply(self);
-        partition.HeldReplies.Release(partition, Now, self);
+        partition.HeldReplies.SendReadyReplies(partition, Now, self);
         return updates;
     }
 
-    public void RunAtStart(JobId id)
+    public void RunRebootJob(JobId id)
     {
         if (partition.Jobs.Find(id) is { } job)
-            Decide(id, _ =>
-                JobDecisions.ClusterStarted(job, Context, partition.Adoption.GetLongestGracePeriod(job) + SettledAfter)
+            DecideAndCommit(id, _ =>
+                JobDecisions.ClusterStarted(
+                    job,
+                    Context,
+                    partition.Adoption.GetLongestGracePeriod(job) + RebootJobGraceMargin
+                )
             );
     }
 
     /// <summary>Creates or updates the job. A line that reappears gets its pause back.</summary>
-    public void SaveLineJob(JobDefinition line, DateTimeOffset at, Pause? onNode = null)
+    public void SaveCrontabLineJob(JobDefinition line, DateTimeOffset at, Pause? onNode = null)
     {
         var job = partition.Jobs.Find(line.Name);
         if (job is { Definition.Crontab: null } || (job is { Deleted: false } && job.Definition.Equals(line)))
             return;
-        var trashed = job is { Deleted: false } ? null : partition.Deleted.Find(line.Name, Now);
+        var trashed = job is { Deleted: false } ? null : partition.DeletedJobs.Find(line.Name, Now);
         var put = new JobCommand.Put(line) { Restores = trashed, Paused = trashed?.Pause ?? onNode };
-        Decide(line.Name, before => JobDecisions.Decide(before, put, Context with { Now = at }));
+        DecideAndCommit(line.Name, before => JobDecisions.Decide(before, put, Context with { Now = at }));
     }
 
     public void DeleteJob(JobId id) =>
-        Decide(id, before => JobDecisions.Decide(before, new JobCommand.Delete(id), Context));
+        DecideAndCommit(id, before => JobDecisions.Decide(before, new JobCommand.Delete(id), Context));
 
-    public void Apply(JobId id, Action<Decision> rule) => Decide(id, before => ApplyRuleAndPlan(before, rule));
+    public void ApplyRuleToJob(JobId id, Action<Decision> rule) =>
+        DecideAndCommit(id, before => ApplyRuleAndPlan(before, rule));
 
-    public void ApplyToAttempt(AttemptId attempt, Action<Decision> rule, bool byExecutor = false)
+    public void ApplyRuleToAttempt(AttemptId attempt, Action<Decision> rule, bool byExecutor = false)
     {
         if (partition.Jobs.Find(attempt.Execution.Job) is null)
             return;
-        Decide(attempt.Execution.Job, before => ApplyRuleAndPlan(before, rule), byExecutor ? attempt : null);
+        DecideAndCommit(attempt.Execution.Job, before => ApplyRuleAndPlan(before, rule), byExecutor ? attempt : null);
     }
 
     public Decision ApplyRuleAndPlan(JobState? before, Action<Decision> rule)
@@ -239,11 +245,11 @@ internal sealed class PartitionRound
         var decision = new Decision(before, Context);
         rule(decision);
         // Due times that were blocked by an open attempt or an unconfirmed revocation may be plannable now.
-        Planning.Plan(decision);
+        Planning.PlanDueTimes(decision);
         return decision;
     }
 
-    public JobReply? Decide(JobId id, Func<JobState?, Decision> rule, AttemptId? reported = null)
+    public JobReply? DecideAndCommit(JobId id, Func<JobState?, Decision> rule, AttemptId? reported = null)
     {
         var before = partition.Jobs.Find(id);
         Decision decision;
@@ -253,29 +259,29 @@ internal sealed class PartitionRound
         }
         catch (Exception e)
         {
-            Quarantine(id, e);
+            QuarantineJob(id, e);
             return null;
         }
 
-        Commit(id, decision, reported);
+        CommitDecision(id, decision, reported);
         return decision.Reply;
     }
 
-    public void RecordStart(Report.Started report)
+    public void RecordAttemptStart(Report.Started report)
     {
-        partition.Started[report.Attempt] = report.At;
+        partition.AttemptStartTimes[report.Attempt] = report.At;
         updates.Add(new Update.AttemptStarted(report.At, report.Attempt));
     }
 
-    public void Commit(in SteadyEnd end)
+    public void CommitFastPathResult(in SteadyEnd end)
     {
         var (finished, ended) = end.ToEvents();
         Events.Add(finished);
         Events.Add(ended);
-        Spans?.Add(end);
+        TraceSpans?.Add(end);
         updates.Add(Effects.ToUpdate(finished)!);
         ClearAttemptTracking(finished);
-        partition.Closed.Add(end);
+        partition.ClosedExecutions.Add(end);
     }
 
     /// <summary>Call it after a change of the partition's state that the rules depend on.</summary>
@@ -283,17 +289,17 @@ internal sealed class PartitionRound
 
     public void SetCalendars(CalendarCatalogue catalogue)
     {
-        Calendars = CalendarEntry.Between(calendarsBefore, catalogue);
+        CalendarChanges = CalendarEntry.FromDifference(calendarsBefore, catalogue);
         partition.Jobs.Calendars = catalogue;
         RefreshContext();
     }
 
     /// <summary>Queues a reply, which is called with its sender once the events are durable.</summary>
-    public void Reply(Action<IActorRef> reply) => replies.Add(reply);
+    public void QueueReply(Action<IActorRef> reply) => replies.Add(reply);
 
-    public void SendToScheduler(object message) => toScheduler.Add(message);
+    public void SendToScheduler(object message) => messagesToScheduler.Add(message);
 
-    public void ReserveForReports(int count)
+    public void EnsureCapacityForReports(int count)
     {
         Events.EnsureCapacity(Events.Count + (2 * count));
         updates.EnsureCapacity(updates.Count + count);
@@ -301,45 +307,45 @@ internal sealed class PartitionRound
 
     private void HandleCommand(RoutedCommand asked)
     {
-        var known = Context with { Fault = partition.Quarantine.FaultOf(asked.Command.Job) };
+        var known = Context with { QuarantineReason = partition.Quarantine.GetQuarantineReason(asked.Command.Job) };
         var reply = LabelLimits.CheckScope(
             asked.Command,
             partition.Jobs.Find(asked.Command.Job)?.Definition,
-            partition.Deleted.Find(asked.Command.Job, Now)
+            partition.DeletedJobs.Find(asked.Command.Job, Now)
         )
             ?? WatchedJobs.RefuseIfRestricted(
                 asked.Command,
                 partition.Jobs.Find(asked.Command.Job),
-                partition.Crontabs.HasDeclared
+                partition.Crontabs.HasDeclaredLines
             )
-            ?? partition.CrontabReconciler.AskToResetClock(asked.Command)
-            ?? partition.CalendarChanges.RefuseIfCalendarIsBeingDeleted(asked.Command)
-            ?? Decide(asked.Command.Job, before => JobDecisions.Decide(before, asked.Command, known));
+            ?? partition.CrontabReconciler.TryRequestClockReset(asked.Command)
+            ?? partition.CalendarHandler.RefuseIfCalendarIsBeingDeleted(asked.Command)
+            ?? DecideAndCommit(asked.Command.Job, before => JobDecisions.Decide(before, asked.Command, known));
         var answer = reply
             ?? new JobReply.Refused(
                 $"job '{asked.Command.Job}' could not be changed: internal error; see the active scheduler's log"
             );
-        partition.Dependencies.SettleReservation(this, asked);
+        partition.Dependencies.CompleteReservation(this, asked);
         // Wait even if the command changed nothing: it may be a retry of one whose revocations are still unconfirmed.
         if (
             answer is JobReply.Accepted accepted
-            && partition.GetUnconfirmedNodes(partition.Jobs.Find(asked.Command.Job)).Any()
+            && partition.GetNodesWithUnconfirmedRevocations(partition.Jobs.Find(asked.Command.Job)).Any()
         )
             replies.Add(_ =>
-                partition.HeldReplies.Hold(
+                partition.HeldReplies.HoldUntilRevocationsConfirmed(
                     [asked.Command.Job],
                     Now + partition.Settings.RevocationTimeout,
-                    (unreached, self) => asked.Asker.Tell(accepted with { Unreached = unreached }, self)
+                    (unreached, self) => asked.ReplyTo.Tell(accepted with { Unreached = unreached }, self)
                 )
             );
         else
-            replies.Add(self => asked.Asker.Tell(answer, self));
+            replies.Add(self => asked.ReplyTo.Tell(answer, self));
     }
 
     private void HandleClusterStarted(ClusterStarted _)
     {
         foreach (var job in partition.Jobs.All.Where(j => j.Definition.Schedule is ClusterStartSchedule).ToList())
-            RunAtStart(job.Name);
+            RunRebootJob(job.Name);
     }
 
     /// <summary>
@@ -349,7 +355,7 @@ internal sealed class PartitionRound
     {
         if (request.Rules.Version > partition.PauseRules.Version)
         {
-            NewRules = partition.PauseRules = request.Rules;
+            NewPauseRules = partition.PauseRules = request.Rules;
             RefreshContext();
         }
 
@@ -360,18 +366,22 @@ internal sealed class PartitionRound
                 .Jobs.All.Where(j => j.Pause is not null || partition.PauseRules.FindFor(j.Definition) is not null)
                 .ToList()
         )
-            Decide(job.Name, before => DecidePauses(before!));
+            DecideAndCommit(job.Name, before => ApplyPauseRulesToJob(before!));
         replies.Add(_ =>
-            partition.HeldReplies.Hold(
-                [.. partition.Jobs.All.Where(j => partition.GetUnconfirmedNodes(j).Any()).Select(j => j.Name)],
+            partition.HeldReplies.HoldUntilRevocationsConfirmed(
+                [
+                    .. partition
+                        .Jobs.All.Where(j => partition.GetNodesWithUnconfirmedRevocations(j).Any())
+                        .Select(j => j.Name),
+                ],
                 Now + partition.Settings.RevocationTimeout,
                 (unreached, self) =>
-                    request.Asker.Tell(new PausesApplied(partition.Index, request.Rules.Version, unreached), self)
+                    request.ReplyTo.Tell(new PausesApplied(partition.Index, request.Rules.Version, unreached), self)
             )
         );
     }
 
-    private Decision DecidePauses(JobState job)
+    private Decision ApplyPauseRulesToJob(JobState job)
     {
         var decision = new Decision(job, Context);
         Pauses.ApplyPauseRules(decision);
@@ -381,61 +391,61 @@ internal sealed class PartitionRound
     // Fast path that bypasses the rules. On false, the rules continue from the current state.
     private bool TryPlanFast(JobId id)
     {
-        if (Context.AwaitsNodes)
+        if (Context.IsAwaitingExecutorReports)
             return false;
         try
         {
-            return partition.Quarantine.FaultOf(id) is null
-                && partition.Jobs.MakeSteady(id, Context) is { } job
+            return partition.Quarantine.GetQuarantineReason(id) is null
+                && partition.Jobs.TryEnterFastPath(id, Context) is { } job
                 && TryPlanFast(id, job);
         }
         catch (Exception e)
         {
-            Quarantine(id, e);
+            QuarantineJob(id, e);
             return true;
         }
     }
 
     private bool TryPlanFast(JobId id, SteadyJob job)
     {
-        while (job.Plan(Context) is { } planned)
+        while (job.TryPlanNextExecution(Context) is { } planned)
         {
             Events.Add(planned);
-            Spans?.Add(job.InitialState, planned);
-            Effects.ArmFirst(partition, job.InitialState, planned);
-            partition.Feed.MarkSteadyChanged(id);
+            TraceSpans?.Add(job.InitialState, planned);
+            Effects.QueueFastPathArmOrder(partition, job.InitialState, planned);
+            partition.JobFeed.MarkFastPathJobChanged(id);
         }
 
-        if (job.NextDue is not { } next || next <= Context.Horizon)
+        if (job.NextDue is not { } next || next <= Context.PlanningHorizon)
             return false;
-        partition.Waiting.Remove(id);
-        partition.Queue.Set(id, next - Context.ArmAhead);
+        partition.JobsWaitingForNode.Remove(id);
+        partition.DueQueue.SetWakeTime(id, next - Context.ArmAhead);
         return true;
     }
 
-    private void Commit(JobId id, Decision decision, AttemptId? reported)
+    private void CommitDecision(JobId id, Decision decision, AttemptId? reported)
     {
         for (var i = 0; i < decision.Steps.Count; i++)
         {
             var (before, e) = decision.Steps[i];
-            var startedAt = partition.Adoption.GetStartOfExpiredAttempt(e, partition.Started);
+            var startedAt = partition.Adoption.GetStartTimeOfExpiredAttempt(e, partition.AttemptStartTimes);
             ClearAttemptTracking(e);
             if (e is JobEvent.AttemptFinished given && given.Attempt != reported)
-                partition.Reports.Presume(given.Attempt, given.Result);
+                partition.AttemptReports.RecordPresumedResult(given.Attempt, given.Result);
             if (before is not null)
                 Effects.QueueHistoryRecords(partition, e, before, startedAt);
             if (before is not null)
-                partition.Closed.Apply(before, e);
-            partition.Deleted.Apply(before, e);
+                partition.ClosedExecutions.Apply(before, e);
+            partition.DeletedJobs.Apply(before, e);
             // If the decision removed the job, it has no attempts left to send orders for.
             if (decision.State is not null)
                 Effects.QueueOrders(partition, e, decision.State);
             if (Effects.ToUpdate(e) is { } update)
                 updates.Add(update);
-            Revoked |= e is JobEvent.AttemptsRevoked;
-            partition.CrontabReconciler.AskAffectedToSync(before, e);
+            HasSentRevocation |= e is JobEvent.AttemptsRevoked;
+            partition.CrontabReconciler.RequestSyncFromAffectedNodes(before, e);
             LogAutomaticPause(e);
-            Spans?.Add(before, e);
+            TraceSpans?.Add(before, e);
             Events.Add(e);
         }
 
@@ -444,31 +454,31 @@ internal sealed class PartitionRound
         PartitionDependencies.ReportParentChanges(this, id, partition.Jobs.Find(id), decision.State);
         partition.Crontabs.UpdateIndexes(partition.Jobs.Find(id)?.Definition, decision.State?.Definition);
         partition.Jobs.Set(id, decision.State);
-        if (decision.Steps.Count > 0 || partition.Quarantine.FaultOf(id) is not null)
-            partition.Feed.MarkChanged(id);
+        if (decision.Steps.Count > 0 || partition.Quarantine.GetQuarantineReason(id) is not null)
+            partition.JobFeed.MarkChanged(id);
         partition.Quarantine.Release(id);
-        partition.Requeue(id, decision.State, Context);
-        partition.SlotUsage.Track(id, decision.State, Context);
+        partition.RescheduleJob(id, decision.State, Context);
+        partition.SlotUsage.UpdateJobUsage(id, decision.State, Context);
     }
 
     // Makes this decision's placements visible to the round's next decision.
     private void RefreshLoads()
     {
-        partition.Nodes.Recount();
+        partition.Nodes.AddPlacementsToLoads();
         RefreshContext();
     }
 
-    private void Quarantine(JobId id, Exception cause)
+    private void QuarantineJob(JobId id, Exception cause)
     {
-        partition.Queue.Set(id, null);
+        partition.DueQueue.SetWakeTime(id, null);
         partition.Quarantine.Add(id, cause);
-        partition.Feed.MarkChanged(id);
-        partition.SlotUsage.Track(id, partition.Jobs.Find(id), Context);
+        partition.JobFeed.MarkChanged(id);
+        partition.SlotUsage.UpdateJobUsage(id, partition.Jobs.Find(id), Context);
     }
 
     private void LogAutomaticPause(JobEvent e)
     {
-        if (e is JobEvent.Paused { By: Pause.ByRunawayGuard or Pause.ByFailureGuard } x)
+        if (e is JobEvent.Paused { By: Pause.RunawayGuardAuthor or Pause.FailureGuardAuthor } x)
             partition.Log.Warning("Job {0} was paused by the {1}: {2}", x.Job, x.By, x.Reason);
     }
 
@@ -477,14 +487,14 @@ internal sealed class PartitionRound
         switch (e)
         {
             case JobEvent.AttemptFinished x:
-                partition.Started.Remove(x.Attempt);
-                partition.Revocations.Remove(x.Attempt);
+                partition.AttemptStartTimes.Remove(x.Attempt);
+                partition.RevocationNumbers.Remove(x.Attempt);
                 break;
             case JobEvent.AttemptDisarmed x:
-                partition.Revocations.Remove(x.Attempt);
+                partition.RevocationNumbers.Remove(x.Attempt);
                 break;
             case JobEvent.RevocationRefused x:
-                partition.Revocations.Remove(x.Attempt);
+                partition.RevocationNumbers.Remove(x.Attempt);
                 break;
         }
     }

@@ -4,43 +4,52 @@ namespace Dcron.Actors.Scheduler.Partitions;
 internal sealed class PartitionSlots(SlotLimits limits, JobTable jobs, Quarantine quarantine, JobFeed feed)
 {
     // These three fields are reset in each round.
-    private readonly List<JobSlots> changes = [];
+    private readonly List<JobSlots> slotUsageChanges = [];
     private long lastAppliedGrant;
-    private bool reportsAllSlots;
+    private bool needsFullReport;
 
     public SlotState State { get; } = new(limits);
 
     public void BeginRound()
     {
-        changes.Clear();
+        slotUsageChanges.Clear();
         lastAppliedGrant = 0;
-        reportsAllSlots = false;
+        needsFullReport = false;
     }
 
     /// <summary>The report of the current round. Null if there is nothing to report.</summary>
     public SlotsReported? BuildReport(int partition, long startSequenceNr)
     {
-        if (reportsAllSlots)
-            return new(partition, startSequenceNr, lastAppliedGrant, [.. State.Reported]) { Limits = State.Limits };
-        if (changes.Count > 0 || lastAppliedGrant > 0)
-            return new(partition, Began: null, lastAppliedGrant, [.. changes]) { Limits = State.Limits };
+        if (needsFullReport)
+            return new(partition, startSequenceNr, lastAppliedGrant, [.. State.ReportedUsage])
+            {
+                Limits = State.Limits,
+            };
+        if (slotUsageChanges.Count > 0 || lastAppliedGrant > 0)
+            return new(partition, StartSequenceNr: null, lastAppliedGrant, [.. slotUsageChanges])
+            {
+                Limits = State.Limits,
+            };
         return null;
     }
 
-    public void Track(JobId id, JobState? after, PlanningContext context)
+    public void UpdateJobUsage(JobId id, JobState? after, PlanningContext context)
     {
-        if (!State.IsInUse)
+        if (!State.HasLimitsOrUsage)
             return;
-        if (State.UpdateUsage(id, after, context, isSuspended: quarantine.FaultOf(id) is not null) is { } changed)
-            changes.Add(changed);
+        if (
+            State.UpdateUsage(id, after, context, isSuspended: quarantine.GetQuarantineReason(id) is not null) is
+            { } changed
+        )
+            slotUsageChanges.Add(changed);
     }
 
     /// <summary>Places the attempts that were granted a slot. Those that cannot be placed wait again.</summary>
     public void HandleSlotsGranted(PartitionRound round, SlotsGranted granted)
     {
-        lastAppliedGrant = granted.Number;
+        lastAppliedGrant = granted.LastGrantNumber;
         foreach (var attempt in granted.Attempts)
-            State.Grant(attempt);
+            State.GrantSlot(attempt);
         round.PlanDueJobs(granted.Attempts.Select(a => a.Execution.Job).Distinct().ToList());
         State.ClearGrants();
     }
@@ -54,7 +63,7 @@ internal sealed class PartitionSlots(SlotLimits limits, JobTable jobs, Quarantin
         State.Limits = after;
         // Grant numbers start again in the scheduler's new queue.
         lastAppliedGrant = 0;
-        reportsAllSlots = true;
+        needsFullReport = true;
         foreach (
             var job in jobs
                 .All.Where(job =>
@@ -67,10 +76,10 @@ internal sealed class PartitionSlots(SlotLimits limits, JobTable jobs, Quarantin
             feed.MarkChanged(job.Name);
             // Attempts that were armed ahead hold no slot, and would start beyond a new limit.
             var isNewlyLimited = after.GetLimitNames(job.Definition).Except(before.GetLimitNames(job.Definition)).Any();
-            round.Decide(job.Name, state => round.ApplyRuleAndPlan(state, decision =>
+            round.DecideAndCommit(job.Name, state => round.ApplyRuleAndPlan(state, decision =>
                 {
                     if (isNewlyLimited)
-                        Results.RevokeUnstarted(decision, on: null, "a new concurrency limit applies to it");
+                        Results.RevokeUnstartedAttempts(decision, on: null, "a new concurrency limit applies to it");
                 }));
         }
     }

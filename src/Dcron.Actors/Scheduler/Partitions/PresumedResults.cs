@@ -6,22 +6,22 @@ namespace Dcron.Actors.Scheduler.Partitions;
 /// </summary>
 internal sealed class PresumedResults
 {
-    private const int Max = 1000;
+    private const int MaxResults = 1000;
 
     private readonly Dictionary<AttemptId, AttemptResult> results = [];
-    private readonly Queue<AttemptId> oldest = new();
+    private readonly Queue<AttemptId> evictionQueue = new();
 
     public void Add(AttemptId attempt, AttemptResult result)
     {
         if (!results.TryAdd(attempt, result))
             return;
-        oldest.Enqueue(attempt);
-        if (oldest.Count > Max)
-            results.Remove(oldest.Dequeue());
+        evictionQueue.Enqueue(attempt);
+        if (evictionQueue.Count > MaxResults)
+            results.Remove(evictionQueue.Dequeue());
     }
 
-    public bool Has(AttemptId attempt) => results.ContainsKey(attempt);
+    public bool Contains(AttemptId attempt) => results.ContainsKey(attempt);
 
     /// <summary>Removes and returns the presumed result. Null if there is none, or it was already taken.</summary>
-    public AttemptResult? Take(AttemptId attempt) => results.Remove(attempt, out var result) ? result : null;
+    public AttemptResult? TakeResult(AttemptId attempt) => results.Remove(attempt, out var result) ? result : null;
 }

@@ -8,14 +8,14 @@ namespace Dcron.Actors.Scheduler.Partitions;
 /// </summary>
 internal sealed class Quarantine(ILoggingAdapter log)
 {
-    private readonly Dictionary<JobId, string> faults = [];
+    private readonly Dictionary<JobId, string> reasonsByJob = [];
 
-    public int Count => faults.Count;
+    public int Count => reasonsByJob.Count;
 
-    public IReadOnlyCollection<JobId> Jobs => faults.Keys;
+    public IReadOnlyCollection<JobId> Jobs => reasonsByJob.Keys;
 
     /// <summary>Null if the job is not quarantined.</summary>
-    public string? FaultOf(JobId job) => faults.GetValueOrDefault(job);
+    public string? GetQuarantineReason(JobId job) => reasonsByJob.GetValueOrDefault(job);
 
     public void Add(JobId job, Exception cause)
     {
@@ -25,9 +25,9 @@ internal sealed class Quarantine(ILoggingAdapter log)
             job
         );
         // This becomes the stored reason of skipped due times; StoredReason rewords it for display.
-        faults[job] =
+        reasonsByJob[job] =
             $"what is due could not be decided ({cause.GetType().Name}: {cause.Message}); the job runs no more until it is changed";
     }
 
-    public void Release(JobId job) => faults.Remove(job);
+    public void Release(JobId job) => reasonsByJob.Remove(job);
 }

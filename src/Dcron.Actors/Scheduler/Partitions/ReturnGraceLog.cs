@@ -8,24 +8,24 @@ namespace Dcron.Actors.Scheduler.Partitions;
 /// </summary>
 internal sealed class ReturnGraceLog
 {
-    private const int MaxRemembered = 20_000;
+    private const int MaxDeduplicationEntries = 20_000;
 
     private readonly Lock gate = new();
-    private readonly HashSet<(Incarnation Supervisor, bool HasEnded)> logged = [];
+    private readonly HashSet<(Incarnation Supervisor, bool HasEnded)> loggedEvents = [];
 
     public void LogWaitStarted(ILoggingAdapter log, AdoptingProcess process, DateTimeOffset until)
     {
-        if (IsFirst(process, hasEnded: false))
+        if (TryMarkAsLogged(process, hasEnded: false))
             log.Info(
                 "Waiting until {0} for node {1} to return, because its commands may still be running.",
-                Instants.Text(until),
+                Instants.Format(until),
                 process.Node
             );
     }
 
     public void LogWaitExpired(ILoggingAdapter log, AdoptingProcess process)
     {
-        if (IsFirst(process, hasEnded: true))
+        if (TryMarkAsLogged(process, hasEnded: true))
             log.Warning(
                 "Node {0} did not return within its return grace. Its awaited attempts are recorded as Lost.",
                 process.Node
@@ -34,7 +34,7 @@ internal sealed class ReturnGraceLog
 
     public void LogNodeDowned(ILoggingAdapter log, AdoptingProcess process)
     {
-        if (IsFirst(process, hasEnded: true))
+        if (TryMarkAsLogged(process, hasEnded: true))
             log.Warning(
                 "No longer waiting for node {0}, because an operator marked it as down. Its awaited attempts are recorded as Lost.",
                 process.Node
@@ -42,13 +42,13 @@ internal sealed class ReturnGraceLog
     }
 
     // Keyed by supervisor, because the commands that a process had adopted are awaited together with its own.
-    private bool IsFirst(AdoptingProcess process, bool hasEnded)
+    private bool TryMarkAsLogged(AdoptingProcess process, bool hasEnded)
     {
         lock (gate)
         {
-            if (logged.Count >= MaxRemembered)
-                logged.Clear();
-            return logged.Add((process.Supervisor, hasEnded));
+            if (loggedEvents.Count >= MaxDeduplicationEntries)
+                loggedEvents.Clear();
+            return loggedEvents.Add((process.Supervisor, hasEnded));
         }
     }
 }

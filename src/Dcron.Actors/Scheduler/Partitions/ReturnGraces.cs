@@ -5,68 +5,71 @@ namespace Dcron.Actors.Scheduler.Partitions;
 /// latest with those that place work there. Releases up to 0.2.0 ignore the records.</summary>
 internal sealed class ReturnGraces
 {
-    private readonly Dictionary<Incarnation, AdoptingProcess> known = [];
-    private readonly Dictionary<Incarnation, AdoptingProcess> unsaved = [];
+    private readonly Dictionary<Incarnation, AdoptingProcess> recordsByProcess = [];
+    private readonly Dictionary<Incarnation, AdoptingProcess> unsavedRecords = [];
 
     // An index into the known processes, to avoid a full scan for each of thousands of departing executors.
-    private readonly HashSet<Incarnation> inherited = [];
+    private readonly HashSet<Incarnation> inheritedProcesses = [];
 
     /// <summary>True if an unsaved change affects open attempts, and so cannot wait for the next events.</summary>
-    public bool MustSave { get; private set; }
+    public bool NeedsImmediateSave { get; private set; }
 
     /// <summary>Zero if the process's attempts are not awaited.</summary>
-    public TimeSpan GetGrace(Incarnation process) => known.GetValueOrDefault(process)?.ReturnGrace ?? TimeSpan.Zero;
+    public TimeSpan GetGracePeriod(Incarnation process) =>
+        recordsByProcess.GetValueOrDefault(process)?.ReturnGrace ?? TimeSpan.Zero;
 
-    public AdoptingProcess? Find(Incarnation process) => known.GetValueOrDefault(process);
+    public AdoptingProcess? Find(Incarnation process) => recordsByProcess.GetValueOrDefault(process);
 
-    public Incarnation SupervisorOf(Incarnation process) => known.GetValueOrDefault(process)?.Supervisor ?? process;
+    public Incarnation GetSupervisingProcess(Incarnation process) =>
+        recordsByProcess.GetValueOrDefault(process)?.Supervisor ?? process;
 
     /// <summary>The earlier processes whose latest supervisor is the given one.</summary>
-    public IEnumerable<Incarnation> InheritedBy(Incarnation supervisor) =>
-        inherited.Where(process => known[process].Supervisor == supervisor);
+    public IEnumerable<Incarnation> GetProcessesInheritedBy(Incarnation supervisor) =>
+        inheritedProcesses.Where(process => recordsByProcess[process].Supervisor == supervisor);
 
     public IReadOnlyList<AdoptingProcess> FindByNodes(IReadOnlyCollection<string> names) =>
-        [.. known.Values.Where(record => names.Contains(record.Node))];
+        [.. recordsByProcess.Values.Where(record => names.Contains(record.Node))];
 
     /// <summary>
     /// Records that the reporter supervises <paramref name="process"/>, which is its own process or a predecessor. A
     /// grace never shrinks, because a shim may still use the value that it was started with.
     /// </summary>
-    public void Record(Incarnation process, NodeInfo reporter, TimeSpan grace, bool hasWork)
+    public void RecordGracePeriod(Incarnation process, NodeInfo reporter, TimeSpan grace, bool hasWork)
     {
-        var longest = grace > GetGrace(process) ? grace : GetGrace(process);
+        var longest = grace > GetGracePeriod(process) ? grace : GetGracePeriod(process);
         if (longest > TimeSpan.Zero)
-            Change(new AdoptingProcess(process, reporter.Name, longest, reporter.Incarnation), hasWork);
+            ApplyAndMarkUnsaved(new AdoptingProcess(process, reporter.Name, longest, reporter.Incarnation), hasWork);
     }
 
     /// <summary>Cancels the grace of a process that an operator has declared dead.</summary>
-    public void Withdraw(AdoptingProcess record) => Change(record with { ReturnGrace = TimeSpan.Zero }, isUrgent: true);
+    public void CancelGracePeriod(AdoptingProcess record) =>
+        ApplyAndMarkUnsaved(record with { ReturnGrace = TimeSpan.Zero }, isUrgent: true);
 
     /// <summary>
     /// Drops a departed process without open attempts. This needs no journal entry, because a record without attempts
     /// has no effect.
     /// </summary>
-    public void Forget(Incarnation process)
+    public void RemoveProcess(Incarnation process)
     {
         // Keep an unsaved cancellation, whose process has already been removed from the records.
-        if (known.Remove(process))
-            unsaved.Remove(process);
-        inherited.Remove(process);
+        if (recordsByProcess.Remove(process))
+            unsavedRecords.Remove(process);
+        inheritedProcesses.Remove(process);
     }
 
     public void Recover(ImmutableArray<AdoptingProcess> records)
     {
         foreach (var record in records)
-            Apply(record);
+            ApplyRecord(record);
     }
 
-    public ImmutableArray<AdoptingProcess> TakeUnsaved()
+    public ImmutableArray<AdoptingProcess> TakeUnsavedRecords()
     {
-        MustSave = false;
-        if (unsaved.Count == 0)
+        NeedsImmediateSave = false;
+        if (unsavedRecords.Count == 0)
             return [];
-        ImmutableArray<AdoptingProcess> taken = [.. unsaved.Values];
-        unsaved.Clear();
+        ImmutableArray<AdoptingProcess> taken = [.. unsavedRecords.Values];
+        unsavedRecords.Clear();
         return taken;
     }
 
@@ -76,30 +79,30 @@ internal sealed class ReturnGraces
     /// </summary>
     public ImmutableArray<AdoptingProcess> Snapshot(KnownNodes nodes, JobTable jobs)
     {
-        var absent = known.Keys.Where(process => !nodes.Knows(process)).ToHashSet();
+        var absent = recordsByProcess.Keys.Where(process => !nodes.ContainsProcess(process)).ToHashSet();
         if (absent.Count > 0)
-            absent.ExceptWith(jobs.Placements.Select(placement => placement.On));
+            absent.ExceptWith(jobs.OpenAttemptPlacements.Select(placement => placement.On));
         foreach (var process in absent)
-            Forget(process);
-        return [.. known.Values];
+            RemoveProcess(process);
+        return [.. recordsByProcess.Values];
     }
 
-    private void Change(AdoptingProcess record, bool isUrgent)
+    private void ApplyAndMarkUnsaved(AdoptingProcess record, bool isUrgent)
     {
-        if (known.GetValueOrDefault(record.Process) == record)
+        if (recordsByProcess.GetValueOrDefault(record.Process) == record)
             return;
-        Apply(record);
-        unsaved[record.Process] = record;
-        MustSave |= isUrgent;
+        ApplyRecord(record);
+        unsavedRecords[record.Process] = record;
+        NeedsImmediateSave |= isUrgent;
     }
 
-    private void Apply(AdoptingProcess record)
+    private void ApplyRecord(AdoptingProcess record)
     {
-        Forget(record.Process);
+        RemoveProcess(record.Process);
         if (record.ReturnGrace <= TimeSpan.Zero)
             return;
-        known[record.Process] = record;
+        recordsByProcess[record.Process] = record;
         if (record.Supervisor != record.Process)
-            inherited.Add(record.Process);
+            inheritedProcesses.Add(record.Process);
     }
 }

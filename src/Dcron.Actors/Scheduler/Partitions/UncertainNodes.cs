@@ -5,14 +5,14 @@ namespace Dcron.Actors.Scheduler.Partitions;
 /// attempts on a non-member, and waits again.</summary>
 internal sealed class UncertainNodes
 {
-    private readonly Dictionary<Incarnation, (NodeGone Gone, DateTimeOffset Until)> open = [];
+    private readonly Dictionary<Incarnation, (NodeGone Gone, DateTimeOffset Until)> waitsByProcess = [];
 
-    public DateTimeOffset? Next
+    public DateTimeOffset? NextDeadline
     {
         get
         {
             DateTimeOffset? next = null;
-            foreach (var (_, until) in open.Values)
+            foreach (var (_, until) in waitsByProcess.Values)
                 if (next is null || until < next)
                     next = until;
             return next;
@@ -20,29 +20,30 @@ internal sealed class UncertainNodes
     }
 
     /// <summary>While a process is awaited, it is unknown whether its attempts have started.</summary>
-    public bool IsAwaited(Incarnation on) => open.ContainsKey(on);
+    public bool IsAwaited(Incarnation on) => waitsByProcess.ContainsKey(on);
 
-    public void Add(NodeGone gone, DateTimeOffset until) => open.TryAdd(gone.On, (gone, until));
+    public void Add(NodeGone gone, DateTimeOffset until) => waitsByProcess.TryAdd(gone.Process, (gone, until));
 
     /// <summary>When the wait ends. Null if the process is not awaited.</summary>
-    public DateTimeOffset? GetDeadline(Incarnation on) => open.TryGetValue(on, out var wait) ? wait.Until : null;
+    public DateTimeOffset? GetDeadline(Incarnation on) =>
+        waitsByProcess.TryGetValue(on, out var wait) ? wait.Until : null;
 
     /// <summary>Moves the deadline to now, if the process is awaited.</summary>
-    public void Expire(Incarnation on, DateTimeOffset now)
+    public void ExpireWait(Incarnation on, DateTimeOffset now)
     {
-        if (open.TryGetValue(on, out var wait))
-            open[on] = (wait.Gone, now);
+        if (waitsByProcess.TryGetValue(on, out var wait))
+            waitsByProcess[on] = (wait.Gone, now);
     }
 
     /// <summary>Cancels the wait, because the node has returned.</summary>
-    public void CancelWait(Incarnation on) => open.Remove(on);
+    public void CancelWait(Incarnation on) => waitsByProcess.Remove(on);
 
     /// <summary>Removes and returns the processes that did not return in time.</summary>
-    public IReadOnlyList<NodeGone> TakeDue(DateTimeOffset now)
+    public IReadOnlyList<NodeGone> TakeExpiredWaits(DateTimeOffset now)
     {
-        var due = open.Values.Where(d => d.Until <= now).Select(d => d.Gone).ToList();
+        var due = waitsByProcess.Values.Where(d => d.Until <= now).Select(d => d.Gone).ToList();
         foreach (var gone in due)
-            open.Remove(gone.On);
+            waitsByProcess.Remove(gone.Process);
         return due;
     }
 }

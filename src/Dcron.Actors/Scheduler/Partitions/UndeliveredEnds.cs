@@ -8,40 +8,41 @@ internal sealed class UndeliveredEnds
 {
     private static readonly TimeSpan AckTimeout = TimeSpan.FromSeconds(2);
 
-    private readonly HashSet<JobId> pendingParents = [];
-    private readonly HashSet<(JobId Parent, JobId Dependent)> inFlight = [];
+    private readonly HashSet<JobId> parentsWithPendingResults = [];
+    private readonly HashSet<(JobId Parent, JobId Dependent)> inFlightDeliveries = [];
 
     /// <summary>When unacknowledged results are resent. Null if all are acknowledged.</summary>
-    public DateTimeOffset? RepeatAt { get; private set; }
+    public DateTimeOffset? NextResendAt { get; private set; }
 
-    public void Track(JobId id, JobState? job)
+    public void TrackParentJob(JobId id, JobState? job)
     {
         if (job is { ParentOutbox.Undelivered.IsEmpty: false })
-            pendingParents.Add(id);
-        else if (pendingParents.Remove(id))
-            inFlight.RemoveWhere(way => way.Parent == id);
+            parentsWithPendingResults.Add(id);
+        else if (parentsWithPendingResults.Remove(id))
+            inFlightDeliveries.RemoveWhere(way => way.Parent == id);
     }
 
-    public void Acknowledge(ParentResultsAcknowledged answer) => inFlight.Remove((answer.Parent, answer.Dependent));
+    public void Acknowledge(ParentResultsAcknowledged answer) =>
+        inFlightDeliveries.Remove((answer.Parent, answer.Dependent));
 
     /// <summary>
     /// Returns the messages to send now. Each has all of a dependent job's unacknowledged results, so that a lost
     /// message leaves no gap.
     /// </summary>
-    public List<ParentResults> TakeDue(JobTable jobs, DateTimeOffset now)
+    public List<ParentResults> TakeMessagesToSend(JobTable jobs, DateTimeOffset now)
     {
-        if (RepeatAt is { } at && now.HasReached(at, AckTimeout))
+        if (NextResendAt is { } at && now.HasReached(at, AckTimeout))
         {
-            inFlight.Clear();
-            RepeatAt = null;
+            inFlightDeliveries.Clear();
+            NextResendAt = null;
         }
 
         var due = new List<ParentResults>();
-        foreach (var parent in pendingParents)
+        foreach (var parent in parentsWithPendingResults)
         {
             var outbox = jobs.Find(parent)!.ParentOutbox;
             foreach (var dependent in outbox.Undelivered.SelectMany(u => u.Dependents).Distinct())
-                if (inFlight.Add((parent, dependent)))
+                if (inFlightDeliveries.Add((parent, dependent)))
                     due.Add(
                         new ParentResults(
                             dependent,
@@ -54,9 +55,9 @@ internal sealed class UndeliveredEnds
 
         // New messages must not postpone the resend, or a lost message would never be repeated under constant traffic.
         if (due.Count > 0)
-            RepeatAt ??= now + AckTimeout;
-        else if (inFlight.Count == 0)
-            RepeatAt = null;
+            NextResendAt ??= now + AckTimeout;
+        else if (inFlightDeliveries.Count == 0)
+            NextResendAt = null;
         return due;
     }
 }

@@ -30,15 +30,15 @@ internal static partial class WireMapper
 
     public static partial ChangeSnapshot ToCore(this Proto.ChangeSnapshot proto);
 
-    private static int Convert(StepTarget word) => (int)word;
+    private static int ConvertEnum(StepTarget word) => (int)word;
 
     private static StepTarget ToStepTarget(int number) => RequireDefined((StepTarget)number);
 
-    private static int Convert(StepAction word) => (int)word;
+    private static int ConvertEnum(StepAction word) => (int)word;
 
     private static StepAction ToStepAction(int number) => RequireDefined((StepAction)number);
 
-    private static int Convert(StepState word) => (int)word;
+    private static int ConvertEnum(StepState word) => (int)word;
 
     private static StepState ToStepState(int number) => RequireDefined((StepState)number);
 }

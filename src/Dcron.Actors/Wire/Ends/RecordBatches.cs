@@ -9,22 +9,22 @@ namespace Dcron.Actors.Wire.Ends;
 /// </summary>
 internal static class RecordBatches
 {
-    private const uint FromTag = (Proto.RecordAttempts.FromFieldNumber << 3) | (int)WireFormat.WireType.Fixed64;
-    private const uint NumberTag = Proto.RecordAttempts.NumberFieldNumber << 3;
-    private const uint RecordTag =
+    private const uint SenderFieldTag = (Proto.RecordAttempts.FromFieldNumber << 3) | (int)WireFormat.WireType.Fixed64;
+    private const uint BatchNumberFieldTag = Proto.RecordAttempts.NumberFieldNumber << 3;
+    private const uint RecordFieldTag =
         (Proto.RecordAttempts.RecordsFieldNumber << 3) | (int)WireFormat.WireType.LengthDelimited;
 
     [ThreadStatic]
-    private static Proto.AttemptRecord? sizeScratch;
+    private static Proto.AttemptRecord? reusedProtoForSizing;
 
-    public static WireType Row(string manifest) =>
+    public static WireType CreateWireType(string manifest) =>
         new(manifest, typeof(RecordAttempts), message => Write((RecordAttempts)message), Read);
 
     /// <summary>The encoded size with its length prefix. Called for every attempt, so it allocates nothing for a
     /// typical record.</summary>
     public static int SizeOf(AttemptRecord record)
     {
-        var proto = Fill(sizeScratch ??= Empty(), record);
+        var proto = FillProto(reusedProtoForSizing ??= CreateEmptyProto(), record);
         var bytes = CodedOutputStream.ComputeMessageSize(proto);
         proto.Output = "";
         proto.Request = null;
@@ -33,18 +33,18 @@ internal static class RecordBatches
 
     private static byte[] Write(RecordAttempts batch)
     {
-        var head = new Proto.RecordAttempts { From = batch.From.Value, Number = batch.Number };
-        var proto = Empty();
+        var head = new Proto.RecordAttempts { From = batch.Sender.Value, Number = batch.BatchNumber };
+        var proto = CreateEmptyProto();
         var bytes = new byte[
             head.CalculateSize()
-                + batch.Records.Sum(record => 1 + CodedOutputStream.ComputeMessageSize(Fill(proto, record)))
+                + batch.Records.Sum(record => 1 + CodedOutputStream.ComputeMessageSize(FillProto(proto, record)))
         ];
         using var output = new CodedOutputStream(bytes);
         head.WriteTo(output);
         foreach (var record in batch.Records)
         {
-            output.WriteTag(RecordTag);
-            output.WriteMessage(Fill(proto, record));
+            output.WriteTag(RecordFieldTag);
+            output.WriteMessage(FillProto(proto, record));
         }
 
         return bytes;
@@ -54,21 +54,21 @@ internal static class RecordBatches
     {
         var from = 0L;
         var number = 0L;
-        var proto = Empty();
+        var proto = CreateEmptyProto();
         var records = ImmutableArray.CreateBuilder<AttemptRecord>();
         using var input = new CodedInputStream(bytes);
         while (input.ReadTag() is not 0 and var tag)
         {
             switch (tag)
             {
-                case FromTag:
+                case SenderFieldTag:
                     from = input.ReadSFixed64();
                     break;
-                case NumberTag:
+                case BatchNumberFieldTag:
                     number = input.ReadInt64();
                     break;
-                case RecordTag:
-                    input.ReadMessage(Clear(proto));
+                case RecordFieldTag:
+                    input.ReadMessage(ClearProto(proto));
                     records.Add(proto.ToCore());
                     break;
                 default:
@@ -80,10 +80,10 @@ internal static class RecordBatches
         return new RecordAttempts(ToIncarnation(from), number, records.DrainToImmutable());
     }
 
-    private static Proto.AttemptRecord Empty() => new() { Id = new(), Result = new() };
+    private static Proto.AttemptRecord CreateEmptyProto() => new() { Id = new(), Result = new() };
 
     // Resets the retention policy to null, so that a record without one is rejected, not read as "keep nothing".
-    private static Proto.AttemptRecord Clear(Proto.AttemptRecord proto)
+    private static Proto.AttemptRecord ClearProto(Proto.AttemptRecord proto)
     {
         var id = proto.Id;
         var result = proto.Result;
@@ -109,14 +109,14 @@ internal static class RecordBatches
         return proto;
     }
 
-    private static Proto.AttemptRecord Fill(Proto.AttemptRecord proto, AttemptRecord record)
+    private static Proto.AttemptRecord FillProto(Proto.AttemptRecord proto, AttemptRecord record)
     {
         var id = proto.Id;
         var result = proto.Result;
         var keep = proto.Keep ?? new();
         var execution = record.Id.Execution;
         var ended = record.Result;
-        Clear(proto);
+        ClearProto(proto);
         id.Job = execution.Job.Value;
         id.Due = ToDueSeconds(execution.Due);
         id.Suffix = execution.Suffix ?? "";
@@ -124,27 +124,27 @@ internal static class RecordBatches
         id.Number = record.Id.Number;
         result.Outcome = MapEnum(ended.Outcome);
         result.Reason = ended.Reason;
-        result.FinishedAt = Millis(ended.FinishedAt);
+        result.FinishedAt = ToMillis(ended.FinishedAt);
         proto.Trigger = MapEnum(record.Trigger);
         proto.Revision = record.Revision;
         proto.Output = record.Output;
-        proto.OutputCut = record.OutputCut;
+        proto.OutputCut = record.TruncatedOutputBytes;
         proto.Keep = keep;
-        keep.Keep = record.Keep.Keep;
+        keep.Keep = record.RetentionPolicy.Keep;
         proto.Request = record.Request.ToProto();
         result.Usage = ended.Usage?.ToProto();
-        if (record.Keep.MaxAge is { } age)
-            keep.MaxAge = Millis(age);
+        if (record.RetentionPolicy.MaxAge is { } age)
+            keep.MaxAge = ToMillis(age);
         else
             keep.ClearMaxAge();
         if (ended.ExitCode is { } code)
             result.ExitCode = code;
         if (ended.StartedAt is { } started)
-            result.StartedAt = Millis(started);
+            result.StartedAt = ToMillis(started);
         if (record.PlannedAt is { } planned)
-            proto.PlannedAt = Millis(planned);
-        if (record.ToStartAt is { } toStart)
-            proto.ToStartAt = Millis(toStart);
+            proto.PlannedAt = ToMillis(planned);
+        if (record.ExpectedStartAt is { } toStart)
+            proto.ToStartAt = ToMillis(toStart);
         return proto;
     }
 }

@@ -24,43 +24,48 @@ internal static class PartitionEntries
 
     private static readonly ZLibCompressionOptions FastCompression = new() { CompressionLevel = 2 };
 
-    public static WireType Events(string manifest) =>
+    public static WireType CreateEventsWireType(string manifest) =>
         new(manifest, typeof(PartitionEvents), entry => Write((PartitionEvents)entry), ReadEvents);
 
-    public static WireType Snapshots(string manifest) =>
+    public static WireType CreateSnapshotWireType(string manifest) =>
         new(manifest, typeof(PartitionSnapshot), snapshot => Write((PartitionSnapshot)snapshot), ReadSnapshot);
 
     /// <summary>Disables compression for a large entry if the store's format does not allow it yet.</summary>
     public static PartitionEvents WithAllowedFormat(this PartitionEvents entry, FormatGate? gate) =>
-        IsLarge(entry) && gate?.TryEnable(StoreFormat.V2) == false ? entry with { SkipCompression = true } : entry;
+        IsLargeEnoughToCompress(entry) && gate?.TryEnable(StoreFormat.V2) == false
+            ? entry with
+            {
+                SkipCompression = true,
+            }
+            : entry;
 
     public static PartitionSnapshot WithAllowedFormat(this PartitionSnapshot snapshot, FormatGate? gate) =>
-        IsLarge(snapshot) && gate?.TryEnable(StoreFormat.V2) == false
+        IsLargeEnoughToCompress(snapshot) && gate?.TryEnable(StoreFormat.V2) == false
             ? snapshot with
             {
                 SkipCompression = true,
             }
             : snapshot;
 
-    private static bool IsLarge(PartitionEvents entry) => entry.Events.Length >= MinEventsToCompress;
+    private static bool IsLargeEnoughToCompress(PartitionEvents entry) => entry.Events.Length >= MinEventsToCompress;
 
-    private static bool IsLarge(PartitionSnapshot snapshot) =>
+    private static bool IsLargeEnoughToCompress(PartitionSnapshot snapshot) =>
         snapshot.Jobs.Sum(job => job.Open.Length) >= MinOpenExecutionsToCompress;
 
     private static byte[] Write(PartitionEvents entry) =>
         Write(
             Proto.PartitionEvents.EventsFieldNumber,
-            entry.Events.Select(new FireEvents().ToProto),
+            entry.Events.Select(new RoutineEventMapper().ToProto),
             (entry with { Events = [] }).ToProto(),
-            compress: !entry.SkipCompression && IsLarge(entry)
+            compress: !entry.SkipCompression && IsLargeEnoughToCompress(entry)
         );
 
     private static byte[] Write(PartitionSnapshot snapshot) =>
         Write(
             Proto.PartitionSnapshot.JobsFieldNumber,
-            snapshot.Jobs.Select(new ArmedStates().ToProto),
+            snapshot.Jobs.Select(new ArmedJobStateMapper().ToProto),
             (snapshot with { Jobs = [] }).ToProto(),
-            compress: !snapshot.SkipCompression && IsLarge(snapshot)
+            compress: !snapshot.SkipCompression && IsLargeEnoughToCompress(snapshot)
         );
 
     private static byte[] Write(int field, IEnumerable<IMessage> items, IMessage rest, bool compress)
@@ -87,14 +92,14 @@ internal static class PartitionEntries
 
     private static PartitionEvents ReadEvents(byte[] bytes)
     {
-        using var input = Open(bytes);
+        using var input = OpenInputStream(bytes);
         return Proto.PartitionEvents.Parser.ParseFrom(input).ToCore();
     }
 
     // Reads job by job: parsing a million jobs as one message leaves 1.2 GB of garbage in generation 2.
     private static PartitionSnapshot ReadSnapshot(byte[] bytes)
     {
-        using var input = Open(bytes);
+        using var input = OpenInputStream(bytes);
         var jobs = new List<JobState>();
         while (
             input.MaybeConsumeTag(
@@ -111,7 +116,7 @@ internal static class PartitionEntries
         return rest with { Jobs = [.. jobs, .. rest.Jobs] };
     }
 
-    private static CodedInputStream Open(byte[] bytes)
+    private static CodedInputStream OpenInputStream(byte[] bytes)
     {
         if (bytes is not [CompressedMarker, ..])
             return new CodedInputStream(bytes);

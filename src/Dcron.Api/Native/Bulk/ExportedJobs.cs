@@ -10,7 +10,7 @@ namespace Dcron.Api.Native.Bulk;
 internal sealed class ExportedJobs(
     IReadOnlyCollection<JobView> jobs,
     ImmutableArray<CalendarDefinition>? calendars,
-    IReadOnlyList<string> notes
+    IReadOnlyList<string> omissionWarnings
 ) : IResult
 {
     private const int JobsPerFlush = 500;
@@ -20,8 +20,8 @@ internal sealed class ExportedJobs(
         var response = httpContext.Response;
         var cancel = httpContext.RequestAborted;
         response.ContentType = JobsBulkApi.NdjsonType;
-        if (notes.Count > 0)
-            response.Headers["X-Dcron-Note"] = notes.ToArray();
+        if (omissionWarnings.Count > 0)
+            response.Headers["X-Dcron-Note"] = omissionWarnings.ToArray();
         foreach (var calendar in calendars ?? [])
             WriteLine(response.BodyWriter, json => Write(json, calendar));
         foreach (var part in jobs.Chunk(JobsPerFlush))
@@ -34,7 +34,7 @@ internal sealed class ExportedJobs(
 
     private static void Write(Utf8JsonWriter json, CalendarDefinition calendar)
     {
-        json.WriteStartObject(JobsApply.CalendarMember);
+        json.WriteStartObject(JobsApply.CalendarPropertyName);
         CalendarDocument.Write(json, calendar);
         json.WriteEndObject();
     }

@@ -11,7 +11,7 @@ internal static class JobDocuments
     /// <summary>Bytes read per document: <see cref="JsonBody.MaxBytes"/> plus room for read-ahead.</summary>
     private const int MaxBytesPerDocument = 2 * JsonBody.MaxBytes;
 
-    private static readonly JsonSerializerOptions Strict = new()
+    private static readonly JsonSerializerOptions SerializerOptions = new()
     {
         MaxDepth = JsonBody.MaxDepth + 1,
         DefaultBufferSize = 64 * 1024,
@@ -26,11 +26,11 @@ internal static class JobDocuments
     {
         var measured = new LimitedStream(body, MaxBytesPerDocument);
         var documents = JsonSerializer
-            .DeserializeAsyncEnumerable<JsonElement>(measured, topLevelValues: asLines, Strict, cancel)
+            .DeserializeAsyncEnumerable<JsonElement>(measured, topLevelValues: asLines, SerializerOptions, cancel)
             .GetAsyncEnumerator(cancel);
         await using (documents)
         {
-            while (await NextAsync(documents))
+            while (await MoveToNextDocumentAsync(documents))
             {
                 measured.Reset();
                 yield return documents.Current;
@@ -38,7 +38,7 @@ internal static class JobDocuments
         }
     }
 
-    private static async Task<bool> NextAsync(IAsyncEnumerator<JsonElement> documents)
+    private static async Task<bool> MoveToNextDocumentAsync(IAsyncEnumerator<JsonElement> documents)
     {
         try
         {
@@ -50,7 +50,7 @@ internal static class JobDocuments
         }
         catch (TooLongException)
         {
-            throw new RefusalException(ProblemKind.BodyTooLarge, JsonBody.TooLarge().Detail);
+            throw new RefusalException(ProblemKind.BodyTooLarge, JsonBody.CreateTooLargeProblem().Detail);
         }
     }
 

@@ -15,9 +15,9 @@ internal static class JobsBulkApi
     public const string NdjsonType = "application/x-ndjson";
 
     /// <summary>100,000 jobs take about 30 MB.</summary>
-    private const long MaxBytes = 1L << 30;
+    private const long MaxApplyBodyBytes = 1L << 30;
 
-    private static readonly string[] NdjsonTypes = [NdjsonType, "application/ndjson", "application/jsonl"];
+    private static readonly string[] AcceptedNdjsonMediaTypes = [NdjsonType, "application/ndjson", "application/jsonl"];
 
     public static void Map(IEndpointRouteBuilder api)
     {
@@ -89,14 +89,14 @@ internal static class JobsBulkApi
         var paused = query.GetFlag("paused");
         if (prune && owner is null)
             query.AddError("prune", "requires 'owner', which selects the jobs that may be deleted", "true");
-        if (query.Refusal is { } refusal)
+        if (query.ValidationError is { } refusal)
             return refusal;
         if (ValidateContentType(http.Request, out var asLines) is { } badType)
             return badType;
         if (http.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } size)
-            size.MaxRequestBodySize = MaxBytes;
+            size.MaxRequestBodySize = MaxApplyBodyBytes;
 
-        var apply = new JobsApply(access.Demand(Right.Edit), client, clock, owner, dryRun, paused);
+        var apply = new JobsApply(access.RequirePermission(Right.Edit), client, clock, owner, dryRun, paused);
         await apply.ApplyAsync(
             JobDocuments.ReadAsync(http.Request.Body, asLines, http.RequestAborted),
             http.RequestAborted
@@ -108,18 +108,18 @@ internal static class JobsBulkApi
             word => word,
             word => apply.Results.Count(applied => applied.Result == word)
         );
-        return JsonReply.Streamed(
+        return JsonReply.CreateStreamed(
             new AppliedResponse(dryRun, summary, [.. apply.Results.Select(ToResponse)], Next: null)
         );
     }
 
     private static AppliedJobResponse ToResponse(AppliedJob applied) =>
         new(
-            applied.Item,
+            applied.ItemNumber,
             applied.Job.Length > 0 ? applied.Job : null,
             applied.Calendar,
             applied.Result,
-            applied.Unreached,
+            applied.UnconfirmedNodes,
             applied.Warnings,
             applied.Problems.Select(problem => problem.ToString()).ToArray()
         );
@@ -134,7 +134,7 @@ internal static class JobsBulkApi
         var query = new QueryReader(http.Request, "owner", "full");
         var owner = ReadOwner(query);
         var full = query.GetFlag("full");
-        if (query.Refusal is { } refusal)
+        if (query.ValidationError is { } refusal)
             return refusal;
         var all = (await JobReads.ReadAllAsync(http, projection, clock)).Jobs;
         return await JobsExport.CreateAsync(
@@ -159,7 +159,7 @@ internal static class JobsBulkApi
     {
         asLines =
             MediaTypeHeaderValue.TryParse(request.ContentType, out var type)
-            && NdjsonTypes.Contains(type.MediaType.Value, StringComparer.OrdinalIgnoreCase);
+            && AcceptedNdjsonMediaTypes.Contains(type.MediaType.Value, StringComparer.OrdinalIgnoreCase);
         return asLines ? null : JsonBody.ValidateContentType(request, NdjsonType);
     }
 }

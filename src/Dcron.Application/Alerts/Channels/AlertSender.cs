@@ -8,7 +8,7 @@ namespace Dcron.Application.Alerts.Channels;
 public sealed partial class AlertSender(
     AlertSettings settings,
     HttpSender http,
-    OAuthTokens tokens,
+    OAuthTokens oauthTokens,
     TimeProvider clock,
     ILogger<AlertSender> log
 ) : IAlertSender
@@ -16,28 +16,28 @@ public sealed partial class AlertSender(
     // Email has no tight size limit, but a very long one is unreadable.
     private const int MaxMailSections = 50;
 
-    public required string Cluster { get; init; }
+    public required string ClusterName { get; init; }
 
     /// <summary>The cluster's public URL, or null if it is unknown.</summary>
     public required Uri? PublicUrl { get; init; }
 
-    public required Func<RunReportQuestion, CancellationToken, Task<RunReportDigest>> WriteDigest { get; init; }
+    public required Func<RunReportQuery, CancellationToken, Task<RunReportDigest>> DigestGenerator { get; init; }
 
     public async Task<Receipt> SendAsync(AlertMessage message, CancellationToken cancel)
     {
         var delivery = message.Delivery;
         if (
-            settings.Policy.Find(delivery.Channel) is not { } channel
-            || (channel.Digest is null) == message.Alerts.IsEmpty
+            settings.Policy.FindChannel(delivery.Channel) is not { } channel
+            || (channel.DigestSchedule is null) == message.Alerts.IsEmpty
         )
             return new Receipt(DeliveryState.Failed, "the channel is no longer configured on the sending node");
         // Retried, so that it is delivered once the channel is repaired.
-        if (settings.BrokenChannels.TryGetValue(channel.Name, out var problem))
+        if (settings.ErrorsByChannel.TryGetValue(channel.Name, out var problem))
             return new Receipt(DeliveryState.Sending, $"the channel is broken: {problem}");
         try
         {
             return await (
-                channel.Digest is null
+                channel.DigestSchedule is null
                     ? SendAlertsAsync(channel, message, cancel)
                     : SendDigestAsync(channel, delivery, cancel)
             );
@@ -49,7 +49,7 @@ public sealed partial class AlertSender(
         catch (Exception e) when (!cancel.IsCancellationRequested)
         {
             // Fail permanently: a retry would fail again and block the queue.
-            Fault(log, e, channel.Name);
+            LogSendFailed(log, e, channel.Name);
             return new Receipt(
                 DeliveryState.Failed,
                 $"internal error ({e.GetType().Name}); see the log of the sending node"
@@ -59,11 +59,23 @@ public sealed partial class AlertSender(
 
     private Task<Receipt> SendAlertsAsync(AlertChannel channel, AlertMessage message, CancellationToken cancel)
     {
-        var notification = new Notification(message, Cluster, PublicUrl) { Zone = settings.Zones[channel.Name] };
-        if (!settings.Targets.TryGetValue(channel.Name, out var target))
+        var notification = new Notification(message, ClusterName, PublicUrl)
         {
-            var mail = notification with { MaxSections = MaxMailSections, MaxNames = Routing.MaxAlertsPerMessage };
-            return SendMailAsync(channel, message.Delivery, (mail.Subject, mail.Text, MailTemplate.Html(mail)), cancel);
+            Zone = settings.TimeZonesByChannel[channel.Name],
+        };
+        if (!settings.HttpTargetsByChannel.TryGetValue(channel.Name, out var target))
+        {
+            var mail = notification with
+            {
+                MaxSections = MaxMailSections,
+                MaxNamesPerField = Routing.MaxAlertsPerMessage,
+            };
+            return SendMailAsync(
+                channel,
+                message.Delivery,
+                (mail.Subject, mail.Text, MailTemplate.RenderHtml(mail)),
+                cancel
+            );
         }
 
         return http.SendAsync(
@@ -74,21 +86,22 @@ public sealed partial class AlertSender(
             cancel
         );
 
-        byte[] RenderBody(Notification full) => SizeLimit.Fit(full, target.MaxSize, fitted => channel.Type switch
+        byte[] RenderBody(Notification full) =>
+            SizeLimit.RenderWithinLimit(full, target.MaxBodyBytes, fitted => channel.Type switch
                 {
-                    "slack" => JsonPayloads.Slack(fitted),
-                    "teams" => JsonPayloads.Teams(fitted),
+                    "slack" => JsonPayloads.RenderSlack(fitted),
+                    "teams" => JsonPayloads.RenderTeams(fitted),
                     "http" => TemplatePayload.Render(fitted, target),
-                    _ => JsonPayloads.Webhook(fitted),
+                    _ => JsonPayloads.RenderWebhook(fitted),
                 });
     }
 
     private async Task<Receipt> SendDigestAsync(AlertChannel channel, Delivery delivery, CancellationToken cancel)
     {
-        var digestSettings = settings.Digests[channel.Name];
+        var digestSettings = settings.DigestsByChannel[channel.Name];
         if (
             !RunReportWindow.TryParse(
-                digestSettings.Window,
+                digestSettings.ReportWindow,
                 delivery.CreatedAt,
                 digestSettings.Zone,
                 out var window,
@@ -96,14 +109,14 @@ public sealed partial class AlertSender(
             )
         )
             return new Receipt(DeliveryState.Failed, why);
-        var letter = await WriteDigest(
-            new RunReportQuestion(window) { Label = digestSettings.Label, Owner = digestSettings.Owner },
+        var letter = await DigestGenerator(
+            new RunReportQuery(window) { Label = digestSettings.Label, Owner = digestSettings.Owner },
             cancel
         );
         return await SendMailAsync(
             channel,
             delivery,
-            ($"[{Cluster}] {letter.Subject}", letter.Text, letter.Html),
+            ($"[{ClusterName}] {letter.Subject}", letter.Text, letter.Html),
             cancel
         );
     }
@@ -114,13 +127,13 @@ public sealed partial class AlertSender(
         (string, string, string) content,
         CancellationToken cancel
     ) =>
-        new MailSender(settings.MailServers[channel.Name], tokens, clock).SendAsync(
+        new MailSender(settings.MailServers[channel.Name], oauthTokens, clock).SendAsync(
             delivery.Id,
-            delivery.To.Length > 0 ? [delivery.To] : channel.To.Remove(AlertChannel.OwnerKeyword),
+            delivery.To.Length > 0 ? [delivery.To] : channel.EmailRecipients.Remove(AlertChannel.OwnerRecipientKeyword),
             content,
             cancel
         );
 
     [LoggerMessage(LogLevel.Error, "Failed to build or send a notification for channel {Channel}")]
-    private static partial void Fault(ILogger log, Exception fault, string channel);
+    private static partial void LogSendFailed(ILogger log, Exception fault, string channel);
 }

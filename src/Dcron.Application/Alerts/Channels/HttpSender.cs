@@ -13,7 +13,7 @@ namespace Dcron.Application.Alerts.Channels;
 /// </summary>
 public sealed class HttpSender(TimeProvider clock) : IDisposable
 {
-    private const string TypeHeader = "Content-Type";
+    private const string ContentTypeHeader = "Content-Type";
     private const int MaxErrorCodeLength = 40;
 
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(15);
@@ -21,18 +21,18 @@ public sealed class HttpSender(TimeProvider clock) : IDisposable
     private readonly HttpClient http = WebhookSender.CreateHttpClient();
 
     /// <inheritdoc cref="DkronWebhook.ParseHeader"/>
-    public static (string Name, string Value) ReadHeader(string header) =>
+    public static (string Name, string Value) ParseHeader(string header) =>
         Ascii.IsValid(header)
             ? DkronWebhook.ParseHeader(header)
             : throw new FormatException("a header must contain only ASCII characters");
 
-    public static string ContentType(HttpTarget target) =>
+    public static string GetContentType(HttpTarget target) =>
         target.Headers.FirstOrDefault(IsContentType).Value ?? "application/json";
 
     /// <param name="delivery">The delivery id, which stays the same across retries so that the receiver can
     /// deduplicate. Null omits it.</param>
     public async Task<Receipt> SendAsync(HttpTarget target, byte[] body, string? delivery, CancellationToken cancel) =>
-        (await RequestAsync(target, body, delivery, cancel)).Receipt;
+        (await SendRequestAsync(target, body, delivery, cancel)).Receipt;
 
     /// <summary>After HTTP 400 or 413, retries once without job output, the part most often rejected.</summary>
     public async Task<Receipt> SendAsync(
@@ -43,7 +43,7 @@ public sealed class HttpSender(TimeProvider clock) : IDisposable
         CancellationToken cancel
     )
     {
-        var (receipt, status) = await RequestAsync(target, body, delivery, cancel);
+        var (receipt, status) = await SendRequestAsync(target, body, delivery, cancel);
         if (status is not (400 or 413) || (withoutOutput() is var shorter && shorter.AsSpan().SequenceEqual(body)))
             return receipt;
         var second = await SendAsync(target, shorter, delivery, cancel);
@@ -52,7 +52,7 @@ public sealed class HttpSender(TimeProvider clock) : IDisposable
 
     public void Dispose() => http.Dispose();
 
-    internal static string Describe(HttpRequestException e) =>
+    internal static string DescribeConnectionError(HttpRequestException e) =>
         "connection failed: "
         + (
             e switch
@@ -81,9 +81,9 @@ public sealed class HttpSender(TimeProvider clock) : IDisposable
         ProxyRules.GetProxyAddress(HttpClient.DefaultProxy, url) is { } proxy ? $" (through the proxy {proxy})" : "";
 
     private static bool IsContentType((string Name, string Value) header) =>
-        header.Name.Equals(TypeHeader, StringComparison.OrdinalIgnoreCase);
+        header.Name.Equals(ContentTypeHeader, StringComparison.OrdinalIgnoreCase);
 
-    private async Task<(Receipt Receipt, int? Status)> RequestAsync(
+    private async Task<(Receipt Receipt, int? Status)> SendRequestAsync(
         HttpTarget target,
         byte[] body,
         string? delivery,
@@ -108,7 +108,7 @@ public sealed class HttpSender(TimeProvider clock) : IDisposable
                 ),
                 >= 500 or 408 or 429 => new Receipt(DeliveryState.Sending, $"HTTP {status} {code}".TrimEnd())
                 {
-                    RetryAfter = RetryAfter(answer),
+                    RetryAfter = GetRetryAfterDelay(answer),
                 },
                 _ when code.Length > 0 => new Receipt(DeliveryState.Failed, $"rejected with HTTP {status} {code}"),
                 413 => new Receipt(
@@ -124,7 +124,7 @@ public sealed class HttpSender(TimeProvider clock) : IDisposable
         }
         catch (HttpRequestException e)
         {
-            return (new Receipt(DeliveryState.Sending, Describe(e) + DescribeProxy(target.Url)), null);
+            return (new Receipt(DeliveryState.Sending, DescribeConnectionError(e) + DescribeProxy(target.Url)), null);
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
@@ -138,7 +138,7 @@ public sealed class HttpSender(TimeProvider clock) : IDisposable
         }
     }
 
-    private TimeSpan? RetryAfter(HttpResponseMessage answer)
+    private TimeSpan? GetRetryAfterDelay(HttpResponseMessage answer)
     {
         // A date is relative to the receiver's clock, which may differ from this node's.
         var wait = answer.Headers.RetryAfter?.Delta
@@ -158,7 +158,7 @@ public sealed class HttpSender(TimeProvider clock) : IDisposable
             var text = Encoding.ASCII.GetString(await answer.Content.ReadAsByteArrayAsync(cancel)).Trim();
             return IsErrorCode(
                 text,
-                [target.Url.OriginalString, target.Secret, .. target.Headers.Select(header => header.Value)]
+                [target.Url.OriginalString, target.SigningSecret, .. target.Headers.Select(header => header.Value)]
             )
                 ? text
                 : "";
@@ -179,7 +179,7 @@ public sealed class HttpSender(TimeProvider clock) : IDisposable
         foreach (
             var (name, value) in target
                 .Headers.Where(header => !IsContentType(header))
-                .Append((TypeHeader, ContentType(target)))
+                .Append((ContentTypeHeader, GetContentType(target)))
         )
             if (!request.Headers.TryAddWithoutValidation(name, value))
                 request.Content?.Headers.TryAddWithoutValidation(name, value);
@@ -192,7 +192,7 @@ public sealed class HttpSender(TimeProvider clock) : IDisposable
             );
         if (delivery is not null)
             request.Headers.Add("X-Dcron-Delivery", delivery);
-        if (target.Secret.Length == 0)
+        if (target.SigningSecret.Length == 0)
             return request;
 
         // The timestamp is signed too, to prevent replay attacks.
@@ -201,7 +201,8 @@ public sealed class HttpSender(TimeProvider clock) : IDisposable
         request.Headers.Add("X-Dcron-Timestamp", time);
         request.Headers.Add(
             "X-Dcron-Signature",
-            "sha256=" + Convert.ToHexStringLower(HMACSHA256.HashData(Encoding.UTF8.GetBytes(target.Secret), signed))
+            "sha256="
+                + Convert.ToHexStringLower(HMACSHA256.HashData(Encoding.UTF8.GetBytes(target.SigningSecret), signed))
         );
         return request;
     }

@@ -9,11 +9,11 @@ internal static class JsonPayloads
 {
     private static readonly JsonSerializerOptions Options = new() { Encoder = JobDocument.WriterOptions.Encoder };
 
-    public static byte[] Webhook(Notification notification)
+    public static byte[] RenderWebhook(Notification notification)
     {
         var delivery = notification.Message.Delivery;
-        var alerts = notification.ListedAlerts();
-        var cluster = notification.Cluster;
+        var alerts = notification.GetHighestImpactAlerts();
+        var cluster = notification.ClusterName;
         var kind = notification.PrimaryAlert.Kind.ToName();
         var title = notification.Title;
         var omitted = delivery.Omitted + notification.Message.Alerts.Length - alerts.Count;
@@ -31,17 +31,17 @@ internal static class JsonPayloads
         JsonNode WithLink(Alert alert)
         {
             var json = JsonSerializer.SerializeToNode(alert.ToResponse(), ApiJson.Writer<AlertResponse>())!;
-            json["link"] = notification.Link(alert.Page);
+            json["link"] = notification.GetPageUrl(alert.Page);
             return json;
         }
     }
 
-    public static byte[] Slack(Notification notification)
+    public static byte[] RenderSlack(Notification notification)
     {
         var sections = notification.Sections.Select(section =>
             (section.Link is null ? $"*{Escape(section.Headline)}*" : $"*<{section.Link}|{Escape(section.Headline)}>*")
-            + $" ({Escape(notification.Cluster)})"
-            + string.Concat(section.Facts.Select(fact => $"\n{fact.Name}: {Escape(fact.Value)}"))
+            + $" ({Escape(notification.ClusterName)})"
+            + string.Concat(section.Fields.Select(fact => $"\n{fact.Name}: {Escape(fact.Value)}"))
             + (section.Output.Length > 0 ? $"\n```\n{Escape(section.Output)}\n```" : "")
         );
         return JsonSerializer.SerializeToUtf8Bytes(
@@ -55,24 +55,24 @@ internal static class JsonPayloads
     }
 
     /// <summary>Renders an Adaptive Card. It uses text runs, which are not parsed as Markdown.</summary>
-    public static byte[] Teams(Notification notification)
+    public static byte[] RenderTeams(Notification notification)
     {
         List<object> body = [];
         foreach (var section in notification.Sections)
         {
             body.Add(
                 Line(
-                    $"{section.Headline} ({notification.Cluster})",
+                    $"{section.Headline} ({notification.ClusterName})",
                     "Large",
                     "Bolder",
                     section.IsProblem ? "Attention" : "Good"
                 )
             );
-            body.AddRange(section.Facts.Select(fact => Line($"{fact.Name}: {fact.Value}")));
+            body.AddRange(section.Fields.Select(fact => Line($"{fact.Name}: {fact.Value}")));
             if (section.Output.Length > 0)
                 body.Add(Line(section.Output, "Small", fontType: "Monospace"));
             var actions = section
-                .Facts.Where(fact => fact.Name == Notification.RunbookFact)
+                .Fields.Where(fact => fact.Name == Notification.RunbookFieldName)
                 .Prepend((Name: "Open", Value: section.Link ?? ""))
                 .Where(link => link.Value.Length > 0)
                 .Select(link => new

@@ -7,49 +7,54 @@ namespace Dcron.Application.Alerts.Channels;
 internal sealed class MailRecipients
 {
     // Maps an address to its configured text, which is how a deferred recipient is reported.
-    private readonly Dictionary<string, string> configured = new(StringComparer.OrdinalIgnoreCase);
-    private readonly List<(string Address, bool IsPermanent, string Reply)> refusals = [];
-    private readonly int invalid;
+    private readonly Dictionary<string, string> configuredTextByAddress = new(StringComparer.OrdinalIgnoreCase);
+    private readonly List<(string Address, bool IsPermanent, string Reply)> rejections = [];
+    private readonly int invalidAddressCount;
 
     public MailRecipients(IEnumerable<string> to)
     {
         foreach (var text in to)
         {
             if (MailSender.ParseMailbox(text) is not { } mailbox)
-                invalid++;
-            else if (configured.TryAdd(mailbox.Address, text))
-                Valid.Add(mailbox);
+                invalidAddressCount++;
+            else if (configuredTextByAddress.TryAdd(mailbox.Address, text))
+                ValidAddresses.Add(mailbox);
         }
     }
 
-    public List<MailboxAddress> Valid { get; } = [];
+    public List<MailboxAddress> ValidAddresses { get; } = [];
 
     public void RecordRejection(MailboxAddress mailbox, SmtpStatusCode status, string text) =>
-        refusals.Add((mailbox.Address, SmtpReplies.IsPermanent(status), $"{(int)status} {text}"));
+        rejections.Add((mailbox.Address, SmtpReplies.IsPermanentFailure(status), $"{(int)status} {text}"));
 
-    public Receipt AcceptedReceipt() =>
-        new(DeliveryState.Delivered, string.Join(", ", Problems().Prepend("accepted by the mail server")))
+    public Receipt CreateAcceptedReceipt() =>
+        new(DeliveryState.Delivered, string.Join(", ", DescribeProblems().Prepend("accepted by the mail server")))
         {
-            Deferred =
+            DeferredRecipients =
             [
-                .. refusals.Where(refusal => !refusal.IsPermanent).Select(refusal => configured[refusal.Address]),
+                .. rejections
+                    .Where(refusal => !refusal.IsPermanent)
+                    .Select(refusal => configuredTextByAddress[refusal.Address]),
             ],
         };
 
     /// <summary>No recipient got the message, so it can be retried as a whole.</summary>
-    public Receipt NoneAcceptedReceipt() =>
+    public Receipt CreateAllRejectedReceipt() =>
         new(
-            refusals.TrueForAll(refusal => refusal.IsPermanent) ? DeliveryState.Failed : DeliveryState.Sending,
-            string.Join(", ", Problems())
+            rejections.TrueForAll(refusal => refusal.IsPermanent) ? DeliveryState.Failed : DeliveryState.Sending,
+            string.Join(", ", DescribeProblems())
         );
 
     // Permanent rejections come first: the text is truncated, and no retry reports them again.
-    private IEnumerable<string> Problems() =>
+    private IEnumerable<string> DescribeProblems() =>
         [
-            .. invalid == 0
+            .. invalidAddressCount == 0
                 ? []
-                : new[] { "skipped " + DisplayText.Pluralize(invalid, "invalid address", "invalid addresses") },
-            .. refusals
+                : new[]
+                {
+                    "skipped " + DisplayText.Pluralize(invalidAddressCount, "invalid address", "invalid addresses"),
+                },
+            .. rejections
                 .OrderBy(refusal => !refusal.IsPermanent)
                 .Select(one => $"{(one.IsPermanent ? "rejected" : "deferred")} for {one.Address} ({one.Reply})"),
         ];

@@ -10,13 +10,13 @@ using MimeKit;
 namespace Dcron.Application.Alerts.Channels;
 
 /// <summary>Submits one email to the SMTP server.</summary>
-public sealed class MailSender(SmtpSettings smtp, OAuthTokens tokens, TimeProvider clock)
+public sealed class MailSender(SmtpSettings smtp, OAuthTokens oauthTokens, TimeProvider clock)
 {
     private static readonly TimeSpan SubmitTimeout = TimeSpan.FromSeconds(30),
         QuitTimeout = TimeSpan.FromSeconds(5);
 
     // RFC 5321, 4.5.3.2.6: the server may already have queued the message, so an earlier retry would deliver it twice.
-    private static readonly TimeSpan ConfirmTimeout = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan DataConfirmationTimeout = TimeSpan.FromMinutes(10);
 
     /// <summary>Returns null unless the text is exactly one address.</summary>
     public static MailboxAddress? ParseMailbox(string text) =>
@@ -34,10 +34,15 @@ public sealed class MailSender(SmtpSettings smtp, OAuthTokens tokens, TimeProvid
         if (to.Count == 0)
             return new Receipt(DeliveryState.Failed, "the channel no longer has any recipients");
         var recipients = new MailRecipients(to);
-        if (recipients.Valid.Count == 0)
+        if (recipients.ValidAddresses.Count == 0)
             return new Receipt(DeliveryState.Failed, "invalid email address; correct the job's owner.email");
         var body = new BodyBuilder { TextBody = content.Text, HtmlBody = content.Html }.ToMessageBody();
-        using var mail = new MimeMessage([smtp.From], recipients.Valid, content.Subject.ReplaceLineEndings(" "), body)
+        using var mail = new MimeMessage(
+            [smtp.From],
+            recipients.ValidAddresses,
+            content.Subject.ReplaceLineEndings(" "),
+            body
+        )
         {
             Date = clock.GetUtcNow(),
             MessageId = $"{delivery}@{smtp.From.Domain}",
@@ -48,20 +53,21 @@ public sealed class MailSender(SmtpSettings smtp, OAuthTokens tokens, TimeProvid
         try
         {
             await SubmitAsync(mail, recipients, replies, deadline);
-            return recipients.AcceptedReceipt();
+            return recipients.CreateAcceptedReceipt();
         }
         catch (NoRecipientException)
         {
-            return recipients.NoneAcceptedReceipt();
+            return recipients.CreateAllRejectedReceipt();
         }
         catch (SmtpCommandException e)
         {
             return new Receipt(
-                SmtpReplies.IsPermanent(e.StatusCode) ? DeliveryState.Failed : DeliveryState.Sending,
+                SmtpReplies.IsPermanentFailure(e.StatusCode) ? DeliveryState.Failed : DeliveryState.Sending,
                 $"the mail server returned {(int)e.StatusCode} {replies.Sanitize(e.Message)}"
             );
         }
-        catch (Exception e) when (!cancel.IsCancellationRequested && Describe(e, replies, deadline) is { } detail)
+        catch (Exception e)
+            when (!cancel.IsCancellationRequested && DescribeRetryableError(e, replies, deadline) is { } detail)
         {
             return new Receipt(DeliveryState.Sending, detail);
         }
@@ -70,7 +76,7 @@ public sealed class MailSender(SmtpSettings smtp, OAuthTokens tokens, TimeProvid
     /// <summary>
     /// The argument of EHLO. RFC 5321, 2.3.5, allows only a fully qualified name or an address literal.
     /// </summary>
-    internal static string HeloName(string configured, string hostName, IPAddress local)
+    internal static string GetHeloName(string configured, string hostName, IPAddress local)
     {
         if (configured.Length > 0)
             return IPAddress.TryParse(configured, out var address) ? Literal(address) : configured;
@@ -90,38 +96,38 @@ public sealed class MailSender(SmtpSettings smtp, OAuthTokens tokens, TimeProvid
     }
 
     // Configuration errors are retried too, so that delivery succeeds once they are fixed.
-    private string? Describe(Exception e, SmtpReplies replies, Deadline deadline) =>
+    private string? DescribeRetryableError(Exception e, SmtpReplies replies, Deadline deadline) =>
         e switch
         {
-            OAuthException => $"cannot get an OAuth token: {e.Message}; check {smtp.Section}.oauth",
+            OAuthException => $"cannot get an OAuth token: {e.Message}; check {smtp.ConfigSection}.oauth",
             AuthenticationException => $"SMTP authentication failed: {replies.Sanitize(e.Message)}",
             ServiceNotAuthenticatedException =>
-                $"the mail server returned 530 {replies.Sanitize(e.Message)}; check {smtp.Section}.user and security",
+                $"the mail server returned 530 {replies.Sanitize(e.Message)}; check {smtp.ConfigSection}.user and security",
             SslHandshakeException =>
-                $"the mail server does not support TLS on this port, or its certificate is not trusted; check {smtp.Section}.security and ca-file",
-            NotSupportedException => $"{e.Message} Check {smtp.Section}.security and user",
+                $"the mail server does not support TLS on this port, or its certificate is not trusted; check {smtp.ConfigSection}.security and ca-file",
+            NotSupportedException => $"{e.Message} Check {smtp.ConfigSection}.security and user",
             SocketException or IOException or ProtocolException =>
                 $"cannot reach the mail server: {replies.Sanitize(e.Message)}",
-            OperationCanceledException or TimeoutException => deadline.IsSubmitted
-                ? $"the mail server did not confirm the message within {ConfirmTimeout.TotalMinutes:0} minutes; a retry may deliver it twice"
+            OperationCanceledException or TimeoutException => deadline.IsMessageTransferred
+                ? $"the mail server did not confirm the message within {DataConfirmationTimeout.TotalMinutes:0} minutes; a retry may deliver it twice"
                 : $"the mail server did not accept the message within {SubmitTimeout.TotalSeconds:0} s",
             _ => null,
         };
 
     private async Task SubmitAsync(MimeMessage mail, MailRecipients recipients, SmtpReplies replies, Deadline deadline)
     {
-        var token = smtp.OAuth is { } oauth ? await tokens.GetAsync(oauth, deadline.Token) : null;
+        var token = smtp.OAuth is { } oauth ? await oauthTokens.GetAsync(oauth, deadline.Token) : null;
         // Connect the socket here, because EHLO may need its local address.
         using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
         await socket.ConnectAsync(smtp.Host, smtp.Port, deadline.Token);
         using var client = new Client(recipients, replies)
         {
-            LocalDomain = HeloName(smtp.HeloName, Dns.GetHostName(), ((IPEndPoint)socket.LocalEndPoint!).Address),
+            LocalDomain = GetHeloName(smtp.HeloName, Dns.GetHostName(), ((IPEndPoint)socket.LocalEndPoint!).Address),
             // MailKit's own limit of two minutes per read would end the wait for the confirmation.
-            Timeout = (int)(2 * ConfirmTimeout).TotalMilliseconds,
+            Timeout = (int)(2 * DataConfirmationTimeout).TotalMilliseconds,
             // As with HTTPS: an unreachable revocation list must not block an alert about the network.
             CheckCertificateRevocation = false,
-            ServerCertificateValidationCallback = IsTrusted,
+            ServerCertificateValidationCallback = IsServerCertificateTrusted,
         };
         await client.ConnectAsync(socket, smtp.Host, smtp.Port, smtp.Security, deadline.Token);
         if (smtp.User.Length > 0)
@@ -147,24 +153,30 @@ public sealed class MailSender(SmtpSettings smtp, OAuthTokens tokens, TimeProvid
                 await client.AuthenticateAsync(new SaslMechanismOAuth2(smtp.User, token), cancel);
         }
         catch (Exception e)
-            when (e is AuthenticationException or ProtocolException or IOException && replies.LastRefusal is { } refusal
+            when (e is AuthenticationException or ProtocolException or IOException
+                && replies.LastErrorReply is { } refusal
             )
         {
             // The token may have been revoked, or issued before a permission was granted.
             if (token is not null)
-                tokens.Invalidate();
+                oauthTokens.Invalidate();
             throw new AuthenticationException(refusal, e);
         }
     }
 
-    private bool IsTrusted(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
+    private bool IsServerCertificateTrusted(
+        object sender,
+        X509Certificate? certificate,
+        X509Chain? chain,
+        SslPolicyErrors errors
+    )
     {
-        if (errors != SslPolicyErrors.RemoteCertificateChainErrors || smtp.Authorities.Length == 0)
+        if (errors != SslPolicyErrors.RemoteCertificateChainErrors || smtp.CaCertificatesPem.Length == 0)
             return errors == SslPolicyErrors.None;
         if (chain is null || certificate is not X509Certificate2 shown)
             return false;
         chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
-        chain.ChainPolicy.CustomTrustStore.ImportFromPem(smtp.Authorities);
+        chain.ChainPolicy.CustomTrustStore.ImportFromPem(smtp.CaCertificatesPem);
         return chain.Build(shown);
     }
 
@@ -189,27 +201,27 @@ public sealed class MailSender(SmtpSettings smtp, OAuthTokens tokens, TimeProvid
     /// </summary>
     private sealed class Deadline : ITransferProgress, IDisposable
     {
-        private readonly CancellationTokenSource timer,
-            linked;
+        private readonly CancellationTokenSource timeoutSource,
+            linkedSource;
 
         public Deadline(TimeProvider clock, CancellationToken cancel)
         {
-            timer = new CancellationTokenSource(SubmitTimeout, clock);
-            linked = CancellationTokenSource.CreateLinkedTokenSource(cancel, timer.Token);
+            timeoutSource = new CancellationTokenSource(SubmitTimeout, clock);
+            linkedSource = CancellationTokenSource.CreateLinkedTokenSource(cancel, timeoutSource.Token);
         }
 
-        public CancellationToken Token => linked.Token;
+        public CancellationToken Token => linkedSource.Token;
 
-        public bool IsSubmitted { get; private set; }
+        public bool IsMessageTransferred { get; private set; }
 
-        public void Restart(TimeSpan timeout) => timer.CancelAfter(timeout);
+        public void Restart(TimeSpan timeout) => timeoutSource.CancelAfter(timeout);
 
         public void Report(long bytesTransferred, long totalSize)
         {
             if (bytesTransferred < totalSize)
                 return;
-            IsSubmitted = true;
-            Restart(ConfirmTimeout);
+            IsMessageTransferred = true;
+            Restart(DataConfirmationTimeout);
         }
 
         // MailKit always knows the size of a message that it sends.
@@ -217,8 +229,8 @@ public sealed class MailSender(SmtpSettings smtp, OAuthTokens tokens, TimeProvid
 
         public void Dispose()
         {
-            linked.Dispose();
-            timer.Dispose();
+            linkedSource.Dispose();
+            timeoutSource.Dispose();
         }
     }
 }

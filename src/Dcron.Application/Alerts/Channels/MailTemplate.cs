@@ -8,7 +8,7 @@ namespace Dcron.Application.Alerts.Channels;
 /// </summary>
 internal static class MailTemplate
 {
-    public static string Html(Notification notification) =>
+    public static string RenderHtml(Notification notification) =>
         $"""
             <!DOCTYPE html>
             <html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
@@ -17,7 +17,7 @@ internal static class MailTemplate
             <div style="max-width:680px;margin:0 auto">
             {string.Join('\n', notification.Sections.Select(RenderSection))}
             <p style="font-size:13px;opacity:.75">Sent by cluster {HtmlEncode(
-                notification.Cluster
+                notification.ClusterName
             )} through channel {HtmlEncode(notification.Message.Delivery.Channel)}.
             You are notified when an alert fires and when it resolves, not on every run.</p>
             </div></body></html>
@@ -29,7 +29,7 @@ internal static class MailTemplate
                 section.IsProblem ? "#d9453d" : "#2e9960"
             )}">
             <h2 style="margin:0 0 6px;font-size:18px">{HtmlEncode(section.Headline)}</h2>
-            <table style="border-collapse:collapse">{string.Concat(section.Facts.Select(RenderFact))}</table>
+            <table style="border-collapse:collapse">{string.Concat(section.Fields.Select(RenderFact))}</table>
             {RenderOutput(section.Output)}{(
                 section.Link is { } link
                     ? $"<p style=\"margin:8px 0 0\"><a href=\"{HtmlEncode(link)}\">Open in Dcron</a></p>"
@@ -41,7 +41,7 @@ internal static class MailTemplate
     private static string RenderFact((string Name, string Value) fact) =>
         $"""<tr valign="top"><td style="width:96px;padding:1px 12px 1px 0;white-space:nowrap;opacity:.75">{fact.Name}</td>"""
         + (
-            fact.Name == Notification.RunbookFact
+            fact.Name == Notification.RunbookFieldName
                 ? $"""<td><a href="{HtmlEncode(fact.Value)}">{HtmlEncode(fact.Value)}</a></td></tr>"""
                 : $"<td>{HtmlEncode(fact.Value)}</td></tr>"
         );

@@ -2,12 +2,12 @@ namespace Dcron.Application.Alerts.Channels;
 
 /// <summary>A notification as plain text, independent of the channel type. It has one section per cause.</summary>
 /// <param name="PublicUrl">The cluster's public URL. If null, there are no links.</param>
-public sealed record Notification(AlertMessage Message, string Cluster, Uri? PublicUrl)
+public sealed record Notification(AlertMessage Message, string ClusterName, Uri? PublicUrl)
 {
-    internal const string RunbookFact = "Runbook";
+    internal const string RunbookFieldName = "Runbook";
 
-    private const int ShortListCount = 30,
-        ShortListLength = 800;
+    private const int ShortListMaxNames = 30,
+        ShortListMaxChars = 800;
 
     private readonly List<List<Alert>> alertsByReason = AlertWords.GroupByReason(Message.Alerts);
 
@@ -17,20 +17,20 @@ public sealed record Notification(AlertMessage Message, string Cluster, Uri? Pub
     /// <summary>Further sections are summarized in one. The default suits a chat message.</summary>
     public int MaxSections { get; init; } = 6;
 
-    public int MaxNames { get; init; } = ShortListCount;
+    public int MaxNamesPerField { get; init; } = ShortListMaxNames;
 
     /// <summary>In characters.</summary>
-    public int MaxFactLength { get; init; } = int.MaxValue;
+    public int MaxFieldLength { get; init; } = int.MaxValue;
 
     /// <summary>In characters, per alert.</summary>
     public int MaxOutputLength { get; init; } = int.MaxValue;
 
-    /// <summary>The maximum length of <see cref="ListedAlerts"/>.</summary>
+    /// <summary>The maximum length of <see cref="GetHighestImpactAlerts"/>.</summary>
     public int MaxAlerts { get; init; } = int.MaxValue;
 
     public string Title => Message.Delivery.Title;
 
-    public string Subject => $"[{Cluster}] {Title}";
+    public string Subject => $"[{ClusterName}] {Title}";
 
     /// <summary>The most severe alert.</summary>
     public Alert PrimaryAlert => alertsByReason[0][0];
@@ -43,11 +43,16 @@ public sealed record Notification(AlertMessage Message, string Cluster, Uri? Pub
             return alertsByReason
                 .Where(shown.Contains)
                 .Select(CreateSection)
-                .Concat(SummarizeRemaining(shown))
+                .Concat(SummarizeOmittedAlerts(shown))
                 .Select(section =>
                     section with
                     {
-                        Facts = [.. section.Facts.Select(fact => (fact.Name, Excerpt.Head(fact.Value, MaxFactLength)))],
+                        Fields =
+                        [
+                            .. section.Fields.Select(fact =>
+                                (fact.Name, Excerpt.TakeAndAppendEllipsis(fact.Value, MaxFieldLength))
+                            ),
+                        ],
                     }
                 );
         }
@@ -55,10 +60,10 @@ public sealed record Notification(AlertMessage Message, string Cluster, Uri? Pub
 
     public string Text => string.Join("\n\n", Sections.Select(section => string.Join('\n', ToLines(section))));
 
-    public string? Link(string page) => PublicUrl is null ? null : $"{PublicUrl.AbsoluteUri.TrimEnd('/')}/{page}";
+    public string? GetPageUrl(string page) => PublicUrl is null ? null : $"{PublicUrl.AbsoluteUri.TrimEnd('/')}/{page}";
 
     /// <summary>In chronological order.</summary>
-    public IReadOnlyList<Alert> ListedAlerts()
+    public IReadOnlyList<Alert> GetHighestImpactAlerts()
     {
         var listed = OrderByImpact()
             .SelectMany(same => same)
@@ -82,7 +87,7 @@ public sealed record Notification(AlertMessage Message, string Cluster, Uri? Pub
     private static IEnumerable<string> ToLines(Section section) =>
         [
             section.Headline,
-            .. section.Facts.Select(fact => $"{fact.Name}: {fact.Value}"),
+            .. section.Fields.Select(fact => $"{fact.Name}: {fact.Value}"),
             .. section.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => "    " + line),
             .. section.Link is null ? [] : new[] { section.Link },
         ];
@@ -90,11 +95,11 @@ public sealed record Notification(AlertMessage Message, string Cluster, Uri? Pub
     private string FormatNames(IEnumerable<string> all)
     {
         var names = all.Distinct().ToList();
-        var listed = Excerpt.Head(
-            string.Join(", ", names.Take(MaxNames)),
-            MaxNames <= ShortListCount ? ShortListLength : int.MaxValue
+        var listed = Excerpt.TakeAndAppendEllipsis(
+            string.Join(", ", names.Take(MaxNamesPerField)),
+            MaxNamesPerField <= ShortListMaxNames ? ShortListMaxChars : int.MaxValue
         );
-        return listed + (names.Count > MaxNames ? $" and {names.Count - MaxNames} more" : "");
+        return listed + (names.Count > MaxNamesPerField ? $" and {names.Count - MaxNamesPerField} more" : "");
     }
 
     private Section CreateSection(List<Alert> same)
@@ -104,11 +109,11 @@ public sealed record Notification(AlertMessage Message, string Cluster, Uri? Pub
 
         // A long list must not push the cause off the screen.
         var affected = many ? FormatNames(same.Select(alert => alert.Subject)) : "";
-        var isLong = Math.Min(same.Count, MaxNames) > ShortListCount;
+        var isLong = Math.Min(same.Count, MaxNamesPerField) > ShortListMaxNames;
         (string Name, string Value)[] facts =
         [
             ("Affected", isLong ? "" : affected),
-            (first.Kind == AlertKind.Recovered ? "Resolved" : "Cause", StoredReason.Display(first.Cause)),
+            (first.Kind == AlertKind.Recovered ? "Resolved" : "Cause", StoredReason.ToDisplayText(first.Cause)),
             ("Time", $"{TimeZoneInfo.ConvertTime(first.At, Zone):ddd d MMM HH:mm:ss} {Zone.Id}"),
             (
                 "Node",
@@ -117,17 +122,17 @@ public sealed record Notification(AlertMessage Message, string Cluster, Uri? Pub
             ("Downstream", FormatNames(GetDownstreamJobs(same))),
             ("Description", ValueIfShared(alert => alert.Description)),
             // A truncated link would be broken.
-            (RunbookFact, first.Runbook.Length <= MaxFactLength ? ValueIfShared(alert => alert.Runbook) : ""),
+            (RunbookFieldName, first.Runbook.Length <= MaxFieldLength ? ValueIfShared(alert => alert.Runbook) : ""),
             ("Affected", isLong ? affected : ""),
             ("Output from", many && GetOutputTail(first).Length > 0 ? first.Subject : ""),
         ];
-        var headline = AlertWords.Headline(first, same.Count);
+        var headline = AlertWords.FormatHeadline(first, same.Count);
         return new Section(
             headline,
             IsProblem(first),
             [.. facts.Where(f => f.Value.Length > 0)],
             GetOutputTail(first),
-            Link(first.Page)
+            GetPageUrl(first.Page)
         );
 
         // In a section for several jobs, a value from only one of them would mislead.
@@ -135,7 +140,7 @@ public sealed record Notification(AlertMessage Message, string Cluster, Uri? Pub
             same.TrueForAll(alert => value(alert) == value(first)) ? value(first) : "";
     }
 
-    private IEnumerable<Section> SummarizeRemaining(HashSet<List<Alert>> shown)
+    private IEnumerable<Section> SummarizeOmittedAlerts(HashSet<List<Alert>> shown)
     {
         var rest = alertsByReason.Where(same => !shown.Contains(same)).SelectMany(same => same).ToList();
         if (rest.Count + Message.Delivery.Omitted == 0)
@@ -154,14 +159,14 @@ public sealed record Notification(AlertMessage Message, string Cluster, Uri? Pub
             IsProblem: true,
             [.. facts],
             "",
-            Link("alerts")
+            GetPageUrl("alerts")
         );
     }
 
     public sealed record Section(
         string Headline,
         bool IsProblem,
-        IReadOnlyList<(string Name, string Value)> Facts,
+        IReadOnlyList<(string Name, string Value)> Fields,
         string Output,
         string? Link
     );

@@ -7,14 +7,14 @@ namespace Dcron.Application.Alerts.Channels;
 /// <summary>Gets and caches the mail server's access token (client credentials grant, RFC 6749, 4.4).</summary>
 public sealed class OAuthTokens(TimeProvider clock) : IDisposable
 {
-    private const int MaxResponse = 64 * 1024,
+    private const int MaxResponseBytes = 64 * 1024,
         DefaultLifetimeSeconds = 300;
 
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(15);
 
     private readonly Lazy<HttpClient> http = new(WebhookSender.CreateHttpClient);
     private readonly SemaphoreSlim requestLock = new(1);
-    private volatile Token? cached;
+    private volatile Token? cachedToken;
 
     /// <exception cref="OAuthException">The message is safe to show.</exception>
     public async Task<string> GetAsync(OAuthSettings settings, CancellationToken cancel)
@@ -24,12 +24,12 @@ public sealed class OAuthTokens(TimeProvider clock) : IDisposable
         {
             // A configuration reload creates new settings, which invalidates the token.
             if (
-                cached is { } token
+                cachedToken is { } token
                 && token.Settings == settings
                 && clock.GetElapsedTime(token.RequestedAt) < token.UsableFor
             )
                 return token.Value;
-            return (cached = await RequestAsync(settings, cancel)).Value;
+            return (cachedToken = await RequestTokenAsync(settings, cancel)).Value;
         }
         finally
         {
@@ -37,7 +37,7 @@ public sealed class OAuthTokens(TimeProvider clock) : IDisposable
         }
     }
 
-    public void Invalidate() => cached = null;
+    public void Invalidate() => cachedToken = null;
 
     public void Dispose()
     {
@@ -46,7 +46,7 @@ public sealed class OAuthTokens(TimeProvider clock) : IDisposable
         requestLock.Dispose();
     }
 
-    private async Task<Token> RequestAsync(OAuthSettings settings, CancellationToken cancel)
+    private async Task<Token> RequestTokenAsync(OAuthSettings settings, CancellationToken cancel)
     {
         Dictionary<string, string> form = new()
         {
@@ -70,24 +70,28 @@ public sealed class OAuthTokens(TimeProvider clock) : IDisposable
                 HttpCompletionOption.ResponseHeadersRead,
                 linked.Token
             );
-            await response.Content.LoadIntoBufferAsync(MaxResponse, linked.Token);
-            var json = Parse(await response.Content.ReadAsByteArrayAsync(linked.Token));
+            await response.Content.LoadIntoBufferAsync(MaxResponseBytes, linked.Token);
+            var json = ParseJsonOrDefault(await response.Content.ReadAsByteArrayAsync(linked.Token));
             if (!response.IsSuccessStatusCode)
                 throw new OAuthException($"HTTP {(int)response.StatusCode}{DescribeError(json, settings)}");
             if (
-                GetMember(json, "access_token") is not { ValueKind: JsonValueKind.String } value
+                GetJsonProperty(json, "access_token") is not { ValueKind: JsonValueKind.String } value
                 || value.ValueEquals("")
             )
                 throw new OAuthException("the response has no access_token");
             // Some providers send the lifetime as a string.
-            var seconds = int.TryParse($"{GetMember(json, "expires_in")}", CultureInfo.InvariantCulture, out var given)
+            var seconds = int.TryParse(
+                $"{GetJsonProperty(json, "expires_in")}",
+                CultureInfo.InvariantCulture,
+                out var given
+            )
                 ? given
                 : DefaultLifetimeSeconds;
             return new Token(settings, value.GetString()!, requestedAt, TimeSpan.FromSeconds(seconds * 0.9));
         }
         catch (HttpRequestException e)
         {
-            throw new OAuthException(HttpSender.Describe(e));
+            throw new OAuthException(HttpSender.DescribeConnectionError(e));
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
@@ -98,8 +102,8 @@ public sealed class OAuthTokens(TimeProvider clock) : IDisposable
     // Uses only the standard error code and Microsoft Entra's number, because the description may echo the request.
     private static string DescribeError(JsonElement json, OAuthSettings settings)
     {
-        var code = $"{GetMember(json, "error")}";
-        var number = GetMember(json, "error_codes") is { ValueKind: JsonValueKind.Array } list
+        var code = $"{GetJsonProperty(json, "error")}";
+        var number = GetJsonProperty(json, "error_codes") is { ValueKind: JsonValueKind.Array } list
             ? list.EnumerateArray().FirstOrDefault()
             : default;
         return (HttpSender.IsErrorCode(code, [settings.ClientSecret]) ? " " + code : "")
@@ -108,10 +112,10 @@ public sealed class OAuthTokens(TimeProvider clock) : IDisposable
             );
     }
 
-    private static JsonElement GetMember(JsonElement json, string name) =>
+    private static JsonElement GetJsonProperty(JsonElement json, string name) =>
         json.ValueKind == JsonValueKind.Object && json.TryGetProperty(name, out var value) ? value : default;
 
-    private static JsonElement Parse(byte[] body)
+    private static JsonElement ParseJsonOrDefault(byte[] body)
     {
         try
         {

@@ -3,37 +3,37 @@ namespace Dcron.Application.Alerts.Channels;
 /// <summary>Shortens a notification until its request body fits the channel's <c>max-size</c>.</summary>
 internal static class SizeLimit
 {
-    private const int FewNames = 3,
-        ShortFact = 60;
+    private const int ReducedMaxNames = 3,
+        ReducedMaxFieldLength = 60;
 
-    private static readonly int[] OutputLengths = [1200, 900, 700, 500, 350, 200, 100, 0];
+    private static readonly int[] OutputLengthsToTry = [1200, 900, 700, 500, 350, 200, 100, 0];
 
     /// <summary>The most detailed body that fits, or else the shortest: the receiver may accept it anyway.</summary>
-    public static byte[] Fit(Notification notification, int maxSize, Func<Notification, byte[]> render)
+    public static byte[] RenderWithinLimit(Notification notification, int maxSize, Func<Notification, byte[]> render)
     {
         var body = render(notification);
         if (maxSize == 0 || body.Length <= maxSize)
             return body;
-        foreach (var shorter in ShorterVersions(notification))
+        foreach (var shorter in GetShorterVersions(notification))
             if ((body = render(shorter)).Length <= maxSize)
                 break;
         return body;
     }
 
     // Drops output first, as the link leads to it, and the failed jobs and causes last.
-    private static IEnumerable<Notification> ShorterVersions(Notification next)
+    private static IEnumerable<Notification> GetShorterVersions(Notification next)
     {
-        foreach (var length in OutputLengths)
+        foreach (var length in OutputLengthsToTry)
             if (length < next.MaxOutputLength)
                 yield return next = next with { MaxOutputLength = length };
-        yield return next = next with { MaxNames = FewNames };
+        yield return next = next with { MaxNamesPerField = ReducedMaxNames };
         while (next.MaxSections > 1)
             yield return next = next with { MaxSections = next.MaxSections - 1 };
         for (var count = next.Message.Alerts.Length * 3 / 4; count > 0; count = count * 3 / 4)
             yield return next = next with { MaxAlerts = count };
         yield return next with
         {
-            MaxFactLength = ShortFact,
+            MaxFieldLength = ReducedMaxFieldLength,
         };
     }
 }

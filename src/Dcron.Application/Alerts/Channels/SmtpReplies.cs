@@ -14,21 +14,21 @@ internal sealed partial class SmtpReplies(string user, string password) : IProto
     private const int MaxReplyBytes = 4096;
 
     private readonly List<string> secrets =
-        password.Length == 0 ? [] : [Base64($"\0{user}\0{password}"), Base64(password), password];
-    private readonly List<byte> reply = [];
+        password.Length == 0 ? [] : [ToBase64($"\0{user}\0{password}"), ToBase64(password), password];
+    private readonly List<byte> replyBuffer = [];
 
     public IAuthenticationSecretDetector? AuthenticationSecretDetector { get; set; }
 
     /// <summary>The latest 4xx or 5xx reply since authentication began, or null.</summary>
-    public string? LastRefusal { get; private set; }
+    public string? LastErrorReply { get; private set; }
 
-    public static bool IsPermanent(SmtpStatusCode status) => (int)status >= 500;
+    public static bool IsPermanentFailure(SmtpStatusCode status) => (int)status >= 500;
 
     public void BeginAuthentication(string? token)
     {
-        LastRefusal = null;
+        LastErrorReply = null;
         if (token is not null)
-            secrets.AddRange(Base64($"user={user}\u0001auth=Bearer {token}\u0001\u0001"), token);
+            secrets.AddRange(ToBase64($"user={user}\u0001auth=Bearer {token}\u0001\u0001"), token);
     }
 
     /// <summary>
@@ -42,23 +42,23 @@ internal sealed partial class SmtpReplies(string user, string password) : IProto
         return WhitespacePattern().Replace(Base64Pattern().Replace(masked, SecretNames.Mask), " ").Trim();
     }
 
-    public void LogClient(byte[] buffer, int offset, int count) => reply.Clear();
+    public void LogClient(byte[] buffer, int offset, int count) => replyBuffer.Clear();
 
     public void LogServer(byte[] buffer, int offset, int count)
     {
-        reply.AddRange(buffer.AsSpan(offset, Math.Min(count, MaxReplyBytes - reply.Count)));
-        if (reply is not [(byte)'4' or (byte)'5', _, _, ..])
+        replyBuffer.AddRange(buffer.AsSpan(offset, Math.Min(count, MaxReplyBytes - replyBuffer.Count)));
+        if (replyBuffer is not [(byte)'4' or (byte)'5', _, _, ..])
             return;
-        var text = Encoding.UTF8.GetString([.. reply]);
-        LastRefusal =
+        var text = Encoding.UTF8.GetString([.. replyBuffer]);
+        LastErrorReply =
             $"{text[..Math.Min(3, text.Length)]} {string.Join(' ', text.Split('\n').Where(line => line.Length > 4).Select(line => line[4..]))}";
     }
 
-    public void LogConnect(Uri uri) => reply.Clear();
+    public void LogConnect(Uri uri) => replyBuffer.Clear();
 
-    public void Dispose() => reply.Clear();
+    public void Dispose() => replyBuffer.Clear();
 
-    private static string Base64(string text) => Convert.ToBase64String(Encoding.UTF8.GetBytes(text));
+    private static string ToBase64(string text) => Convert.ToBase64String(Encoding.UTF8.GetBytes(text));
 
     [GeneratedRegex(@"[\s\p{Cc}]+", RegexOptions.None, Timeout.Infinite)]
     private static partial Regex WhitespacePattern();

@@ -10,10 +10,10 @@ public static class TemplatePayload
     // contain a colon.
     private const string TestSubject = "dcron:test";
 
-    private static readonly Dictionary<string, Func<Notification, string>> Values = new()
+    private static readonly Dictionary<string, Func<Notification, string>> ValueGettersByVariable = new()
     {
         ["Id"] = b => b.Message.Delivery.Id,
-        ["Cluster"] = b => b.Cluster,
+        ["Cluster"] = b => b.ClusterName,
         ["Title"] = b => b.Title,
         ["Text"] = b => b.Text,
         ["Count"] = b => $"{b.Message.Alerts.Length + b.Message.Delivery.Omitted}",
@@ -25,36 +25,38 @@ public static class TemplatePayload
         ["Runbook"] = b => b.PrimaryAlert.Runbook,
         ["Node"] = b => b.PrimaryAlert.Node,
         ["Output"] = b => b.GetOutputTail(b.PrimaryAlert),
-        ["At"] = b => Instants.Text(b.PrimaryAlert.At),
-        ["Link"] = b => b.Link(b.PrimaryAlert.Page) ?? "",
+        ["At"] = b => Instants.Format(b.PrimaryAlert.At),
+        ["Link"] = b => b.GetPageUrl(b.PrimaryAlert.Page) ?? "",
     };
 
-    public static readonly ImmutableArray<string> Variables = [.. Values.Keys];
+    public static readonly ImmutableArray<string> VariableNames = [.. ValueGettersByVariable.Keys];
 
     /// <summary>Escapes values for the content type, so that a quote in job output cannot break the body.</summary>
     public static byte[] Render(Notification notification, HttpTarget target)
     {
-        var type = HttpSender.ContentType(target).ToLowerInvariant();
+        var type = HttpSender.GetContentType(target).ToLowerInvariant();
         var escape =
             type.Contains("json") ? "js"
             : type.Contains("urlencoded") ? "urlquery"
             : type.Contains("xml") || type.Contains("html") ? "html"
             : "";
-        return Encoding.UTF8.GetBytes(target.Body!.Render(name => Values[name](notification), escape));
+        return Encoding.UTF8.GetBytes(
+            target.BodyTemplate!.Render(name => ValueGettersByVariable[name](notification), escape)
+        );
     }
 
     /// <summary>Whether the template triggers and resolves incidents.</summary>
     public static bool ResolvesIncidents(HttpTarget target) =>
-        target.Body is { } body && body.Render(name => name == "Action" ? name : "") != body.Render(_ => "");
+        target.BodyTemplate is { } body && body.Render(name => name == "Action" ? name : "") != body.Render(_ => "");
 
     /// <summary>Whether a template with a JSON content type is invalid, such as with an unquoted value.</summary>
     public static bool ProducesInvalidJson(HttpTarget target)
     {
-        var sample = target.Body?.Render(name => name == "Count" ? "1" : "x") ?? "";
+        var sample = target.BodyTemplate?.Render(name => name == "Count" ? "1" : "x") ?? "";
         if (
             sample.Length == 0
             || !HttpSender
-                .ContentType(target)
+                .GetContentType(target)
                 .Split(';')[0]
                 .TrimEnd()
                 .EndsWith("/json", StringComparison.OrdinalIgnoreCase)

@@ -8,20 +8,20 @@ namespace Dcron.Application.Alerts.Managed;
 /// <summary>Merges this node's file-based and managed channels, and tracks changes to both.</summary>
 public sealed partial class ChannelDirectory
 {
-    private readonly Lock gate = new();
-    private readonly Reloadable<AlertSettings> files;
-    private readonly ChannelCopy copy;
+    private readonly Lock refreshLock = new();
+    private readonly Reloadable<AlertSettings> fileSettings;
+    private readonly ChannelCopy managedChannelCache;
     private readonly ILogger log;
-    private volatile AlertSettings effective;
-    private HashSet<(string Channel, string Problem)> logged = [];
+    private volatile AlertSettings effectiveSettings;
+    private HashSet<(string Channel, string Problem)> loggedProblems = [];
 
     public ChannelDirectory(Reloadable<AlertSettings> files, ChannelCopy copy, ILogger<ChannelDirectory> log)
     {
-        this.files = files;
-        this.copy = copy;
+        this.fileSettings = files;
+        this.managedChannelCache = copy;
         this.log = log;
-        effective = files.Value;
-        Policies = new(effective.Policy);
+        effectiveSettings = files.Value;
+        Policies = new(effectiveSettings.Policy);
         files.Subscribe(_ => Refresh());
         copy.Current.Subscribe(_ => Refresh());
     }
@@ -29,34 +29,34 @@ public sealed partial class ChannelDirectory
     public static string OverriddenMessage =>
         "a channel in the configuration files has the same name and is used instead. Delete this one, or rename that one";
 
-    public AlertSettings FromFiles => files.Value;
+    public AlertSettings FileSettings => fileSettings.Value;
 
-    public AlertSettings Effective => effective;
+    public AlertSettings EffectiveSettings => effectiveSettings;
 
     public Reloadable<AlertPolicy> Policies { get; }
 
     private void Refresh()
     {
-        lock (gate)
+        lock (refreshLock)
         {
-            var own = files.Value;
-            var managed = copy.Current.Value;
-            var isOverridden = managed.Channels.ToLookup(channel => own.Policy.Find(channel.Name) is not null);
-            effective = Combine(own, [.. isOverridden[false]], managed.Keys);
-            Policies.Set(effective.Policy);
+            var own = fileSettings.Value;
+            var managed = managedChannelCache.Current.Value;
+            var isOverridden = managed.Channels.ToLookup(channel => own.Policy.FindChannel(channel.Name) is not null);
+            effectiveSettings = MergeManagedChannels(own, [.. isOverridden[false]], managed.EncryptionKeys);
+            Policies.Set(effectiveSettings.Policy);
 
             HashSet<(string Channel, string Problem)> problems =
             [
-                .. effective.BrokenChannels.Select(one => (one.Key, one.Value)),
+                .. effectiveSettings.ErrorsByChannel.Select(one => (one.Key, one.Value)),
                 .. isOverridden[true].Select(channel => (channel.Name, OverriddenMessage)),
             ];
-            foreach (var (channel, problem) in problems.Except(logged))
-                Unusable(log, channel, problem);
-            logged = problems;
+            foreach (var (channel, problem) in problems.Except(loggedProblems))
+                LogChannelUnusable(log, channel, problem);
+            loggedProblems = problems;
         }
     }
 
-    private static AlertSettings Combine(
+    private static AlertSettings MergeManagedChannels(
         AlertSettings own,
         List<ManagedChannel> managed,
         ImmutableArray<ChannelKey> keys
@@ -69,17 +69,22 @@ public sealed partial class ChannelDirectory
         var broken = new Dictionary<string, string>();
         foreach (var channel in managed)
         {
-            var credentials = ChannelKey.Open(channel, keys);
+            var credentials = ChannelKey.DecryptCredentials(channel, keys);
             var problems = new List<Problem>();
             all.Add(
-                own.ReadChannel(channel.Name, channel.Settings.SetItems(credentials ?? ChannelField.NoValues), problems)
+                own.ManagedChannelReader(
+                    channel.Name,
+                    channel.Settings.SetItems(credentials ?? ChannelField.EmptyValues),
+                    problems
+                )
             );
             // A broken channel keeps its route, so that its notifications are queued and listed instead of skipped.
             channels = channels.Add(
-                all[^1].Policy.Find(channel.Name) ?? new AlertChannel(channel.Name, channel.Type, PerHour: 60)
+                all[^1].Policy.FindChannel(channel.Name)
+                    ?? new AlertChannel(channel.Name, channel.Type, MaxMessagesPerHour: 60)
             );
             if (credentials is null)
-                broken[channel.Name] = WhyUndecryptable(channel, keys);
+                broken[channel.Name] = ExplainDecryptionFailure(channel, keys);
             else if (problems.Count > 0)
                 broken[channel.Name] = string.Join("; ", problems);
         }
@@ -87,25 +92,25 @@ public sealed partial class ChannelDirectory
         return new AlertSettings
         {
             Policy = own.Policy with { Channels = channels },
-            Targets = all.SelectMany(one => one.Targets).ToDictionary(),
-            Zones = all.SelectMany(one => one.Zones).ToDictionary(),
+            HttpTargetsByChannel = all.SelectMany(one => one.HttpTargetsByChannel).ToDictionary(),
+            TimeZonesByChannel = all.SelectMany(one => one.TimeZonesByChannel).ToDictionary(),
             MailServers = all.SelectMany(one => one.MailServers).ToDictionary(),
-            BrokenChannels = broken,
-            Digests = own.Digests,
-            KeyDir = own.KeyDir,
-            ReadChannel = own.ReadChannel,
+            ErrorsByChannel = broken,
+            DigestsByChannel = own.DigestsByChannel,
+            EncryptionKeyDirectory = own.EncryptionKeyDirectory,
+            ManagedChannelReader = own.ManagedChannelReader,
             HeartbeatUrl = own.HeartbeatUrl,
             HeartbeatInterval = own.HeartbeatInterval,
-            OutageGrace = own.OutageGrace,
+            OutageGracePeriod = own.OutageGracePeriod,
         };
     }
 
-    private static string WhyUndecryptable(ManagedChannel channel, ImmutableArray<ChannelKey> keys) =>
+    private static string ExplainDecryptionFailure(ManagedChannel channel, ImmutableArray<ChannelKey> keys) =>
         keys.Any(key => key.Id == channel.KeyId)
             ? $"its stored credentials are damaged. Enter {string.Join(", ", channel.Credentials)} again"
             : $"the key of its credentials ({channel.KeyId}) is missing. Enter {string.Join(", ", channel.Credentials)} again, "
-                + $"or copy the key file into {AlertSettings.Section}.key-dir";
+                + $"or copy the key file into {AlertSettings.ConfigSection}.key-dir";
 
     [LoggerMessage(LogLevel.Warning, "Managed notification channel {Channel} cannot send: {Problem}")]
-    private static partial void Unusable(ILogger log, string channel, string problem);
+    private static partial void LogChannelUnusable(ILogger log, string channel, string problem);
 }

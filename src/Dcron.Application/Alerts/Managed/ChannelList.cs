@@ -13,24 +13,24 @@ public enum ChannelStatus
 }
 
 /// <summary>A notification channel and its status.</summary>
-/// <param name="Managed">Null if the channel is defined in a configuration file.</param>
+/// <param name="ManagedDefinition">Null if the channel is defined in a configuration file.</param>
 /// <param name="Problem">Empty if the status is ok.</param>
 public sealed record ChannelInfo(
     string Name,
     string Type,
-    string Receives,
-    ManagedChannel? Managed,
+    string SubscriptionSummary,
+    ManagedChannel? ManagedDefinition,
     ChannelStatus Status,
     string Problem
 )
 {
-    public Delivery? Latest { get; init; }
+    public Delivery? LatestDelivery { get; init; }
 }
 
 /// <summary>Lists the notification channels with their status. It performs no authorization.</summary>
 public sealed class ChannelList(
     IChannelClient client,
-    ChannelCopy copy,
+    ChannelCopy channelReplica,
     ChannelDirectory directory,
     IAlertClient alerts
 )
@@ -38,14 +38,14 @@ public sealed class ChannelList(
     /// <summary>Sorted by name. A managed channel precedes the file-defined channel that overrides it.</summary>
     public async Task<IReadOnlyList<ChannelInfo>> ReadAsync(CancellationToken cancel)
     {
-        await client.LoadAsync(cancel);
-        var before = copy.Current.Value.Channels;
+        await client.WaitUntilLoadedAsync(cancel);
+        var before = channelReplica.Current.Value.Channels;
         var shown = await alerts.AskAsync(new ShowAlerts([], "", "", 0), cancel);
-        var managed = copy.Current.Value.Channels;
+        var managed = channelReplica.Current.Value.Channels;
         // The active scheduler's configuration files apply, and they may differ from this node's.
         var inFiles = shown
             .Channels.Where(view =>
-                directory.FromFiles.Policy.Find(view.Name) is not null
+                directory.FileSettings.Policy.FindChannel(view.Name) is not null
                 || !before.Concat(managed).Any(channel => channel.Name == view.Name)
             )
             .Select(view => new ChannelInfo(view.Name, view.Type, view.Gets, null, ChannelStatus.Ok, ""));
@@ -60,13 +60,13 @@ public sealed class ChannelList(
                 .OrderBy(info => info.Name, StringComparer.Ordinal)
             select info.Status == ChannelStatus.Overridden
                 ? info
-                : WithLatest(info, attempted[info.Name].MaxBy(delivery => delivery.ChangedAt)),
+                : WithLatestDelivery(info, attempted[info.Name].MaxBy(delivery => delivery.ChangedAt)),
         ];
     }
 
     internal ChannelInfo ToChannelInfo(ManagedChannel channel)
     {
-        if (directory.FromFiles.Policy.Find(channel.Name) is not null)
+        if (directory.FileSettings.Policy.FindChannel(channel.Name) is not null)
             return new ChannelInfo(
                 channel.Name,
                 channel.Type,
@@ -75,9 +75,9 @@ public sealed class ChannelList(
                 ChannelStatus.Overridden,
                 ChannelDirectory.OverriddenMessage
             );
-        var settings = directory.Effective;
-        var problem = directory.Effective.BrokenChannels.GetValueOrDefault(channel.Name);
-        var receives = settings.Policy.Find(channel.Name)?.Describe() ?? "";
+        var settings = directory.EffectiveSettings;
+        var problem = directory.EffectiveSettings.ErrorsByChannel.GetValueOrDefault(channel.Name);
+        var receives = settings.Policy.FindChannel(channel.Name)?.DescribeFilters() ?? "";
         return new ChannelInfo(
             channel.Name,
             channel.Type,
@@ -88,11 +88,11 @@ public sealed class ChannelList(
         );
     }
 
-    private static ChannelInfo WithLatest(ChannelInfo info, Delivery? latest)
+    private static ChannelInfo WithLatestDelivery(ChannelInfo info, Delivery? latest)
     {
         if (info.Status != ChannelStatus.Ok || latest is null or { State: DeliveryState.Delivered })
-            return info with { Latest = latest };
+            return info with { LatestDelivery = latest };
         var problem = $"its latest delivery {(latest.IsOver ? "failed" : "is being retried")}: {latest.Detail}";
-        return info with { Latest = latest, Status = ChannelStatus.Failing, Problem = problem };
+        return info with { LatestDelivery = latest, Status = ChannelStatus.Failing, Problem = problem };
     }
 }

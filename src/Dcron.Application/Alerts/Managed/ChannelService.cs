@@ -6,7 +6,7 @@ using Values = System.Collections.Immutable.ImmutableSortedDictionary<string, st
 
 namespace Dcron.Application.Alerts.Managed;
 
-public sealed record ChannelSaved(ChannelInfo Channel, JobChange Change, ImmutableArray<string> Unreached);
+public sealed record ChannelSaved(ChannelInfo Channel, JobChange Change, ImmutableArray<string> UnconfirmedNodes);
 
 /// <summary>
 /// Lists notification channels and edits the managed ones. Credentials are encrypted here and never returned.
@@ -14,9 +14,9 @@ public sealed record ChannelSaved(ChannelInfo Channel, JobChange Change, Immutab
 public sealed class ChannelService(
     CallerContext access,
     IChannelClient client,
-    ChannelCopy copy,
+    ChannelCopy channelReplica,
     ChannelDirectory directory,
-    ChannelList list
+    ChannelList channelList
 )
 {
     /// <summary>Whether an email channel may omit its own mail server.</summary>
@@ -25,9 +25,9 @@ public sealed class ChannelService(
         get
         {
             var problems = new List<Problem>();
-            directory.FromFiles.ReadChannel(
+            directory.FileSettings.ManagedChannelReader(
                 "email",
-                ChannelField.NoValues.Add("type", "email").Add("to", AlertChannel.OwnerKeyword),
+                ChannelField.EmptyValues.Add("type", "email").Add("to", AlertChannel.OwnerRecipientKeyword),
                 problems
             );
             return problems.Count == 0;
@@ -36,12 +36,12 @@ public sealed class ChannelService(
 
     public async Task<IReadOnlyList<ChannelInfo>> ListAsync(CancellationToken cancel)
     {
-        access.Demand(Right.SeeAll);
-        return await list.ReadAsync(cancel);
+        access.RequirePermission(Right.SeeAll);
+        return await channelList.ReadAsync(cancel);
     }
 
-    public async Task<ChannelInfo> ShowAsync(string name, CancellationToken cancel) =>
-        (await ListAsync(cancel)).FirstOrDefault(info => info.Name == name) ?? throw NotFound(name);
+    public async Task<ChannelInfo> GetAsync(string name, CancellationToken cancel) =>
+        (await ListAsync(cancel)).FirstOrDefault(info => info.Name == name) ?? throw CreateNotFoundError(name);
 
     /// <summary>
     /// Creates or replaces a channel. Credentials that <paramref name="given"/> omits are kept, unless their
@@ -51,55 +51,68 @@ public sealed class ChannelService(
     /// check.</param>
     public async Task<ChannelSaved> PutAsync(string name, Values given, long? revision, CancellationToken cancel)
     {
-        var change = new Change("channel.put", $"channel/{Excerpt.Shorten(name)}");
-        access.Demand(Right.Administer, change);
+        var change = new Change("channel.put", $"channel/{Excerpt.TruncateForErrorMessage(name)}");
+        access.RequirePermission(Right.Administer, change);
         if (!ChannelRules.IsValidName(name))
-            throw RefusalException.Invalid(new Problem("name", $"must be {ChannelRules.NameRule}", "ops-slack"));
+            throw RefusalException.ValidationFailed(
+                new Problem("name", $"must be {ChannelRules.ValidNameDescription}", "ops-slack")
+            );
         var stored = await FindAsync(name, cancel);
-        if (await IsInFileAsync(name, stored, cancel))
-            throw DefinedInFile(name);
+        if (await IsDefinedInFileAsync(name, stored, cancel))
+            throw CreateDefinedInFileError(name);
         if (revision == 0 && stored is not null)
             throw new RefusalException(
                 ProblemKind.ClusterRefused,
                 $"Channel '{name}' already exists. Choose another name."
             );
 
-        var credentials = stored is null ? ChannelField.NoValues : ChannelKey.Open(stored, copy.ReadKeys());
+        var credentials = stored is null
+            ? ChannelField.EmptyValues
+            : ChannelKey.DecryptCredentials(stored, channelReplica.ReadKeys());
         var problems = new List<Problem>();
-        var values = ChannelRules.Merge(stored, credentials, given, problems);
-        directory.FromFiles.ReadChannel(name, values, problems);
+        var values = ChannelRules.MergeWithStoredCredentials(stored, credentials, given, problems);
+        directory.FileSettings.ManagedChannelReader(name, values, problems);
         RefusalException.ThrowIfAny(problems.DistinctBy(problem => problem.Field));
 
-        var before = (stored?.Settings ?? ChannelField.NoValues).SetItems(credentials ?? ChannelField.NoValues);
+        var before = (stored?.Settings ?? ChannelField.EmptyValues).SetItems(credentials ?? ChannelField.EmptyValues);
         var isSame = stored is not null && credentials is not null && before.SequenceEqual(values);
-        var put = isSame ? new ChannelCommand.Put(stored!, []) : Encrypt(name, values);
+        var put = isSame ? new ChannelCommand.Put(stored!, []) : CreateEncryptedPutCommand(name, values);
         put = put with { Channel = put.Channel with { Revision = revision ?? stored?.Revision ?? 0 } };
-        var answer = await SendAsync(change with { Command = ChannelRules.Describe(before, values) }, put, cancel);
-        var saved = copy.Current.Value.Channels.FirstOrDefault(channel =>
+        var answer = await SendAsync(
+            change with
+            {
+                Command = ChannelRules.DescribeChanges(before, values),
+            },
+            put,
+            cancel
+        );
+        var saved = channelReplica.Current.Value.Channels.FirstOrDefault(channel =>
             channel.Name == name && channel.Ciphertext == put.Channel.Ciphertext
         );
         var kind =
             !answer.Changed ? JobChange.None
             : stored is null ? JobChange.Created
             : JobChange.Updated;
-        return new ChannelSaved(list.ToChannelInfo(saved ?? put.Channel), kind, answer.Unreached);
+        return new ChannelSaved(channelList.ToChannelInfo(saved ?? put.Channel), kind, answer.Unreached);
     }
 
     /// <summary>Returns the nodes that did not confirm the deletion in time.</summary>
     public async Task<ImmutableArray<string>> DeleteAsync(string name, CancellationToken cancel)
     {
-        var change = new Change("channel.delete", $"channel/{Excerpt.Shorten(name)}");
-        access.Demand(Right.Administer, change);
+        var change = new Change("channel.delete", $"channel/{Excerpt.TruncateForErrorMessage(name)}");
+        access.RequirePermission(Right.Administer, change);
         if (await FindAsync(name, cancel) is not { } stored)
-            throw await IsInFileAsync(name, null, cancel) ? DefinedInFile(name) : NotFound(name);
-        var was = $"was {ChannelRules.Describe(ChannelField.NoValues, stored.Settings)}";
+            throw await IsDefinedInFileAsync(name, null, cancel)
+                ? CreateDefinedInFileError(name)
+                : CreateNotFoundError(name);
+        var was = $"was {ChannelRules.DescribeChanges(ChannelField.EmptyValues, stored.Settings)}";
         return (await SendAsync(change with { Command = was }, new ChannelCommand.Delete(name), cancel)).Unreached;
     }
 
-    private static RefusalException NotFound(string name) =>
-        new(ProblemKind.ChannelNotFound, $"Channel '{Excerpt.Shorten(name)}' does not exist.");
+    private static RefusalException CreateNotFoundError(string name) =>
+        new(ProblemKind.ChannelNotFound, $"Channel '{Excerpt.TruncateForErrorMessage(name)}' does not exist.");
 
-    private static RefusalException DefinedInFile(string name) =>
+    private static RefusalException CreateDefinedInFileError(string name) =>
         new(
             ProblemKind.ClusterRefused,
             $"Channel '{name}' is defined in a configuration file. Change it there, or choose another name."
@@ -107,15 +120,18 @@ public sealed class ChannelService(
 
     private async Task<ManagedChannel?> FindAsync(string name, CancellationToken cancel)
     {
-        await client.LoadAsync(cancel);
-        return copy.Current.Value.Channels.FirstOrDefault(channel => channel.Name == name);
+        await client.WaitUntilLoadedAsync(cancel);
+        return channelReplica.Current.Value.Channels.FirstOrDefault(channel => channel.Name == name);
     }
 
-    private async Task<bool> IsInFileAsync(string name, ManagedChannel? stored, CancellationToken cancel) =>
-        directory.FromFiles.Policy.Find(name) is not null
-        || (stored is null && (await ListAsync(cancel)).Any(info => info is { Managed: null } && info.Name == name));
+    private async Task<bool> IsDefinedInFileAsync(string name, ManagedChannel? stored, CancellationToken cancel) =>
+        directory.FileSettings.Policy.FindChannel(name) is not null
+        || (
+            stored is null
+            && (await ListAsync(cancel)).Any(info => info is { ManagedDefinition: null } && info.Name == name)
+        );
 
-    private ChannelCommand.Put Encrypt(string name, Values values)
+    private ChannelCommand.Put CreateEncryptedPutCommand(string name, Values values)
     {
         var settings = values.RemoveRange(
             ChannelField.All.Where(field => field.IsCredential).Select(field => field.Name)
@@ -129,21 +145,21 @@ public sealed class ChannelService(
             return new ChannelCommand.Put(channel, []);
         try
         {
-            var key = copy.GetOrCreateKey();
-            return new ChannelCommand.Put(key.Seal(channel, values.RemoveRange(settings.Keys)), [key]);
+            var key = channelReplica.GetOrCreateKey();
+            return new ChannelCommand.Put(key.EncryptCredentials(channel, values.RemoveRange(settings.Keys)), [key]);
         }
         catch (IOException e)
         {
             throw new RefusalException(
                 ProblemKind.ClusterRefused,
-                $"This node cannot create the encryption key for credentials: {e.Message} Make {AlertSettings.Section}.key-dir writable, or put a key in it."
+                $"This node cannot create the encryption key for credentials: {e.Message} Make {AlertSettings.ConfigSection}.key-dir writable, or put a key in it."
             );
         }
     }
 
     private async Task<ChannelAnswer> SendAsync(Change change, ChannelCommand command, CancellationToken cancel)
     {
-        var answer = await access.ChangeAsync(
+        var answer = await access.RunAuthorizedChangeAsync(
             Right.Administer,
             change,
             () => client.SendAsync(command, cancel),

@@ -20,20 +20,20 @@ internal static class CronEnvironment
     {
         var below = new Dictionary<string, string>();
         var above = new Dictionary<string, string> { ["SHELL"] = work.Shell ?? "/bin/sh", ["HOME"] = account.Home };
-        (flavor.PrefersPamPath ? below : above)["PATH"] = flavor.Path;
-        foreach (var (name, value) in flavor.PassesLocale ? nodeVariables : [])
+        (flavor.PrefersPamPath ? below : above)["PATH"] = flavor.DefaultPathVariable;
+        foreach (var (name, value) in flavor.PassesLocaleVariables ? nodeVariables : [])
             if (name is "LANG" or "LANGUAGE" or ['L', 'C', '_', ..])
                 above[name] = value;
         foreach (var (name, value) in work.Environment)
             above[name] = value;
         above["LOGNAME"] = account.Name;
-        if (flavor.SetsUser)
+        if (flavor.SetsUserVariable)
             above["USER"] = account.Name;
         return (below, above);
     }
 
     /// <summary>Applies the shell and working directory that the crontab's variables select.</summary>
-    public static ShellWork Apply(ShellWork work, CronLaunch cron)
+    public static ShellWork ApplyCrontabVariables(ShellWork work, CronLaunch cron)
     {
         var defaultDirectory = cron.InheritsEnvironment ? null : work.WorkingDirectory;
         return work with
@@ -48,7 +48,7 @@ internal static class CronEnvironment
     }
 
     /// <summary>The node's account, even in a container where it has only a UID.</summary>
-    public static Account NodeAccount() =>
+    public static Account GetNodeAccount() =>
         Account.FindNodeUser()
         ?? new Account(LibC.geteuid().ToString(CultureInfo.InvariantCulture), LibC.geteuid(), LibC.getegid(), "/");
 }

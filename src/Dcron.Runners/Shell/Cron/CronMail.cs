@@ -8,11 +8,11 @@ namespace Dcron.Runners.Shell.Cron;
 /// <summary>
 /// The email that carries a watched line's output, with the headers and sendmail options of Debian's cron.
 /// </summary>
-/// <param name="Limit">Maximum bytes of output, or 0 for no limit.</param>
-internal sealed record CronMail(bool OnlyFailures, long Limit)
+/// <param name="MaxOutputBytes">Maximum bytes of output, or 0 for no limit.</param>
+internal sealed record CronMail(bool MailsOnlyFailures, long MaxOutputBytes)
 {
     /// <summary>Null if <see cref="Problem"/> prevents sending.</summary>
-    public Launch? Sendmail { get; init; }
+    public Launch? SendmailLaunch { get; init; }
 
     /// <summary>The unmasked headers, including the terminating empty line.</summary>
     public string Headers { get; init; } = "";
@@ -24,18 +24,18 @@ internal sealed record CronMail(bool OnlyFailures, long Limit)
     /// <returns>Null if the run sends no mail.</returns>
     public static CronMail? ForRun(ShellWork work, Run run)
     {
-        if (run.Cron is not { Sendmail: { Length: > 0 } program } cron || OperatingSystem.IsWindows())
+        if (run.CronLaunch is not { SendmailProgram: { Length: > 0 } program } cron || OperatingSystem.IsWindows())
             return null;
         var to = work.Environment.GetValueOrDefault("MAILTO");
         if (to?.Trim() is "")
             return null;
 
-        var mail = new CronMail(cron.MailsOnlyFailures, run.Rules.Allow.OutputFileLimit);
+        var mail = new CronMail(cron.MailsOnlyFailures, run.Rules.Policy.OutputFileLimit);
         try
         {
-            var account = CronEnvironment.Apply(work, cron).User is { } user
+            var account = CronEnvironment.ApplyCrontabVariables(work, cron).User is { } user
                 ? Launch.FindAccount(user, Unix.Current, run.Node)
-                : CronEnvironment.NodeAccount();
+                : CronEnvironment.GetNodeAccount();
             var recipients = (to ?? account.Name).Split(
                 ',',
                 StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries
@@ -53,7 +53,11 @@ internal sealed record CronMail(bool OnlyFailures, long Limit)
             to = string.Join(',', recipients);
             // Headers use the unresolved secret references, because a short secret cannot be masked.
             var headers = FormatHeaders(run.UnresolvedWork as ShellWork ?? work, to, account, cron.Flavor);
-            return mail with { Sendmail = CreateSendmailLaunch(program, to, account, run.Node), Headers = headers };
+            return mail with
+            {
+                SendmailLaunch = CreateSendmailLaunch(program, to, account, run.Node),
+                Headers = headers,
+            };
         }
         catch (CannotStartException fault)
         {
@@ -66,7 +70,7 @@ internal sealed record CronMail(bool OnlyFailures, long Limit)
     {
         var variables = new Dictionary<string, string>
         {
-            ["PATH"] = CronFlavor.Debian.Path,
+            ["PATH"] = CronFlavor.Debian.DefaultPathVariable,
             ["HOME"] = account.Home,
             ["LOGNAME"] = account.Name,
         };

@@ -9,17 +9,17 @@ internal static class MailDelivery
     /// <summary>
     /// How long an attempt's result waits for sendmail, so that a failure can be added to its output.
     /// </summary>
-    public static readonly TimeSpan ResultWait = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan MaxResultDelay = TimeSpan.FromSeconds(5);
 
     /// <summary>Long, because some sendmail programs have no queue and talk directly to a slow server.</summary>
-    public static readonly TimeSpan Timeout = TimeSpan.FromMinutes(10);
+    public static readonly TimeSpan SendmailTimeout = TimeSpan.FromMinutes(10);
 
     private const int MaxErrorBytes = 1024;
 
     /// <summary>Returns the failure reason, or null if sendmail accepted the message.</summary>
     public static async Task<string?> SendAsync(Launch sendmail, string headers, OutputSpool body, TimeProvider clock)
     {
-        using var timeout = new CancellationTokenSource(Timeout, clock);
+        using var timeout = new CancellationTokenSource(SendmailTimeout, clock);
         try
         {
             using var child = ChildProcess.Start(sendmail with { SamplesMemory = false });
@@ -28,7 +28,7 @@ internal static class MailDelivery
             var isComplete = await WriteAsync(child.Input!, headers, body, timeout.Token);
             var exit = await child.Exited.WaitAsync(timeout.Token);
             await pipe
-                .Closed.WaitAsync(exit.Code is 0 ? TimeSpan.Zero : Supervisor.OutputGrace, clock)
+                .Closed.WaitAsync(exit.Code is 0 ? TimeSpan.Zero : Supervisor.OutputGracePeriod, clock)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             pipe.StopCapturing();
             if (exit.Code is 0)

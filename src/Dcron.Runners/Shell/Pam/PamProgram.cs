@@ -8,25 +8,26 @@ namespace Dcron.Runners.Shell.Pam;
 /// <summary>
 /// The <c>dcrond pam</c> process, which is the parent of one command and holds its PAM session. PAM modules modify the
 /// calling process, so neither the node nor the shim can call them. It shares the command's standard streams and talks
-/// to its shim on descriptor <see cref="Channel"/>.
+/// to its shim on descriptor <see cref="ChannelDescriptor"/>.
 /// </summary>
 public static unsafe class PamProgram
 {
-    public const string Verb = "pam";
+    public const string SubcommandName = "pam";
 
-    internal const int Channel = 3;
+    internal const int ChannelDescriptor = 3;
 
-    internal const string OwnService = "dcron-cron",
-        DefaultService = "other";
+    internal const string DcronServiceName = "dcron-cron",
+        DefaultServiceName = "other";
 
     /// <summary>
     /// Descriptors up to this one are reserved while the runtime starts, so that PAM modules find free ones under a low
     /// nofile limit.
     /// </summary>
-    internal const int LastReserved = 15;
+    internal const int LastReservedDescriptor = 15;
 
-    /// <summary>Set by the shim. Without it, <see cref="Channel"/> is one of the runtime's descriptors.</summary>
-    internal const string Marker = "DCRON_PAM_WRAPPER";
+    /// <summary>Set by the shim. Without it, <see cref="ChannelDescriptor"/> is one of the runtime's
+    /// descriptors.</summary>
+    internal const string MarkerVariableName = "DCRON_PAM_WRAPPER";
 
     /// <summary>
     /// Must run on the main thread, the only one that pam_loginuid can modify. Returns only if the process was not
@@ -35,11 +36,11 @@ public static unsafe class PamProgram
     [SupportedOSPlatform("linux")]
     public static int Run()
     {
-        if (Environment.GetEnvironmentVariable(Marker) is null)
+        if (Environment.GetEnvironmentVariable(MarkerVariableName) is null)
             return RejectDirectInvocation();
         LibC.SetThreadName("dcron-pam");
-        var session = new PamSession(ReadBlock(), ReadBlock(), ReadBlock(), ReadBlock());
-        ResetProcess();
+        var session = new PamSession(ReadStringArray(), ReadStringArray(), ReadStringArray(), ReadStringArray());
+        ResetProcessAttributes();
         ReserveMemory();
         session.Run();
         return 0;
@@ -48,7 +49,7 @@ public static unsafe class PamProgram
     /// <summary>Returns null if PAM is not configured.</summary>
     internal static string? FindService() =>
         Array.Find(
-            [.. CronFlavor.Debian.PamServices, OwnService, .. CronFlavor.Cronie.PamServices, DefaultService],
+            [.. CronFlavor.Debian.PamServices, DcronServiceName, .. CronFlavor.Cronie.PamServices, DefaultServiceName],
             name => File.Exists("/etc/pam.d/" + name) || File.Exists("/usr/lib/pam.d/" + name)
         );
 
@@ -61,15 +62,15 @@ public static unsafe class PamProgram
         return usageError;
     }
 
-    private static nint* ReadBlock() =>
-        (nint*)PosixSpawn.AllocateStringArray(Read(BitConverter.ToInt32(Read(sizeof(int)))));
+    private static nint* ReadStringArray() =>
+        (nint*)PosixSpawn.AllocateStringArray(ReadFromChannel(BitConverter.ToInt32(ReadFromChannel(sizeof(int)))));
 
-    private static byte[] Read(int size)
+    private static byte[] ReadFromChannel(int size)
     {
         var bytes = new byte[size];
         for (var at = 0; at < size; )
         {
-            var count = (int)LibC.read(Channel, bytes.AsSpan(at), size - at);
+            var count = (int)LibC.read(ChannelDescriptor, bytes.AsSpan(at), size - at);
             // The shim has died.
             if (count <= 0)
                 Environment.Exit(1);
@@ -81,7 +82,7 @@ public static unsafe class PamProgram
 
     // Matches the process state of a cron daemon under systemd. The runtime has raised the soft nofile limit, which
     // breaks programs that use select().
-    private static void ResetProcess()
+    private static void ResetProcessAttributes()
     {
         const int setFlags = 2,
             closeOnExec = 1,
@@ -89,7 +90,7 @@ public static unsafe class PamProgram
             usualFiles = 1024,
             usualMask = 0b000_010_010,
             capabilitiesV3 = 0x20080522;
-        NativeFunction.FromLibC("fcntl").Call(Channel, setFlags, closeOnExec);
+        NativeFunction.FromLibC("fcntl").Call(ChannelDescriptor, setFlags, closeOnExec);
         NativeFunction.FromLibC("umask").Call(usualMask);
 
         var limit = stackalloc ulong[2];

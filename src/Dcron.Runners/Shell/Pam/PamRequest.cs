@@ -14,13 +14,13 @@ internal enum PamUse
 }
 
 /// <summary>A request to start a <see cref="Launch"/> through <see cref="PamProgram"/>.</summary>
-/// <param name="Wrapper">The wrapper's command line.</param>
-internal sealed record PamRequest(ImmutableArray<string> Wrapper, Account Account, PamUse Use)
+/// <param name="WrapperCommandLine">The wrapper's command line.</param>
+internal sealed record PamRequest(ImmutableArray<string> WrapperCommandLine, Account Account, PamUse PamMode)
 {
     /// <summary>
     /// A <see cref="TextBlock"/> of variables that PAM's variables override. The launch's variables override both.
     /// </summary>
-    public ReadOnlyMemory<byte> Inherited { get; init; }
+    public ReadOnlyMemory<byte> InheritedEnvironment { get; init; }
 
     /// <summary>
     /// Used if the user cannot enter the working directory. If empty, the command fails to start instead.
@@ -32,7 +32,7 @@ internal sealed record PamRequest(ImmutableArray<string> Wrapper, Account Accoun
     /// <exception cref="CannotStartException"/>
     public static PamRequest? ForRun(ShellWork work, Run run, Account? account, ImmutableArray<string> wrapper)
     {
-        if (run.Cron is not null)
+        if (run.CronLaunch is not null)
         {
             // Use the wrapper even without PAM, because setpriv would get the user's variables and directory while
             // still root. The wrapper also resets the limits that the runtime has raised.
@@ -47,7 +47,7 @@ internal sealed record PamRequest(ImmutableArray<string> Wrapper, Account Accoun
             throw new CannotStartException(
                 $"node {run.Node} cannot open a PAM session, which needs root on Linux; remove 'pam' or target another node"
             );
-        return new(wrapper, account ?? CronEnvironment.NodeAccount(), PamUse.Required);
+        return new(wrapper, account ?? CronEnvironment.GetNodeAccount(), PamUse.Required);
     }
 
     /// <summary>
@@ -59,7 +59,7 @@ internal sealed record PamRequest(ImmutableArray<string> Wrapper, Account Accoun
         ReadOnlyMemory<byte>[] blocks =
         [
             TextBlock.Encode([
-                $"{(int)Use}",
+                $"{(int)PamMode}",
                 Account.Name,
                 $"{Account.Uid}",
                 $"{Account.Gid}",
@@ -67,7 +67,7 @@ internal sealed record PamRequest(ImmutableArray<string> Wrapper, Account Accoun
                 FallbackDirectory,
             ]),
             TextBlock.Encode([launch.Program, .. launch.Arguments]),
-            Inherited,
+            InheritedEnvironment,
             launch.EncodedEnvironment ?? TextBlock.Encode(launch.Environment),
         ];
         using var bytes = new MemoryStream();
@@ -88,19 +88,19 @@ internal sealed record PamRequest(ImmutableArray<string> Wrapper, Account Accoun
 internal enum PamReport
 {
     /// <summary>The data is the name of the PAM service.</summary>
-    Service = 1,
+    ServiceSelected = 1,
 
     /// <summary>The value is the command's process ID, which is also its session ID.</summary>
-    Started = 2,
+    CommandStarted = 2,
 
     /// <summary>The value is the command's wait status, and the data is its <see cref="Rusage"/>.</summary>
-    Ended = 3,
+    CommandExited = 3,
 
     // The data of a failure is the message of PAM or of the C library.
     NotInstalled = 10,
     AccountDenied = 11,
     SessionFailed = 12,
-    UserFailed = 13,
-    DirectoryFailed = 14,
-    ProgramFailed = 15,
+    UserSwitchFailed = 13,
+    ChangeDirectoryFailed = 14,
+    ProgramStartFailed = 15,
 }

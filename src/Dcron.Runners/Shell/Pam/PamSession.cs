@@ -20,12 +20,12 @@ internal sealed unsafe class PamSession
     private const MethodImplOptions Precompiled =
         MethodImplOptions.AggressiveOptimization | MethodImplOptions.NoInlining;
 
-    private const int Silent = 0x8000,
+    private const int PamSilent = 0x8000,
         EstablishCredentials = 2,
         DeleteCredentials = 4,
         TerminalItem = 3;
-    private const int DefaultAction = 0,
-        Ignore = 1,
+    private const int SigDfl = 0,
+        SigIgn = 1,
         SigChld = 17,
         LastSignal = 64,
         EIntr = 4;
@@ -50,23 +50,23 @@ internal sealed unsafe class PamSession
 
     private readonly NativeFunction pamStart,
         pamSetItem,
-        pamAccount,
+        pamAcctMgmt,
         pamSetCred,
-        pamOpen,
+        pamOpenSession,
         pamGetEnvList,
-        pamClose,
+        pamCloseSession,
         pamEnd,
         pamStrError;
     private readonly int* errno = (int*)FromLibC("__errno_location").CallForPointer();
 
     // The PAM_TTY value, which rules in access.conf and time.conf match.
-    private readonly nint terminal = Marshal.StringToCoTaskMemUTF8("cron");
+    private readonly nint ttyName = Marshal.StringToCoTaskMemUTF8("cron");
 
     // Has no callback, because prompts cannot be answered.
     private readonly nint conversation = (nint)NativeMemory.AllocZeroed(2, (nuint)sizeof(nint));
 
     private readonly nint* arguments,
-        inherited,
+        inheritedVariables,
         variables;
     private readonly nint user,
         uid,
@@ -75,34 +75,38 @@ internal sealed unsafe class PamSession
         fallbackDirectory,
         service,
         nullDevice;
-    private readonly PamUse use;
-    private nint handle;
+    private readonly PamUse pamMode;
+    private nint pamHandle;
 
     /// <summary>Takes the blocks of <see cref="PamRequest.Encode"/>.</summary>
     public PamSession(nint* settings, nint* arguments, nint* inherited, nint* variables)
     {
         const int duplicateCloseOnExec = 1030;
         this.arguments = arguments;
-        this.inherited = inherited;
+        this.inheritedVariables = inherited;
         this.variables = variables;
-        use = (PamUse)ParseNumber(settings[0]);
+        pamMode = (PamUse)ParseNumber(settings[0]);
         user = settings[1];
         uid = ParseNumber(settings[2]);
         gid = ParseNumber(settings[3]);
         directory = settings[4];
         fallbackDirectory = settings[5];
-        nullDevice = FromLibC("fcntl").Call(PamProgram.LastReserved, duplicateCloseOnExec);
+        nullDevice = FromLibC("fcntl").Call(PamProgram.LastReservedDescriptor, duplicateCloseOnExec);
 
         nint pam = 0;
-        if (use != PamUse.Off && PamProgram.FindService() is { } name && NativeLibrary.TryLoad("libpam.so.0", out pam))
+        if (
+            pamMode != PamUse.Off
+            && PamProgram.FindService() is { } name
+            && NativeLibrary.TryLoad("libpam.so.0", out pam)
+        )
             service = Marshal.StringToCoTaskMemUTF8(name);
         pamStart = FromLibrary(pam, "pam_start");
         pamSetItem = FromLibrary(pam, "pam_set_item");
-        pamAccount = FromLibrary(pam, "pam_acct_mgmt");
+        pamAcctMgmt = FromLibrary(pam, "pam_acct_mgmt");
         pamSetCred = FromLibrary(pam, "pam_setcred");
-        pamOpen = FromLibrary(pam, "pam_open_session");
+        pamOpenSession = FromLibrary(pam, "pam_open_session");
         pamGetEnvList = FromLibrary(pam, "pam_getenvlist");
-        pamClose = FromLibrary(pam, "pam_close_session");
+        pamCloseSession = FromLibrary(pam, "pam_close_session");
         pamEnd = FromLibrary(pam, "pam_end");
         pamStrError = FromLibrary(pam, "pam_strerror");
     }
@@ -125,32 +129,32 @@ internal sealed unsafe class PamSession
     [MethodImpl(Precompiled)]
     private void RunPrecompiled()
     {
-        for (var reserved = PamProgram.Channel + 1; reserved <= PamProgram.LastReserved; reserved++)
+        for (var reserved = PamProgram.ChannelDescriptor + 1; reserved <= PamProgram.LastReservedDescriptor; reserved++)
             close.Call(reserved);
-        if (service == 0 && use == PamUse.Required)
-            Fail(PamReport.NotInstalled);
+        if (service == 0 && pamMode == PamUse.Required)
+            ReportErrnoAndExit(PamReport.NotInstalled);
         // Set groups before PAM, whose modules add more. Root in a restricted container may fail here.
         if (initgroups.Call(user, gid) != 0 && uid != 0)
-            Fail(PamReport.UserFailed);
+            ReportErrnoAndExit(PamReport.UserSwitchFailed);
         if (service != 0)
             Open();
 
         // A signal to all of the service's processes must not prevent closing the session.
         for (var number = 1; number <= LibC.SigTerm; number++)
-            signal.Call(number, Ignore);
-        signal.Call(SigChld, DefaultAction);
+            signal.Call(number, SigIgn);
+        signal.Call(SigChld, SigDfl);
         var child = fork.Call();
         if (child == 0)
             ExecCommand();
         if (child > 0)
-            WaitFor(child);
+            WaitForChildAndReport(child);
         else
-            ReportText(PamReport.ProgramFailed, strerror.CallForPointer(*errno));
+            SendTextReport(PamReport.ProgramStartFailed, strerror.CallForPointer(*errno));
 
         if (service != 0)
         {
-            pamClose.Call(handle, Silent);
-            pamEnd.Call(handle, pamSetCred.Call(handle, DeleteCredentials | Silent));
+            pamCloseSession.Call(pamHandle, PamSilent);
+            pamEnd.Call(pamHandle, pamSetCred.Call(pamHandle, DeleteCredentials | PamSilent));
         }
 
         exit.Call(0);
@@ -159,16 +163,16 @@ internal sealed unsafe class PamSession
     [MethodImpl(Precompiled)]
     private void Open()
     {
-        ReportText(PamReport.Service, service);
+        SendTextReport(PamReport.ServiceSelected, service);
         nint started = 0;
         ExitOnPamError(pamStart.Call(service, user, conversation, (nint)(&started)), PamReport.SessionFailed);
-        handle = started;
-        ExitOnPamError(pamSetItem.Call(handle, TerminalItem, terminal), PamReport.SessionFailed);
-        ExitOnPamError(pamAccount.Call(handle, Silent), PamReport.AccountDenied);
-        ExitOnPamError(pamSetCred.Call(handle, EstablishCredentials | Silent), PamReport.SessionFailed);
-        var result = pamOpen.Call(handle, Silent);
+        pamHandle = started;
+        ExitOnPamError(pamSetItem.Call(pamHandle, TerminalItem, ttyName), PamReport.SessionFailed);
+        ExitOnPamError(pamAcctMgmt.Call(pamHandle, PamSilent), PamReport.AccountDenied);
+        ExitOnPamError(pamSetCred.Call(pamHandle, EstablishCredentials | PamSilent), PamReport.SessionFailed);
+        var result = pamOpenSession.Call(pamHandle, PamSilent);
         if (result != 0)
-            pamSetCred.Call(handle, DeleteCredentials | Silent);
+            pamSetCred.Call(pamHandle, DeleteCredentials | PamSilent);
         ExitOnPamError(result, PamReport.SessionFailed);
     }
 
@@ -177,43 +181,43 @@ internal sealed unsafe class PamSession
     private void ExecCommand()
     {
         for (var number = 1; number <= LastSignal; number++)
-            signal.Call(number, DefaultAction);
+            signal.Call(number, SigDfl);
         // Exit if the shim has died, because the command would run unsupervised.
-        if (!Report(PamReport.Started, setsid.Call(), 0, 0))
+        if (!SendReport(PamReport.CommandStarted, setsid.Call(), 0, 0))
             exit.Call(1);
         if (setgid.Call(gid) != 0 || setuid.Call(uid) != 0)
-            Fail(PamReport.UserFailed);
+            ReportErrnoAndExit(PamReport.UserSwitchFailed);
         if (chdir.Call(directory) != 0)
         {
             if (*(byte*)fallbackDirectory == 0)
-                Fail(PamReport.DirectoryFailed);
+                ReportErrnoAndExit(PamReport.ChangeDirectoryFailed);
             // If this fails too, the command runs in the root directory.
             chdir.Call(fallbackDirectory);
         }
 
         clearenv.Call();
-        Export(inherited);
+        SetEnvironmentVariables(inheritedVariables);
         if (service != 0)
-            Export((nint*)pamGetEnvList.CallForPointer(handle));
-        Export(variables);
+            SetEnvironmentVariables((nint*)pamGetEnvList.CallForPointer(pamHandle));
+        SetEnvironmentVariables(variables);
         execv.Call(arguments[0], (nint)arguments);
-        Fail(PamReport.ProgramFailed);
+        ReportErrnoAndExit(PamReport.ProgramStartFailed);
     }
 
     [MethodImpl(Precompiled)]
-    private void Export(nint* list)
+    private void SetEnvironmentVariables(nint* list)
     {
         if (list is null)
-            Fail(PamReport.ProgramFailed);
+            ReportErrnoAndExit(PamReport.ProgramStartFailed);
         for (; *list != 0; list++)
         {
             if (putenv.Call(*list) != 0)
-                Fail(PamReport.ProgramFailed);
+                ReportErrnoAndExit(PamReport.ProgramStartFailed);
         }
     }
 
     [MethodImpl(Precompiled)]
-    private void WaitFor(int child)
+    private void WaitForChildAndReport(int child)
     {
         for (var stream = 0; stream <= 2; stream++)
             dup2.Call(nullDevice, stream);
@@ -225,7 +229,7 @@ internal sealed unsafe class PamSession
                 return;
         }
 
-        Report(PamReport.Ended, status, (nint)(&used), sizeof(Rusage));
+        SendReport(PamReport.CommandExited, status, (nint)(&used), sizeof(Rusage));
     }
 
     [MethodImpl(Precompiled)]
@@ -233,28 +237,28 @@ internal sealed unsafe class PamSession
     {
         if (result == 0)
             return;
-        ReportText(failure, pamStrError.CallForPointer(handle, result));
-        if (handle != 0)
-            pamEnd.Call(handle, result);
+        SendTextReport(failure, pamStrError.CallForPointer(pamHandle, result));
+        if (pamHandle != 0)
+            pamEnd.Call(pamHandle, result);
         exit.Call(1);
     }
 
     [MethodImpl(Precompiled)]
-    private void Fail(PamReport failure)
+    private void ReportErrnoAndExit(PamReport failure)
     {
-        ReportText(failure, strerror.CallForPointer(*errno));
+        SendTextReport(failure, strerror.CallForPointer(*errno));
         exit.Call(1);
     }
 
     [MethodImpl(Precompiled)]
-    private void ReportText(PamReport kind, nint text) => Report(kind, 0, text, strlen.Call(text));
+    private void SendTextReport(PamReport kind, nint text) => SendReport(kind, 0, text, strlen.Call(text));
 
     // Uses a single write, so that a killed child leaves no partial report.
     [MethodImpl(Precompiled)]
-    private bool Report(PamReport kind, int value, nint data, int length)
+    private bool SendReport(PamReport kind, int value, nint data, int length)
     {
         var header = stackalloc int[] { (int)kind, value, length };
         var parts = stackalloc nint[] { (nint)header, 3 * sizeof(int), data, length };
-        return writev.Call(PamProgram.Channel, (nint)parts, 2) > 0;
+        return writev.Call(PamProgram.ChannelDescriptor, (nint)parts, 2) > 0;
     }
 }

@@ -18,12 +18,12 @@ internal sealed class PamWrapper(Launch launch, PamRequest request, UnixChild pr
 
     private static readonly Dictionary<string, string> FixedEnvironment = MakeEnvironment();
 
-    private string service = "";
-    private string? failure;
+    private string pamServiceName = "";
+    private string? startFailure;
 
     /// <exception cref="CannotStartException"/>
     public static Task<ChildProcess> StartAsync(Launch launch, PamRequest request, CancellationToken stop) =>
-        Spawn(launch, request).OpenAsync(stop);
+        Spawn(launch, request).OpenSessionAsync(stop);
 
     private static PamWrapper Spawn(Launch launch, PamRequest request)
     {
@@ -32,7 +32,14 @@ internal sealed class PamWrapper(Launch launch, PamRequest request, UnixChild pr
         try
         {
             var process = UnixChild.Start(
-                new Launch(request.Wrapper[0], request.Wrapper[1..], null, "/", FixedEnvironment, launch.Stdin)
+                new Launch(
+                    request.WrapperCommandLine[0],
+                    request.WrapperCommandLine[1..],
+                    null,
+                    "/",
+                    FixedEnvironment,
+                    launch.Stdin
+                )
                 {
                     StreamOwner = (request.Account.Uid, request.Account.Gid),
                     MarkStderr = launch.MarkStderr,
@@ -56,7 +63,11 @@ internal sealed class PamWrapper(Launch launch, PamRequest request, UnixChild pr
     // No runtime thread may be running when the wrapper forks, and the child must not share its code pages.
     private static Dictionary<string, string> MakeEnvironment()
     {
-        var variables = new Dictionary<string, string> { ["PATH"] = Programs.DefaultPath, [PamProgram.Marker] = "1" };
+        var variables = new Dictionary<string, string>
+        {
+            ["PATH"] = Programs.DefaultPath,
+            [PamProgram.MarkerVariableName] = "1",
+        };
         foreach (
             var feature in new[]
             {
@@ -87,7 +98,7 @@ internal sealed class PamWrapper(Launch launch, PamRequest request, UnixChild pr
         return variables;
     }
 
-    private async Task<ChildProcess> OpenAsync(CancellationToken stop)
+    private async Task<ChildProcess> OpenSessionAsync(CancellationToken stop)
     {
         // A module may hang, for example on a directory server.
         await using var stopping = stop.Register(process.Kill);
@@ -95,7 +106,7 @@ internal sealed class PamWrapper(Launch launch, PamRequest request, UnixChild pr
             .WriteAsync(request.Encode(launch), CancellationToken.None)
             .AsTask()
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (await ReadUntilAsync(PamReport.Started) is var (pid, _))
+        if (await ReadUntilAsync(PamReport.CommandStarted) is var (pid, _))
         {
             var command = process.TrackGrandchild(pid);
             _ = WaitForCommandAsync(command);
@@ -104,12 +115,12 @@ internal sealed class PamWrapper(Launch launch, PamRequest request, UnixChild pr
 
         await channel.DisposeAsync();
         process.Dispose();
-        failure ??= stop.IsCancellationRequested
+        startFailure ??= stop.IsCancellationRequested
             ? "it was stopped while its PAM session was being opened"
             : await DescribeCrashAsync();
         foreach (var unread in process.Output)
             await unread.DisposeAsync();
-        throw new CannotStartException(failure);
+        throw new CannotStartException(startFailure);
     }
 
     private async Task<string> DescribeCrashAsync()
@@ -117,7 +128,7 @@ internal sealed class PamWrapper(Launch launch, PamRequest request, UnixChild pr
         var buffer = new byte[1024];
         var reading = process.Output[^1].ReadAsync(buffer).AsTask();
         await ((Task)reading)
-            .WaitAsync(Supervisor.OutputGrace, TimeProvider.System)
+            .WaitAsync(Supervisor.OutputGracePeriod, TimeProvider.System)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         var text = reading.IsCompletedSuccessfully
             ? Encoding.UTF8.GetString(buffer, 0, await reading).ReplaceLineEndings(" ")
@@ -127,21 +138,21 @@ internal sealed class PamWrapper(Launch launch, PamRequest request, UnixChild pr
 
     private async Task WaitForCommandAsync(UnixChild command)
     {
-        if (await ReadUntilAsync(PamReport.Ended) is var (status, used))
+        if (await ReadUntilAsync(PamReport.CommandExited) is var (status, used))
         {
-            var exit = failure is null
+            var exit = startFailure is null
                 ? ChildExit.FromWaitStatus(status)
                 : ChildExit.Unknown with
                 {
-                    StartFailure = failure,
+                    StartFailure = startFailure,
                 };
-            command.ReportEnd(exit, MemoryMarshal.Read<Rusage>(used));
+            command.ReportExit(exit, MemoryMarshal.Read<Rusage>(used));
         }
         else
         {
             // Without the wrapper, the command's exit cannot be detected.
             command.Kill();
-            command.ReportEnd(new ChildExit(null, LibC.SigKill), null);
+            command.ReportExit(new ChildExit(null, LibC.SigKill), null);
         }
 
         await channel.DisposeAsync();
@@ -165,10 +176,10 @@ internal sealed class PamWrapper(Launch launch, PamRequest request, UnixChild pr
                 await channel.ReadExactlyAsync(data);
                 if (kind == wanted)
                     return (BitConverter.ToInt32(header, sizeof(int)), data);
-                if (kind == PamReport.Service)
-                    service = Encoding.UTF8.GetString(data);
+                if (kind == PamReport.ServiceSelected)
+                    pamServiceName = Encoding.UTF8.GetString(data);
                 else
-                    failure ??= Explain(kind, request.Account.Name, Encoding.UTF8.GetString(data));
+                    startFailure ??= DescribeFailure(kind, request.Account.Name, Encoding.UTF8.GetString(data));
             }
         }
         catch (IOException)
@@ -177,22 +188,22 @@ internal sealed class PamWrapper(Launch launch, PamRequest request, UnixChild pr
         }
     }
 
-    private string? Explain(PamReport kind, string user, string message) =>
+    private string? DescribeFailure(PamReport kind, string user, string message) =>
         kind switch
         {
             PamReport.NotInstalled =>
                 "the job sets 'pam', but its node lacks libpam.so.0 or a service in /etc/pam.d; install PAM or remove 'pam'",
-            PamReport.AccountDenied or PamReport.SessionFailed when service == PamProgram.DefaultService =>
-                $"the default PAM service '{service}' refused '{user}' ({message}), and cron's own is missing; create /etc/pam.d/{PamProgram.OwnService}",
+            PamReport.AccountDenied or PamReport.SessionFailed when pamServiceName == PamProgram.DefaultServiceName =>
+                $"the default PAM service '{pamServiceName}' refused '{user}' ({message}), and cron's own is missing; create /etc/pam.d/{PamProgram.DcronServiceName}",
             PamReport.AccountDenied =>
-                $"the account '{user}' is expired or denied by the PAM service '{service}' ({message}); check 'chage -l {user}' and the authentication log",
+                $"the account '{user}' is expired or denied by the PAM service '{pamServiceName}' ({message}); check 'chage -l {user}' and the authentication log",
             PamReport.SessionFailed =>
-                $"the PAM service '{service}' could not open a session for '{user}' ({message}); check the authentication log",
-            PamReport.UserFailed =>
+                $"the PAM service '{pamServiceName}' could not open a session for '{user}' ({message}); check the authentication log",
+            PamReport.UserSwitchFailed =>
                 $"the node could not switch to the user '{user}' ({message}); it needs CAP_SETUID and CAP_SETGID",
-            PamReport.DirectoryFailed =>
+            PamReport.ChangeDirectoryFailed =>
                 $"the user '{user}' cannot enter the working directory '{launch.WorkingDirectory}': {message}",
-            PamReport.ProgramFailed => $"'{launch.Program}' could not be started as '{user}': {message}",
+            PamReport.ProgramStartFailed => $"'{launch.Program}' could not be started as '{user}': {message}",
             _ => null,
         };
 }

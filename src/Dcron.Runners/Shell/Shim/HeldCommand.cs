@@ -15,20 +15,20 @@ internal sealed class HeldCommand
     private readonly OutputBuffer output;
     private readonly Held description;
     private readonly long startedAt,
-        orderedAt;
+        startRequestedAtMs;
     private readonly TimeSpan? timeout;
     private readonly Fence? fence;
     private volatile int pid;
     private bool hasReportedPid,
         isOutputDropped;
-    private long reportedOutput;
+    private long reportedOutputOffset;
 
     public HeldCommand(Start start, TimeProvider clock)
     {
         this.clock = clock;
         description = start.Held;
         startedAt = clock.GetTimestamp();
-        orderedAt = start.Stamp;
+        startRequestedAtMs = start.Stamp;
         output = new OutputBuffer(description.OutputLimit);
         timeout = start.HasTimeout ? TimeSpan.FromMilliseconds(start.Timeout) : null;
         fence = start.HasFence ? new Fence(start.Fence) : null;
@@ -39,7 +39,7 @@ internal sealed class HeldCommand
     /// <summary>False if no later node process will ask for the result.</summary>
     public bool IsAdoptable => description.Attempt.Length > 0;
 
-    public AttemptStop Stop { get; } = new();
+    public AttemptStop StopControl { get; } = new();
 
     /// <summary>Null while the command is running.</summary>
     public Ended? Result { get; set; }
@@ -59,7 +59,7 @@ internal sealed class HeldCommand
                 OnProcessStarted = its => pid = its,
                 OnResourceUsage = used => usage = used,
             };
-            end = await supervisor.RunAsync(Stop.Requested, Stop.Killed);
+            end = await supervisor.RunAsync(StopControl.StopToken, StopControl.KillToken);
         }
         catch (Exception fault)
         {
@@ -67,16 +67,16 @@ internal sealed class HeldCommand
             end = RunEnd.Failed($"the shim failed with {fault.GetType().Name}: {fault.Message}");
         }
 
-        var explained = Stop.ApplyStopReason(end);
+        var explained = StopControl.ApplyStopReason(end);
         var at = clock.Now();
         if (supervisor is not null)
         {
-            await supervisor.MailAsync(explained, Stop.Killed);
+            await supervisor.MailOutputAsync(explained, StopControl.KillToken);
             OutputClosed = supervisor.OutputClosed;
         }
 
         if (output.Files is { } files)
-            explained = explained with { Files = await files.CloseAsync(Stop.Killed) };
+            explained = explained with { OutputFileResults = await files.CloseAsync(StopControl.KillToken) };
         return explained.ToProto(Key, at, usage);
     }
 
@@ -94,35 +94,35 @@ internal sealed class HeldCommand
     public void EnforceTimeout()
     {
         if (clock.GetElapsedTime(startedAt) >= timeout)
-            Stop.TimeOut();
+            StopControl.StopForTimeout();
     }
 
     /// <param name="lastHeartbeatAt">Boot-clock time of the last heartbeat from a node that the scheduler considers
     /// alive.</param>
     public void EnforceFence(long lastHeartbeatAt, long now, string node)
     {
-        var away = now - Math.Max(lastHeartbeatAt, orderedAt);
-        if (away >= fence?.TerminateAfter)
-            Stop.Request(
+        var away = now - Math.Max(lastHeartbeatAt, startRequestedAtMs);
+        if (away >= fence?.TerminateAfterMs)
+            StopControl.RequestStop(
                 Outcome.Lost,
                 $"terminated because node {node} did not reach a scheduler within its return grace, and the job forbids overlap"
             );
-        if (away >= fence?.KillAfter)
-            Stop.Kill();
+        if (away >= fence?.KillAfterMs)
+            StopControl.Kill();
     }
 
     public void SendFullState(ShimChannel node)
     {
         hasReportedPid = false;
-        reportedOutput = 0;
+        reportedOutputOffset = 0;
         node.Send(new Frame { Held = description });
-        Report(node);
+        SendUpdates(node);
     }
 
     /// <summary>
     /// Sends the changes since the last report. Most commands end before their first report, so they send only one.
     /// </summary>
-    public void Report(ShimChannel node)
+    public void SendUpdates(ShimChannel node)
     {
         if (Result is null && !hasReportedPid && pid != 0 && ProcessIdentity.Find(pid) is { } process)
         {
@@ -134,13 +134,13 @@ internal sealed class HeldCommand
                     {
                         Key = Key,
                         Pid = process.Pid,
-                        Started = process.Started,
+                        Started = process.StartTicks,
                     },
                 }
             );
         }
 
-        foreach (var (offset, bytes) in isOutputDropped ? [] : output.GetChunksSince(reportedOutput))
+        foreach (var (offset, bytes) in isOutputDropped ? [] : output.GetChunksSince(reportedOutputOffset))
         {
             node.Send(
                 new Frame
@@ -153,7 +153,7 @@ internal sealed class HeldCommand
                     },
                 }
             );
-            reportedOutput = offset + bytes.Length;
+            reportedOutputOffset = offset + bytes.Length;
         }
 
         if (Result is not null)

@@ -15,15 +15,15 @@ internal sealed class ShimChannel
     private const int BufferSize = 16 * 1024;
 
     // Detects stray text on the channel, whose first four bytes decode to a larger length.
-    private const int MaxFrame = 500 * 1024 * 1024;
+    private const int MaxFrameBytes = 500 * 1024 * 1024;
 
     private readonly object gate = new();
     private readonly BufferedStream input;
     private readonly Stream output;
     private readonly Action closeOutput;
-    private readonly TaskCompletionSource flushed = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly byte[] received = new byte[BufferSize];
-    private ArrayBufferWriter<byte> pending = new();
+    private readonly TaskCompletionSource flushCompletion = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly byte[] receiveBuffer = new byte[BufferSize];
+    private ArrayBufferWriter<byte> sendBuffer = new();
     private bool isClosed;
 
     /// <param name="closeOutput">Closes the output, so that the peer reads end of stream.</param>
@@ -41,12 +41,12 @@ internal sealed class ShimChannel
         get
         {
             lock (gate)
-                return pending.WrittenCount > BufferSize;
+                return sendBuffer.WrittenCount > BufferSize;
         }
     }
 
     /// <summary>Completes after <see cref="Close"/>, once everything is written or the peer is gone.</summary>
-    public Task Flushed => flushed.Task;
+    public Task FlushCompleted => flushCompletion.Task;
 
     public static ShimChannel FromSocket(Socket socket)
     {
@@ -62,10 +62,10 @@ internal sealed class ShimChannel
         {
             if (isClosed)
                 return;
-            var into = pending.GetSpan(sizeof(int) + size);
+            var into = sendBuffer.GetSpan(sizeof(int) + size);
             BinaryPrimitives.WriteInt32LittleEndian(into, size);
             frame.WriteTo(into.Slice(sizeof(int), size));
-            pending.Advance(sizeof(int) + size);
+            sendBuffer.Advance(sizeof(int) + size);
             Monitor.Pulse(gate);
         }
     }
@@ -77,11 +77,11 @@ internal sealed class ShimChannel
     {
         try
         {
-            input.ReadExactly(received.AsSpan(0, sizeof(int)));
-            var size = BinaryPrimitives.ReadInt32LittleEndian(received);
-            if (size is < 0 or > MaxFrame)
+            input.ReadExactly(receiveBuffer.AsSpan(0, sizeof(int)));
+            var size = BinaryPrimitives.ReadInt32LittleEndian(receiveBuffer);
+            if (size is < 0 or > MaxFrameBytes)
                 throw new IOException($"{size} is not the length of a frame");
-            var bytes = (size <= BufferSize ? received : new byte[size]).AsSpan(0, size);
+            var bytes = (size <= BufferSize ? receiveBuffer : new byte[size]).AsSpan(0, size);
             input.ReadExactly(bytes);
             return Frame.Parser.ParseFrom(bytes);
         }
@@ -104,35 +104,39 @@ internal sealed class ShimChannel
 
     private void RunWriter()
     {
-        for (var writing = new ArrayBufferWriter<byte>(); Swap(ref writing); writing = Recycle(writing))
+        for (
+            var writing = new ArrayBufferWriter<byte>();
+            WaitAndSwapSendBuffer(ref writing);
+            writing = RecycleBuffer(writing)
+        )
         {
-            if (!Try(() => output.Write(writing.WrittenSpan)))
+            if (!TryRunIo(() => output.Write(writing.WrittenSpan)))
                 Close();
         }
 
-        Try(closeOutput);
-        flushed.SetResult();
+        TryRunIo(closeOutput);
+        flushCompletion.SetResult();
     }
 
-    private bool Swap(ref ArrayBufferWriter<byte> empty)
+    private bool WaitAndSwapSendBuffer(ref ArrayBufferWriter<byte> empty)
     {
         lock (gate)
         {
-            while (pending.WrittenCount == 0 && !isClosed)
+            while (sendBuffer.WrittenCount == 0 && !isClosed)
                 Monitor.Wait(gate);
-            (pending, empty) = (empty, pending);
+            (sendBuffer, empty) = (empty, sendBuffer);
             return empty.WrittenCount > 0;
         }
     }
 
     // Drops an oversized buffer, so that one burst does not hold memory for the life of the process.
-    private static ArrayBufferWriter<byte> Recycle(ArrayBufferWriter<byte> buffer)
+    private static ArrayBufferWriter<byte> RecycleBuffer(ArrayBufferWriter<byte> buffer)
     {
         buffer.ResetWrittenCount();
         return buffer.Capacity > 64 * BufferSize ? new() : buffer;
     }
 
-    private static bool Try(Action call)
+    private static bool TryRunIo(Action call)
     {
         try
         {

@@ -9,7 +9,7 @@ namespace Dcron.Runners.Shell.Shim;
 /// <summary>A command in a shim, as the node sees it.</summary>
 public sealed class ShimCommand
 {
-    private readonly TaskCompletionSource<(RunEnd End, ResourceUsage? Usage)> ended = new(
+    private readonly TaskCompletionSource<(RunEnd End, ResourceUsage? Usage)> resultSource = new(
         TaskCreationOptions.RunContinuationsAsynchronously
     );
     private readonly Held description;
@@ -25,20 +25,21 @@ public sealed class ShimCommand
     public AttemptId Id { get; }
 
     /// <summary>The executor process that started the command.</summary>
-    public Incarnation Owner => Shim.Owner;
+    public Incarnation OwnerIncarnation => Shim.OwnerIncarnation;
 
     public DateTimeOffset StartedAt => DateTimeOffset.FromUnixTimeMilliseconds(description.StartedAt);
 
-    /// <inheritdoc cref="Handover.Context"/>
-    public ReadOnlyMemory<byte> Context => description.Context.Memory;
+    /// <inheritdoc cref="Handover.EncodedAttempt"/>
+    public ReadOnlyMemory<byte> HandoverContext => description.Context.Memory;
 
     /// <summary>A replica of the shim's buffer, with the same offsets.</summary>
     public OutputBuffer Output { get; }
 
-    public bool HasEnded => ended.Task.IsCompleted;
+    public bool HasEnded => resultSource.Task.IsCompleted;
 
-    /// <inheritdoc cref="RunEnd.Files"/>
-    public IReadOnlyList<OutputFileResult>? Files => HasEnded ? ended.Task.Result.End.Files : null;
+    /// <inheritdoc cref="RunEnd.OutputFileResults"/>
+    public IReadOnlyList<OutputFileResult>? OutputFileResults =>
+        HasEnded ? resultSource.Task.Result.End.OutputFileResults : null;
 
     /// <summary>Null until the shim reports the process.</summary>
     public ProcessIdentity? Process { get; private set; }
@@ -52,11 +53,11 @@ public sealed class ShimCommand
     /// <summary>
     /// Waits for the result and forwards stop requests to the shim. Never completes after the node has detached.
     /// </summary>
-    public async Task<RunEnd> WaitAsync(Run run, CancellationToken stop)
+    public async Task<RunEnd> WaitForResultAsync(Run run, CancellationToken stop)
     {
         using var stopping = stop.Register(() =>
         {
-            var (outcome, reason) = run.StopReason?.Invoke() ?? new StopReason(Outcome.Cancelled, "stopped");
+            var (outcome, reason) = run.GetStopReason?.Invoke() ?? new StopReason(Outcome.Cancelled, "stopped");
             Shim.Send(
                 new Frame
                 {
@@ -69,8 +70,8 @@ public sealed class ShimCommand
                 }
             );
         });
-        using var killing = run.Kill.Register(() => Shim.Send(new Frame { Kill = Key }));
-        var (end, usage) = await ended.Task;
+        using var killing = run.KillToken.Register(() => Shim.Send(new Frame { Kill = Key }));
+        var (end, usage) = await resultSource.Task;
         if (usage is not null)
             run.OnResourceUsage?.Invoke(usage);
         return end;
@@ -82,5 +83,5 @@ public sealed class ShimCommand
         OnProcessStarted?.Invoke(process.Pid);
     }
 
-    internal void SetResult(RunEnd end, ResourceUsage? usage) => ended.TrySetResult((end, usage));
+    internal void SetResult(RunEnd end, ResourceUsage? usage) => resultSource.TrySetResult((end, usage));
 }

@@ -14,38 +14,40 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
     /// Unanswered pings after which a shim is considered frozen. It is a count and not a timeout, because the whole
     /// machine may have been paused.
     /// </summary>
-    public const int MaxUnanswered = 60;
+    public const int MaxUnansweredPings = 60;
 
     /// <summary>Unanswered pings after which new commands go to another shim.</summary>
-    public const int MaxUnansweredBeforeStart = 3;
+    public const int MaxUnansweredPingsForNewCommands = 3;
 
     /// <summary>A shim that sent a frame this recently is not pinged before a start, to save a round trip.</summary>
     private static readonly TimeSpan PingSkipWindow = TimeSpan.FromMilliseconds(100);
 
     private readonly Lock gate = new();
-    private readonly Dictionary<ulong, ShimCommand> running = [];
-    private readonly List<ShimCommand> held = [];
-    private readonly TaskCompletionSource<Welcome?> welcomed = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private ulong lastKey;
+    private readonly Dictionary<ulong, ShimCommand> runningCommands = [];
+    private readonly List<ShimCommand> inheritedCommands = [];
+    private readonly TaskCompletionSource<Welcome?> handshakeCompletion = new(
+        TaskCreationOptions.RunContinuationsAsynchronously
+    );
+    private ulong lastCommandKey;
     private TaskCompletionSource<bool>? pendingPing;
     private long lastFrameAt;
-    private int unanswered;
+    private int unansweredPings;
     private bool isDetached,
         isDead;
 
     public required int Pid { get; init; }
 
-    public bool HasScope { get; init; }
+    public bool HasSystemdScope { get; init; }
 
     /// <summary>
     /// Whether the node's next process can attach to the shim, which then keeps each result until the node releases it.
     /// </summary>
     public bool IsListening { get; set; }
 
-    public Incarnation Owner { get; private set; }
+    public Incarnation OwnerIncarnation { get; private set; }
 
     /// <summary>The commands that the shim had when this node attached.</summary>
-    public IReadOnlyList<ShimCommand> InheritedCommands => held;
+    public IReadOnlyList<ShimCommand> InheritedCommands => inheritedCommands;
 
     public bool IsDead
     {
@@ -64,7 +66,7 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
         get
         {
             lock (gate)
-                return (lastKey > 0 && running.Count > 0) || pendingPing is not null;
+                return (lastCommandKey > 0 && runningCommands.Count > 0) || pendingPing is not null;
         }
     }
 
@@ -72,9 +74,9 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
     public async Task<Welcome?> OpenAsync(TimeSpan timeout)
     {
         new Thread(RunReader) { IsBackground = true, Name = "shim reader" }.UnsafeStart();
-        await welcomed.Task.WaitCountedAsync(timeout, clock);
-        welcomed.TrySetResult(null);
-        return await welcomed.Task;
+        await handshakeCompletion.Task.WaitWithPauseTolerantTimeoutAsync(timeout, clock);
+        handshakeCompletion.TrySetResult(null);
+        return await handshakeCompletion.Task;
     }
 
     /// <summary>Returns false if the shim is frozen or dead, or the node has detached.</summary>
@@ -89,7 +91,7 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
             if (clock.GetElapsedTime(lastFrameAt) < PingSkipWindow)
                 return Task.FromResult(true);
             pendingPing = new(TaskCreationOptions.RunContinuationsAsynchronously);
-            if (unanswered > MaxUnansweredBeforeStart)
+            if (unansweredPings > MaxUnansweredPingsForNewCommands)
                 pendingPing.SetResult(false);
             channel.Send(new Frame { Ping = stamp });
             return pendingPing.Task;
@@ -97,14 +99,19 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
     }
 
     /// <summary>Returns null, and starts nothing, if the shim has died or the node has detached.</summary>
-    public ShimCommand? Start(Start start, Run run)
+    public ShimCommand? StartCommand(Start start, Run run)
     {
         lock (gate)
         {
             if (isDead || isDetached)
                 return null;
-            start.Held.Key = ++lastKey;
-            var command = running[lastKey] = new ShimCommand(this, run.Attempt.Id, start.Held, run.Output)
+            start.Held.Key = ++lastCommandKey;
+            var command = runningCommands[lastCommandKey] = new ShimCommand(
+                this,
+                run.Attempt.Id,
+                start.Held,
+                run.Output
+            )
             {
                 OnProcessStarted = run.OnProcessStarted,
             };
@@ -122,14 +129,14 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
         int count;
         lock (gate)
         {
-            if ((running.Count == 0 && pendingPing is null) || isDetached)
+            if ((runningCommands.Count == 0 && pendingPing is null) || isDetached)
                 return;
-            count = ++unanswered;
-            if (count > MaxUnansweredBeforeStart)
+            count = ++unansweredPings;
+            if (count > MaxUnansweredPingsForNewCommands)
                 pendingPing?.TrySetResult(false);
         }
 
-        if (count > MaxUnanswered)
+        if (count > MaxUnansweredPings)
             killShim();
         else
             channel.Send(new Frame { Ping = stamp });
@@ -145,7 +152,7 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
         }
 
         channel.Close();
-        return channel.Flushed;
+        return channel.FlushCompleted;
     }
 
     private void RunReader()
@@ -154,7 +161,7 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
         {
             lock (gate)
             {
-                unanswered = 0;
+                unansweredPings = 0;
                 lastFrameAt = clock.GetTimestamp();
                 CompletePing(true);
                 if (!isDetached)
@@ -168,17 +175,17 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
         {
             isDead = true;
             CompletePing(false);
-            abandoned = isDetached ? [] : [.. running.Values];
+            abandoned = isDetached ? [] : [.. runningCommands.Values];
             if (!isDetached)
-                running.Clear();
+                runningCommands.Clear();
         }
 
-        welcomed.TrySetResult(null);
+        handshakeCompletion.TrySetResult(null);
         if (abandoned.Count == 0)
             return;
         // The shim may still be alive if it only sent invalid data. It must not start anything else.
         killShim();
-        Kill(abandoned);
+        KillAbandonedCommands(abandoned);
     }
 
     private void CompletePing(bool responds)
@@ -192,8 +199,8 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
         switch (frame.KindCase)
         {
             case Frame.KindOneofCase.Held when AttemptId.TryParse(frame.Held.Attempt, out var id):
-                held.Add(
-                    running[frame.Held.Key] = new ShimCommand(
+                inheritedCommands.Add(
+                    runningCommands[frame.Held.Key] = new ShimCommand(
                         this,
                         id,
                         frame.Held,
@@ -202,25 +209,27 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
                 );
                 break;
             case Frame.KindOneofCase.Welcome:
-                Owner = new Incarnation(frame.Welcome.Owner);
+                OwnerIncarnation = new Incarnation(frame.Welcome.Owner);
                 IsListening &= frame.Welcome.WhyNoSocket.Length == 0;
-                welcomed.TrySetResult(frame.Welcome);
+                handshakeCompletion.TrySetResult(frame.Welcome);
                 break;
             case Frame.KindOneofCase.Began:
-                running.GetValueOrDefault(frame.Began.Key)?.SetStarted(new(frame.Began.Pid, frame.Began.Started));
+                runningCommands
+                    .GetValueOrDefault(frame.Began.Key)
+                    ?.SetStarted(new(frame.Began.Pid, frame.Began.Started));
                 break;
             case Frame.KindOneofCase.Output:
-                running
+                runningCommands
                     .GetValueOrDefault(frame.Output.Key)
-                    ?.Output.Replicate(frame.Output.Offset, frame.Output.Bytes.Span);
+                    ?.Output.AppendReplicatedChunk(frame.Output.Offset, frame.Output.Bytes.Span);
                 break;
-            case Frame.KindOneofCase.Ended when running.Remove(frame.Ended.Key, out var command):
+            case Frame.KindOneofCase.Ended when runningCommands.Remove(frame.Ended.Key, out var command):
                 command.SetResult(frame.Ended.ToRunEnd(), frame.Ended.ToUsage());
                 break;
         }
     }
 
-    private void Kill(List<ShimCommand> abandoned)
+    private void KillAbandonedCommands(List<ShimCommand> abandoned)
     {
         var unreported = new UnrecordedProcessFinder();
         foreach (var command in abandoned)
@@ -231,7 +240,7 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
                 if ((command.Process ?? unreported.Find(command.Id)) is not { } process)
                     reason =
                         $"the shim of node {node} ended before it confirmed the start; the command may not have run";
-                else if (Session.HasSurvivors(process, Unix.Current))
+                else if (Session.HasLiveLeaderOrMembers(process, Unix.Current))
                     Session.Signal(process.Pid, LibC.SigKill, Unix.Current);
             }
             catch (IOException fault)
@@ -240,7 +249,7 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
                     $"the shim of node {node} ended while it ran, and its processes could not be found: {fault.Message}";
             }
 
-            command.SetResult(new RunEnd(Outcome.Lost, null, reason) { Files = [] }, null);
+            command.SetResult(new RunEnd(Outcome.Lost, null, reason) { OutputFileResults = [] }, null);
         }
     }
 }

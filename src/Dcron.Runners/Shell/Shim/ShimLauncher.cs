@@ -7,8 +7,13 @@ namespace Dcron.Runners.Shell.Shim;
 /// <summary>
 /// Starts a shim in its own session. Under systemd it also gets its own scope if its commands must outlive the service.
 /// </summary>
-/// <param name="died">Called with the cause if a shim that has started ends abnormally.</param>
-internal sealed class ShimLauncher(ShimOptions options, TimeProvider clock, Action<string> warn, Action<string> died)
+/// <param name="onShimCrashed">Called with the cause if a shim that has started ends abnormally.</param>
+internal sealed class ShimLauncher(
+    ShimOptions options,
+    TimeProvider clock,
+    Action<string> logWarning,
+    Action<string> onShimCrashed
+)
 {
     // The node's runtime settings favor throughput. A shim needs little CPU, and several may run at once.
     private static readonly Dictionary<string, string> LowMemoryRuntimeSettings = new(StringComparer.Ordinal)
@@ -21,9 +26,9 @@ internal sealed class ShimLauncher(ShimOptions options, TimeProvider clock, Acti
     };
 
     /// <summary>Why commands would not survive a node restart although adoption is on, or null.</summary>
-    public string? Problem { get; private set; }
+    public string? AdoptionProblem { get; private set; }
 
-    private bool ShouldListen => options is { Adopts: true, SocketFolder: not null };
+    private bool ShouldListen => options is { IsAdoptionEnabled: true, SocketFolder: not null };
 
     /// <exception cref="CannotStartException"/>
     public async Task<ShimConnection> StartAsync()
@@ -34,7 +39,7 @@ internal sealed class ShimLauncher(ShimOptions options, TimeProvider clock, Acti
             && await StartInScopeAsync(service, withOomPolicy: true) is { } scoped
         )
             return scoped;
-        return await StartAsync(options.Program, hasScope: false);
+        return await StartAsync(options.ShimCommandLine, hasScope: false);
     }
 
     private async Task<ShimConnection?> StartInScopeAsync(SystemdService service, bool withOomPolicy)
@@ -42,7 +47,7 @@ internal sealed class ShimLauncher(ShimOptions options, TimeProvider clock, Acti
         try
         {
             return await StartAsync(
-                [.. service.GetScopeCommandPrefix(withOomPolicy), .. options.Program],
+                [.. service.GetScopeCommandPrefix(withOomPolicy), .. options.ShimCommandLine],
                 hasScope: true
             );
         }
@@ -51,8 +56,8 @@ internal sealed class ShimLauncher(ShimOptions options, TimeProvider clock, Acti
             if (withOomPolicy)
                 return await StartInScopeAsync(service, withOomPolicy: false);
             if (!service.KeepsChildrenOnStop())
-                warn(
-                    Problem =
+                logWarning(
+                    AdoptionProblem =
                         $"The shim has no systemd scope: {fault.Message}. To let commands survive a restart, set KillMode=process in {service.Unit}."
                 );
             return null;
@@ -77,7 +82,7 @@ internal sealed class ShimLauncher(ShimOptions options, TimeProvider clock, Acti
         var init = new Init
         {
             Node = options.Node,
-            Owner = options.Owner.Value,
+            Owner = options.OwnerIncarnation.Value,
             SocketFolder = ShouldListen ? ChooseSocketFolder() : "",
             HasScope = hasScope,
         };
@@ -86,7 +91,7 @@ internal sealed class ShimLauncher(ShimOptions options, TimeProvider clock, Acti
         var connection = new ShimConnection(channel, process.Kill, options.Node, clock)
         {
             Pid = process.Pid,
-            HasScope = hasScope,
+            HasSystemdScope = hasScope,
             IsListening = ShouldListen,
         };
         if (await connection.OpenAsync(options.AttachTimeout) is not { } welcome)
@@ -100,13 +105,13 @@ internal sealed class ShimLauncher(ShimOptions options, TimeProvider clock, Acti
 
         if (welcome.WhyNoSocket.Length > 0)
         {
-            Problem =
+            AdoptionProblem =
                 $"The shim cannot listen in {options.SocketFolder}: {welcome.WhyNoSocket.TrimEnd('.')}. "
                 + "Commands cannot be adopted. Fix that, and restart the node.";
-            warn(Problem);
+            logWarning(AdoptionProblem);
         }
 
-        _ = WarnOfDeathAsync(process, errors);
+        _ = ReportAbnormalExitAsync(process, errors);
         return connection;
     }
 
@@ -115,7 +120,9 @@ internal sealed class ShimLauncher(ShimOptions options, TimeProvider clock, Acti
         var folder = options.SocketFolder!;
         try
         {
-            return options.Fallback is null || FallbackFolder.IsWritable(folder) ? folder : options.Fallback.Open();
+            return options.FallbackSocketFolder is null || FallbackFolder.IsWritable(folder)
+                ? folder
+                : options.FallbackSocketFolder.GetOrCreatePath();
         }
         catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
         {
@@ -124,12 +131,12 @@ internal sealed class ShimLauncher(ShimOptions options, TimeProvider clock, Acti
         }
     }
 
-    private async Task WarnOfDeathAsync(ChildProcess process, Task<string> errors)
+    private async Task ReportAbnormalExitAsync(ChildProcess process, Task<string> errors)
     {
         if (await process.Exited is not { Code: not 0 } exit)
             return;
-        died(exit.Reason);
-        warn(
+        onShimCrashed(exit.Reason);
+        logWarning(
             $"The shim (process {process.Pid}) has ended: {exit.Reason}. Its commands are lost; a new shim takes its place. {await errors}".TrimEnd()
         );
     }

@@ -6,16 +6,16 @@ namespace Dcron.Runners.Shell.Shim;
 /// <summary>How an executor starts its shim and finds the shims of its earlier processes.</summary>
 /// <param name="SocketFolder">An absolute path, or null if the node has no data directory.</param>
 public sealed record ShimOptions(
-    ImmutableArray<string> Program,
+    ImmutableArray<string> ShimCommandLine,
     string Node,
-    Incarnation Owner,
+    Incarnation OwnerIncarnation,
     string? SocketFolder,
-    bool Adopts
+    bool IsAdoptionEnabled
 )
 {
     /// <summary>How long a shim may take to start, or to answer a later node process that attaches.</summary>
     public TimeSpan AttachTimeout { get; init; } = TimeSpan.FromSeconds(20);
 
     /// <summary>Optional location for the socket while <see cref="SocketFolder"/> is not writable.</summary>
-    public FallbackFolder? Fallback { get; init; }
+    public FallbackFolder? FallbackSocketFolder { get; init; }
 }

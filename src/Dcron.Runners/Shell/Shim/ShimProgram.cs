@@ -31,7 +31,7 @@ public static class ShimProgram
             LibC.SetThreadName(ProcessName);
         ThreadPool.GetMinThreads(out var threads, out var forInput);
         ThreadPool.SetMinThreads(Math.Max(threads, MinWorkerThreads), forInput);
-        LoadLibraries();
+        PreloadAssemblies();
 
         var server = new ShimServer(TimeProvider.System, new BootClock());
         PosixSignal[] signals = [PosixSignal.SIGTERM, PosixSignal.SIGHUP, (PosixSignal)Unix.Current.SigUsr2];
@@ -44,7 +44,11 @@ public static class ShimProgram
                 if (signal == PosixSignal.SIGTERM)
                     server.Terminate();
             }));
-        var node = new ShimChannel(Open(0, FileAccess.Read), Open(1, FileAccess.Write), () => LibC.RedirectToNull(1));
+        var node = new ShimChannel(
+            OpenStandardStream(0, FileAccess.Read),
+            OpenStandardStream(1, FileAccess.Write),
+            () => LibC.RedirectToNull(1)
+        );
         if (node.Receive()?.Init is not { } init)
             return RejectDirectInvocation();
         server.Run(init, node);
@@ -63,12 +67,12 @@ public static class ShimProgram
 
     // The descriptor is never closed. Otherwise a command's pipe could reuse its number and be overwritten when the
     // command's standard streams are set up.
-    private static FileStream Open(int descriptor, FileAccess access) =>
+    private static FileStream OpenStandardStream(int descriptor, FileAccess access) =>
         new(new SafeFileHandle(descriptor, ownsHandle: false), access, bufferSize: 0);
 
     // Loads assemblies early, because an upgrade may replace or delete their files while this process runs. The node's
     // warm-up command loads the rest.
-    private static void LoadLibraries()
+    private static void PreloadAssemblies()
     {
         string[] needed =
         [

@@ -22,17 +22,17 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
     private static readonly TimeSpan DetachWindow = TimeSpan.FromSeconds(10);
 
     private readonly Lock gate = new();
-    private readonly Dictionary<ulong, HeldCommand> held = [];
-    private readonly HashSet<HeldCommand> running = [];
-    private readonly HashSet<Task> openOutputs = [];
-    private readonly ConcurrentDictionary<string, Cgroups> cgroups = [];
-    private Init init = new();
-    private ShimSocket? address;
+    private readonly Dictionary<ulong, HeldCommand> commandsByKey = [];
+    private readonly HashSet<HeldCommand> runningCommands = [];
+    private readonly HashSet<Task> outputClosedTasks = [];
+    private readonly ConcurrentDictionary<string, Cgroups> cgroupsByFolder = [];
+    private Init initMessage = new();
+    private ShimSocket? socketFile;
     private Socket? listener;
-    private ShimChannel? node;
-    private ITimer? tick;
+    private ShimChannel? nodeChannel;
+    private ITimer? tickTimer;
     private bool isTicking;
-    private bool isConfirmed;
+    private bool isNodeConfirmedByScheduler;
     private long lastHeartbeatAt = long.MinValue;
     private long terminatedAt;
     private volatile bool isTerminated;
@@ -50,32 +50,32 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
     /// <summary>Returns when no node needs this shim and no process writes to its pipes.</summary>
     public void Run(Init given, ShimChannel owner)
     {
-        init = given;
-        if (init.HasScope)
-            LeaveScopeRoot();
-        Serve(owner, Listen(), isOwner: true);
-        while (HoldsCommands())
+        initMessage = given;
+        if (initMessage.HasScope)
+            MoveOutOfScopeRootCgroup();
+        ServeNodeConnection(owner, Listen(), isOwner: true);
+        while (ShouldKeepServing())
         {
-            if (Accept() is { } successor)
-                Serve(ShimChannel.FromSocket(successor), "", isOwner: false);
+            if (AcceptNodeConnection() is { } successor)
+                ServeNodeConnection(ShimChannel.FromSocket(successor), "", isOwner: false);
         }
 
         listener?.Dispose();
-        if (File.Exists(address?.Path))
-            address.Remove();
+        if (File.Exists(socketFile?.Path))
+            socketFile.Remove();
         // A daemon that a command left behind would die of SIGPIPE without a reader.
         Task closed;
         lock (gate)
-            closed = Task.WhenAll(openOutputs);
+            closed = Task.WhenAll(outputClosedTasks);
         while (!isTerminated && !closed.Wait(PollInterval)) { }
     }
 
     // A cgroup with processes cannot have child cgroups, and a reload may enable limits at any time.
-    private void LeaveScopeRoot()
+    private void MoveOutOfScopeRootCgroup()
     {
         try
         {
-            cgroups[""] = Cgroups.Open(Cgroups.FindCurrent(), []);
+            cgroupsByFolder[""] = Cgroups.Open(Cgroups.FindCurrentFolder(), []);
         }
         catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
         {
@@ -86,15 +86,15 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
     /// <returns>Why a later node process cannot attach. Empty if it can, or if adoption is off.</returns>
     private string Listen()
     {
-        if (init.SocketFolder.Length == 0)
+        if (initMessage.SocketFolder.Length == 0)
             return "";
         try
         {
-            address = new ShimSocket(
-                init.SocketFolder,
+            socketFile = new ShimSocket(
+                initMessage.SocketFolder,
                 ProcessIdentity.Find(Environment.ProcessId) ?? throw new IOException("/proc is not mounted")
             );
-            listener = address.Listen();
+            listener = socketFile.Listen();
             return "";
         }
         catch (Exception fault)
@@ -104,7 +104,7 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
         }
     }
 
-    private Socket? Accept()
+    private Socket? AcceptNodeConnection()
     {
         if (listener is null)
         {
@@ -130,33 +130,33 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
         return null;
     }
 
-    private bool HoldsCommands()
+    private bool ShouldKeepServing()
     {
-        var mayBeAdopted = !isTerminated && listener is not null && File.Exists(address!.Path);
+        var mayBeAdopted = !isTerminated && listener is not null && File.Exists(socketFile!.Path);
         lock (gate)
         {
             if (!isTerminated)
-                return (mayBeAdopted ? held.Count : running.Count) > 0;
-            foreach (var command in running.ToList())
-                command.Stop.Request(Outcome.Lost, CutOff.FormatReason(init.Node));
-            return running.Count > 0;
+                return (mayBeAdopted ? commandsByKey.Count : runningCommands.Count) > 0;
+            foreach (var command in runningCommands.ToList())
+                command.StopControl.RequestStop(Outcome.Lost, CutOff.FormatReason(initMessage.Node));
+            return runningCommands.Count > 0;
         }
     }
 
-    private void Serve(ShimChannel channel, string whyNoSocket, bool isOwner)
+    private void ServeNodeConnection(ShimChannel channel, string whyNoSocket, bool isOwner)
     {
         lock (gate)
         {
             // Attaching does not reset the fence deadlines, because a restarted node may crash repeatedly without ever
             // reaching a scheduler.
-            node = channel;
-            isConfirmed = isOwner;
-            foreach (var command in held.Values.Where(command => command.IsAdoptable))
+            nodeChannel = channel;
+            isNodeConfirmedByScheduler = isOwner;
+            foreach (var command in commandsByKey.Values.Where(command => command.IsAdoptable))
                 command.SendFullState(channel);
             channel.Send(
                 new Frame
                 {
-                    Welcome = new() { Owner = init.Owner, WhyNoSocket = whyNoSocket },
+                    Welcome = new() { Owner = initMessage.Owner, WhyNoSocket = whyNoSocket },
                 }
             );
         }
@@ -169,8 +169,8 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
 
         lock (gate)
         {
-            node = null;
-            isConfirmed = false;
+            nodeChannel = null;
+            isNodeConfirmedByScheduler = false;
             if (clock.GetElapsedTime(terminatedAt) > DetachWindow)
                 isTerminated = false;
         }
@@ -183,41 +183,48 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
         switch (frame.KindCase)
         {
             case Frame.KindOneofCase.Start:
-                Start(frame.Start);
+                StartCommand(frame.Start);
                 break;
             case Frame.KindOneofCase.Stop:
-                held.GetValueOrDefault(frame.Stop.Key)?.Stop.Request((Outcome)frame.Stop.Outcome, frame.Stop.Reason);
+                commandsByKey
+                    .GetValueOrDefault(frame.Stop.Key)
+                    ?.StopControl.RequestStop((Outcome)frame.Stop.Outcome, frame.Stop.Reason);
                 break;
             case Frame.KindOneofCase.Kill:
-                held.GetValueOrDefault(frame.Kill)?.Stop.Kill();
+                commandsByKey.GetValueOrDefault(frame.Kill)?.StopControl.Kill();
                 break;
             case Frame.KindOneofCase.Confirm:
-                isConfirmed = true;
+                isNodeConfirmedByScheduler = true;
                 lastHeartbeatAt = frame.Confirm;
                 break;
             case Frame.KindOneofCase.Forget:
                 foreach (var key in frame.Forget.Keys)
-                    held.Remove(key);
+                    commandsByKey.Remove(key);
                 break;
             case Frame.KindOneofCase.Ping:
-                if (isConfirmed)
+                if (isNodeConfirmedByScheduler)
                     lastHeartbeatAt = frame.Ping;
                 from.Send(new Frame { Pong = true });
                 break;
         }
     }
 
-    private void Start(Start start)
+    private void StartCommand(Start start)
     {
         var command = new HeldCommand(start, clock);
-        held.Add(command.Key, command);
-        running.Add(command);
-        tick ??= clock.CreateTimer(_ => Tick(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        commandsByKey.Add(command.Key, command);
+        runningCommands.Add(command);
+        tickTimer ??= clock.CreateTimer(
+            _ => EnforceDeadlinesAndSendUpdates(),
+            null,
+            Timeout.InfiniteTimeSpan,
+            Timeout.InfiniteTimeSpan
+        );
         if (!isTicking)
             ScheduleTick();
         // This process may have been frozen since the start request was sent, and the scheduler may have abandoned the
         // attempt.
-        command.EnforceFence(lastHeartbeatAt, bootClock.Milliseconds, init.Node);
+        command.EnforceFence(lastHeartbeatAt, bootClock.Milliseconds, initMessage.Node);
         // Starting a process blocks its thread, indefinitely on a hung file system.
         _ = Task.Run(() => RunCommandAsync(command, start));
     }
@@ -226,52 +233,54 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
     {
         try
         {
-            Finish(command, await command.RunAsync(start, GetCgroups));
+            CompleteCommand(command, await command.RunAsync(start, GetCgroups));
         }
         catch (Exception fault)
         {
             // Without a result the node would wait forever.
-            Finish(command, command.CreateFallbackResult(fault));
+            CompleteCommand(command, command.CreateFallbackResult(fault));
         }
     }
 
     private void ScheduleTick() =>
-        isTicking = running.Count > 0 && tick!.Change(TickInterval, Timeout.InfiniteTimeSpan);
+        isTicking = runningCommands.Count > 0 && tickTimer!.Change(TickInterval, Timeout.InfiniteTimeSpan);
 
     private Cgroups GetCgroups(string folder) =>
-        cgroups.GetOrAdd(folder, static its => Cgroups.FromOpenedFolder(its.Length > 0 ? its : Cgroups.FindCurrent()));
+        cgroupsByFolder.GetOrAdd(folder, static its =>
+            Cgroups.FromOpenedFolder(its.Length > 0 ? its : Cgroups.FindCurrentFolder())
+        );
 
-    private void Finish(HeldCommand command, Ended result)
+    private void CompleteCommand(HeldCommand command, Ended result)
     {
         lock (gate)
         {
             command.Result = result;
-            running.Remove(command);
+            runningCommands.Remove(command);
             if (!command.IsAdoptable)
-                held.Remove(command.Key);
-            if (node is not null)
-                command.Report(node);
+                commandsByKey.Remove(command.Key);
+            if (nodeChannel is not null)
+                command.SendUpdates(nodeChannel);
             if (command.OutputClosed.IsCompleted)
                 return;
-            openOutputs.RemoveWhere(closed => closed.IsCompleted);
-            openOutputs.Add(command.OutputClosed);
+            outputClosedTasks.RemoveWhere(closed => closed.IsCompleted);
+            outputClosedTasks.Add(command.OutputClosed);
         }
     }
 
-    private void Tick()
+    private void EnforceDeadlinesAndSendUpdates()
     {
         var now = bootClock.Milliseconds;
         lock (gate)
         {
             // Check the backlog once per tick. Otherwise one verbose command would keep all later ones from reporting.
-            var listening = node is { HasBacklog: false } ? node : null;
-            foreach (var command in running.ToList())
+            var listening = nodeChannel is { HasBacklog: false } ? nodeChannel : null;
+            foreach (var command in runningCommands.ToList())
             {
                 command.EnforceTimeout();
-                if (!isConfirmed)
-                    command.EnforceFence(lastHeartbeatAt, now, init.Node);
+                if (!isNodeConfirmedByScheduler)
+                    command.EnforceFence(lastHeartbeatAt, now, initMessage.Node);
                 if (command.Result is null && listening is not null)
-                    command.Report(listening);
+                    command.SendUpdates(listening);
             }
 
             ScheduleTick();

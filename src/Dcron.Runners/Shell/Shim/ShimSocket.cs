@@ -9,16 +9,17 @@ namespace Dcron.Runners.Shell.Shim;
 /// <summary>
 /// The socket on which a shim waits for the next process of its node. Its name identifies the shim's process.
 /// </summary>
-internal sealed record ShimSocket(string Folder, ProcessIdentity Shim)
+internal sealed record ShimSocket(string Folder, ProcessIdentity ShimProcess)
 {
     private const string Extension = ".sock";
 
     // sun_path holds 108 bytes on Linux and 104 on macOS.
     private const int MaxPathBytes = 100;
 
-    public string Path => System.IO.Path.Combine(Folder, Name);
+    public string Path => System.IO.Path.Combine(Folder, FileName);
 
-    private string Name => string.Create(CultureInfo.InvariantCulture, $"{Shim.Pid}-{Shim.Started}{Extension}");
+    private string FileName =>
+        string.Create(CultureInfo.InvariantCulture, $"{ShimProcess.Pid}-{ShimProcess.StartTicks}{Extension}");
 
     public static IReadOnlyList<ShimSocket> FindAll(string folder) =>
         !Directory.Exists(folder)
@@ -49,7 +50,7 @@ internal sealed record ShimSocket(string Folder, ProcessIdentity Shim)
         const UnixFileMode ownerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
         Directory.CreateDirectory(Folder, ownerOnly);
         File.SetUnixFileMode(Folder, ownerOnly);
-        return Open(
+        return CreateSocket(
             (socket, address) =>
             {
                 socket.Bind(address);
@@ -63,7 +64,7 @@ internal sealed record ShimSocket(string Folder, ProcessIdentity Shim)
     {
         try
         {
-            return Open((socket, address) => socket.Connect(address));
+            return CreateSocket((socket, address) => socket.Connect(address));
         }
         catch (SocketException refused)
             when (refused.SocketErrorCode == SocketError.ConnectionRefused || !File.Exists(Path))
@@ -85,12 +86,14 @@ internal sealed record ShimSocket(string Folder, ProcessIdentity Shim)
         }
     }
 
-    private Socket Open(Action<Socket, UnixDomainSocketEndPoint> use)
+    private Socket CreateSocket(Action<Socket, UnixDomainSocketEndPoint> use)
     {
         using var folder =
-            Encoding.UTF8.GetByteCount(Path) > MaxPathBytes && Unix.Current.HasProc ? LibC.OpenFolder(Folder) : null;
+            Encoding.UTF8.GetByteCount(Path) > MaxPathBytes && Unix.Current.HasProcFileSystem
+                ? LibC.OpenFolder(Folder)
+                : null;
         var address = new UnixDomainSocketEndPoint(
-            folder is null ? Path : $"/proc/self/fd/{folder.DangerousGetHandle()}/{Name}"
+            folder is null ? Path : $"/proc/self/fd/{folder.DangerousGetHandle()}/{FileName}"
         );
         var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         try

@@ -13,24 +13,28 @@ namespace Dcron.Runners.Shell.Shim;
 /// <summary>Converts commands and results to and from the protocol between a node and a shim.</summary>
 internal static class ShimWire
 {
-    public static long Milliseconds(this TimeSpan duration) => (long)duration.TotalMilliseconds;
+    public static long ToWholeMilliseconds(this TimeSpan duration) => (long)duration.TotalMilliseconds;
 
     /// <param name="hasScope">Whether the shim has its own systemd scope, and so creates cgroups there instead of under
     /// the node's.</param>
     public static Proto.Start ToProto(this Command command, bool hasScope)
     {
-        var start = new Proto.Start { Launch = ToProto(command.Launch), KillGrace = command.KillGrace.Milliseconds() };
+        var start = new Proto.Start
+        {
+            Launch = ToProto(command.Launch),
+            KillGrace = command.KillGrace.ToWholeMilliseconds(),
+        };
         if (command.Limits is var limits && limits != AttemptLimits.None)
         {
             start.Limits = new()
             {
-                Memory = limits.Memory,
+                Memory = limits.MemoryBytes,
                 CpuPercent = limits.CpuPercent,
-                CpuTime = limits.CpuTime.Milliseconds(),
+                CpuTime = limits.CpuTime.ToWholeMilliseconds(),
             };
-            start.Limits.Processes = limits.Processes;
+            start.Limits.Processes = limits.MaxProcesses;
             if (limits.Cgroups is { } cgroups)
-                start.Limits.Cgroup = hasScope && cgroups.IsOfThisProcess ? "" : cgroups.Folder;
+                start.Limits.Cgroup = hasScope && cgroups.IsInitialCgroupOfProcess ? "" : cgroups.Folder;
         }
 
         if (command.OutputFiles.Count > 0)
@@ -39,8 +43,8 @@ internal static class ShimWire
             start.Mail = ToProto(mail);
         if (command.Masking is not { } masking)
             return start;
-        start.Secrets.AddRange(masking.Forms.Select(ByteString.CopyFrom));
-        start.MaskingNotice = masking.Notice;
+        start.Secrets.AddRange(masking.EncodedSecrets.Select(ByteString.CopyFrom));
+        start.MaskingNotice = masking.UnmaskedSecretsNotice;
         return start;
     }
 
@@ -75,10 +79,10 @@ internal static class ShimWire
         if (end.ExitCode is { } code)
             ended.ExitCode = code;
         if (usage is not null)
-            ended.Cpu = usage.Cpu.Milliseconds();
+            ended.Cpu = usage.Cpu.ToWholeMilliseconds();
         if (usage?.PeakMemory is { } peak)
             ended.PeakMemory = peak;
-        if (end.Files is { } files)
+        if (end.OutputFileResults is { } files)
             ended.Files.AddRange(files.Select(ToProto));
         return ended;
     }
@@ -86,8 +90,8 @@ internal static class ShimWire
     public static RunEnd ToRunEnd(this Proto.Ended ended) =>
         new((Outcome)ended.Outcome, ended.HasExitCode ? ended.ExitCode : null, ended.Reason)
         {
-            At = DateTimeOffset.FromUnixTimeMilliseconds(ended.At),
-            Files = ended.Files.Count == 0 ? null : ended.Files.Select(ToResult).ToArray(),
+            EndedAt = DateTimeOffset.FromUnixTimeMilliseconds(ended.At),
+            OutputFileResults = ended.Files.Count == 0 ? null : ended.Files.Select(ToOutputFileResult).ToArray(),
         };
 
     public static ResourceUsage? ToUsage(this Proto.Ended ended)
@@ -106,9 +110,9 @@ internal static class ShimWire
             FullPath = file.FullPath,
             RealFolder = file.RealFolder,
         };
-        proto.Limit = file.Limit;
+        proto.Limit = file.MaxBytes;
         proto.IsPrivate = file.IsPrivate;
-        proto.AppearsComplete = file.AppearsComplete;
+        proto.AppearsComplete = file.IsHiddenUntilComplete;
         if (file.Owner is var (user, group))
         {
             proto.OwnerUser = user;
@@ -118,11 +122,11 @@ internal static class ShimWire
     }
 
     private static OutputFile ToOutputFile(Proto.FileCopy proto) =>
-        new(JobId.Of(proto.Job), proto.Folder, proto.FullPath, proto.RealFolder)
+        new(JobId.Parse(proto.Job), proto.Folder, proto.FullPath, proto.RealFolder)
         {
-            Limit = proto.Limit,
+            MaxBytes = proto.Limit,
             IsPrivate = proto.IsPrivate,
-            AppearsComplete = proto.AppearsComplete,
+            IsHiddenUntilComplete = proto.AppearsComplete,
             Owner = proto.HasOwnerUser ? (proto.OwnerUser, proto.OwnerGroup) : null,
         };
 
@@ -134,7 +138,7 @@ internal static class ShimWire
         return proto;
     }
 
-    private static OutputFileResult ToResult(Proto.FileResult proto) =>
+    private static OutputFileResult ToOutputFileResult(Proto.FileResult proto) =>
         new(proto.Folder, proto.FullPath, proto.HasFailure ? proto.Failure : null);
 
     private static Proto.Launch ToProto(Launch launch)
@@ -161,7 +165,7 @@ internal static class ShimWire
             proto.MemoryLimit = limit;
         if (launch.OutputEncoding is not UTF8Encoding)
             proto.OutputEncoding = launch.OutputEncoding.WebName;
-        if (launch.Pam is { } pam)
+        if (launch.PamRequest is { } pam)
             proto.Pam = ToProto(pam);
         if (!launch.SuccessExitCodes.IsEmpty)
             proto.SuccessExitCodes.AddRange(launch.SuccessExitCodes);
@@ -185,42 +189,42 @@ internal static class ShimWire
             OutputEncoding = proto.HasOutputEncoding ? TextEncodings.Find(proto.OutputEncoding)! : Encoding.UTF8,
             MarkStderr = proto.MarkStderr,
             SuccessExitCodes = [.. proto.SuccessExitCodes],
-            Pam = proto.Pam is { } pam ? ToPamRequest(pam) : null,
+            PamRequest = proto.Pam is { } pam ? ToPamRequest(pam) : null,
         };
 
     private static Proto.PamRequest ToProto(PamRequest pam) =>
         new()
         {
-            Wrapper = { pam.Wrapper },
+            Wrapper = { pam.WrapperCommandLine },
             User = pam.Account.Name,
             Uid = pam.Account.Uid,
             Gid = pam.Account.Gid,
-            Use = (int)pam.Use,
-            Inherited = UnsafeByteOperations.UnsafeWrap(pam.Inherited),
+            Use = (int)pam.PamMode,
+            Inherited = UnsafeByteOperations.UnsafeWrap(pam.InheritedEnvironment),
             FallbackDirectory = pam.FallbackDirectory,
         };
 
     private static PamRequest ToPamRequest(Proto.PamRequest proto) =>
         new([.. proto.Wrapper], new Account(proto.User, proto.Uid, proto.Gid, Home: ""), (PamUse)proto.Use)
         {
-            Inherited = proto.Inherited.Memory,
+            InheritedEnvironment = proto.Inherited.Memory,
             FallbackDirectory = proto.FallbackDirectory,
         };
 
     private static Proto.Mail ToProto(CronMail mail) =>
         new()
         {
-            Sendmail = mail.Sendmail is { } sendmail ? ToProto(sendmail) : null,
+            Sendmail = mail.SendmailLaunch is { } sendmail ? ToProto(sendmail) : null,
             Headers = mail.Headers,
             Problem = mail.Problem,
-            OnlyFailures = mail.OnlyFailures,
-            Limit = mail.Limit,
+            OnlyFailures = mail.MailsOnlyFailures,
+            Limit = mail.MaxOutputBytes,
         };
 
     private static CronMail ToMail(Proto.Mail proto) =>
         new(proto.OnlyFailures, proto.Limit)
         {
-            Sendmail = proto.Sendmail is { } sendmail ? ToLaunch(sendmail) : null,
+            SendmailLaunch = proto.Sendmail is { } sendmail ? ToLaunch(sendmail) : null,
             Headers = proto.Headers,
             Problem = proto.Problem,
         };

@@ -15,7 +15,7 @@ namespace Dcron.Runners.Shell.Shim;
 /// </summary>
 public sealed class Shims
 {
-    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PingInterval = TimeSpan.FromSeconds(1);
 
     // How long a crash is reported. A dead shim is replaced immediately, so a crash loop would otherwise look healthy.
     private static readonly TimeSpan CrashReportDuration = TimeSpan.FromHours(1);
@@ -24,15 +24,15 @@ public sealed class Shims
     private readonly ShimOptions options;
     private readonly TimeProvider clock;
     private readonly IBootClock bootClock;
-    private readonly Action<string> warn;
+    private readonly Action<string> logWarning;
     private readonly List<ShimConnection> previousShims = [];
-    private readonly Dictionary<AttemptId, ShimCommand> unsettled = [];
-    private readonly List<ShimCommand> settled = [];
-    private readonly ITimer pings;
-    private List<ShimCommand> adopted = [];
+    private readonly Dictionary<AttemptId, ShimCommand> unacknowledgedCommands = [];
+    private readonly List<ShimCommand> acknowledgedCommands = [];
+    private readonly ITimer pingTimer;
+    private List<ShimCommand> adoptedCommands = [];
     private Task<ShimConnection>? currentShim;
-    private volatile string? problem;
-    private volatile Death? lastDeath;
+    private volatile string? startupProblem;
+    private volatile Death? lastCrash;
     private bool isDetached;
 
     public Shims(ShimOptions options, TimeProvider clock, IBootClock bootClock, Action<string> warn)
@@ -40,12 +40,12 @@ public sealed class Shims
         this.options = options;
         this.clock = clock;
         this.bootClock = bootClock;
-        this.warn = warn;
-        pings = clock.CreateTimer(
+        this.logWarning = warn;
+        pingTimer = clock.CreateTimer(
             _ => GetConnections().ForEach(shim => shim.Ping(bootClock.Milliseconds)),
             null,
-            Second,
-            Second
+            PingInterval,
+            PingInterval
         );
     }
 
@@ -55,31 +55,33 @@ public sealed class Shims
         get
         {
             lock (gate)
-                return unsettled.Values.Count(command => !command.HasEnded);
+                return unacknowledgedCommands.Values.Count(command => !command.HasEnded);
         }
     }
 
     /// <inheritdoc cref="Dcron.Core.Executor.PulseRequest.ShimProblem"/>
     public string? Problem =>
-        problem
+        startupProblem
         ?? (
-            lastDeath is { } death && clock.GetElapsedTime(death.Timestamp) < CrashReportDuration ? death.Problem : null
+            lastCrash is { } death && clock.GetElapsedTime(death.Timestamp) < CrashReportDuration
+                ? death.Description
+                : null
         );
 
     /// <summary>The pid of the shim that starts new commands, or null if none is running.</summary>
-    public int? OwnPid =>
+    public int? CurrentShimPid =>
         Volatile.Read(ref currentShim) is { IsCompletedSuccessfully: true, Result: { IsDead: false } shim }
             ? shim.Pid
             : null;
 
-    /// <inheritdoc cref="ShimOptions.Program"/>
-    internal ImmutableArray<string> Program => options.Program;
+    /// <inheritdoc cref="ShimOptions.ShimCommandLine"/>
+    internal ImmutableArray<string> ShimCommandLine => options.ShimCommandLine;
 
     /// <summary>Whether the attempt is running and the node's next process could adopt it.</summary>
     public bool IsAdoptable(AttemptId id)
     {
         lock (gate)
-            return unsettled.TryGetValue(id, out var command) && !command.HasEnded;
+            return unacknowledgedCommands.TryGetValue(id, out var command) && !command.HasEnded;
     }
 
     /// <summary>
@@ -90,8 +92,8 @@ public sealed class Shims
         foreach (var socket in ShimSocket.FindAll(socketFolder))
         {
             using var connected = socket.Connect();
-            if (connected is not null && socket.Shim.IsAlive)
-                _ = LibC.kill(socket.Shim.Pid, LibC.SigTerm);
+            if (connected is not null && socket.ShimProcess.IsAlive)
+                _ = LibC.kill(socket.ShimProcess.Pid, LibC.SigTerm);
         }
     }
 
@@ -102,7 +104,7 @@ public sealed class Shims
         var sockets = ShimSocket.FindAll(socketFolder);
         foreach (var socket in sockets)
             File.Delete(socket.Path);
-        return sockets.Count(socket => socket.Shim.IsAlive);
+        return sockets.Count(socket => socket.ShimProcess.IsAlive);
     }
 
     /// <summary>
@@ -111,14 +113,14 @@ public sealed class Shims
     /// </summary>
     public async Task OpenAsync()
     {
-        string?[] folders = [options.SocketFolder, options.Fallback?.Find()];
+        string?[] folders = [options.SocketFolder, options.FallbackSocketFolder?.FindExistingPath()];
         var attached = await Task.WhenAll(folders.OfType<string>().SelectMany(ShimSocket.FindAll).Select(AttachAsync));
         lock (gate)
         {
             previousShims.AddRange(attached.OfType<ShimConnection>());
             foreach (var command in previousShims.SelectMany(shim => shim.InheritedCommands))
-                unsettled[command.Id] = command;
-            adopted = [.. unsettled.Values];
+                unacknowledgedCommands[command.Id] = command;
+            adoptedCommands = [.. unacknowledgedCommands.Values];
         }
 
         TryGetOrStartShim(out _);
@@ -127,40 +129,38 @@ public sealed class Shims
     /// <summary>
     /// Returns the running and ended commands of earlier processes. Later calls return an empty list.
     /// </summary>
-    public IReadOnlyList<ShimCommand> TakeAdopted() => Interlocked.Exchange(ref adopted, []);
+    public IReadOnlyList<ShimCommand> TakeAdoptedCommands() => Interlocked.Exchange(ref adoptedCommands, []);
 
     /// <summary>
     /// Reports that the scheduler has confirmed the adoption, so the shims need not fence the commands.
     /// </summary>
-    public void Confirm() =>
+    public void ConfirmAdoption() =>
         GetConnections().ForEach(shim => shim.Send(new Frame { Confirm = bootClock.Milliseconds }));
 
-    /// <summary>
-    /// Marks a result as acknowledged by the scheduler and the history. <see cref="ForgetSettled"/> then notifies its
-    /// shim.
-    /// </summary>
-    public void Settle(AttemptId id)
+    /// <summary>Marks a result as acknowledged by the scheduler and the history.
+    /// <see cref="ReleaseAcknowledgedResults"/> then notifies its shim.</summary>
+    public void MarkResultAcknowledged(AttemptId id)
     {
         lock (gate)
         {
-            if (unsettled.Count > 0 && unsettled.Remove(id, out var command))
-                settled.Add(command);
+            if (unacknowledgedCommands.Count > 0 && unacknowledgedCommands.Remove(id, out var command))
+                acknowledgedCommands.Add(command);
         }
     }
 
     /// <summary>
     /// Lets the shims drop acknowledged results, and detaches from earlier shims that hold nothing else.
     /// </summary>
-    public void ForgetSettled()
+    public void ReleaseAcknowledgedResults()
     {
         lock (gate)
         {
-            foreach (var ofShim in settled.GroupBy(command => command.Shim))
+            foreach (var ofShim in acknowledgedCommands.GroupBy(command => command.Shim))
                 ofShim.Key.Send(new Frame { Forget = new() { Keys = { ofShim.Select(command => command.Key) } } });
-            settled.Clear();
+            acknowledgedCommands.Clear();
             foreach (
                 var done in previousShims.FindAll(shim =>
-                    !shim.IsBusy && !unsettled.Values.Any(command => command.Shim == shim)
+                    !shim.IsBusy && !unacknowledgedCommands.Values.Any(command => command.Shim == shim)
                 )
             )
             {
@@ -174,8 +174,8 @@ public sealed class Shims
     /// exchanged. Completes when the channels are flushed.</summary>
     public Task DetachAsync()
     {
-        ForgetSettled();
-        pings.Dispose();
+        ReleaseAcknowledgedResults();
+        pingTimer.Dispose();
         lock (gate)
             isDetached = true;
         _ = currentShim?.ContinueWith(
@@ -196,17 +196,17 @@ public sealed class Shims
             return RunEnd.Failed("stopped before it was started");
         if (await responding is not { } shim)
             return await RunAsync(command, run, stop);
-        var start = command.ToProto(shim.HasScope);
+        var start = command.ToProto(shim.HasSystemdScope);
         AddAttemptDetails(start, run, shim.IsListening);
         ShimCommand? started;
         lock (gate)
         {
-            started = shim.Start(start, run);
+            started = shim.StartCommand(start, run);
             if (started is not null && shim.IsListening && run.Handover is not null)
-                unsettled[started.Id] = started;
+                unacknowledgedCommands[started.Id] = started;
         }
 
-        return await (started?.WaitAsync(run, stop) ?? RunAsync(command, run, stop));
+        return await (started?.WaitForResultAsync(run, stop) ?? RunAsync(command, run, stop));
     }
 
     /// <summary>Returns null if the shim is dead or frozen. A frozen shim gets no start requests, because they could
@@ -225,7 +225,7 @@ public sealed class Shims
             currentShim = null;
         }
 
-        warn(
+        logWarning(
             $"The shim (process {shim.Pid}) does not respond. New commands start in a new shim. Unless it recovers, it is killed with its commands."
         );
         return null;
@@ -236,16 +236,16 @@ public sealed class Shims
         start.Stamp = bootClock.Milliseconds;
         start.Held = new Held { OutputLimit = run.Output.Capacity };
         if (run.Attempt.Timeout is { } timeout)
-            start.Timeout = timeout.Milliseconds();
+            start.Timeout = timeout.ToWholeMilliseconds();
         if (run.Handover is not { } handover)
             return;
-        if (handover.Fence is { } grace)
-            start.Fence = grace.Milliseconds();
+        if (handover.MaxNodeDowntime is { } grace)
+            start.Fence = grace.ToWholeMilliseconds();
         if (!isAdoptable)
             return;
         start.Held.Attempt = run.Attempt.Id.ToString();
         start.Held.StartedAt = handover.StartedAt.ToUnixTimeMilliseconds();
-        start.Held.Context = UnsafeByteOperations.UnsafeWrap(handover.Context);
+        start.Held.Context = UnsafeByteOperations.UnsafeWrap(handover.EncodedAttempt);
     }
 
     /// <summary>Starts a shim if there is none. Returns false if the node has detached.</summary>
@@ -267,15 +267,15 @@ public sealed class Shims
     {
         try
         {
-            var launcher = new ShimLauncher(options, clock, warn, RecordCrash);
+            var launcher = new ShimLauncher(options, clock, logWarning, RecordCrash);
             var shim = await launcher.StartAsync();
-            problem = launcher.Problem;
+            startupProblem = launcher.AdoptionProblem;
             return shim;
         }
         catch (CannotStartException fault)
         {
-            warn(
-                problem =
+            logWarning(
+                startupProblem =
                     $"Cannot start the shim, so commands fail on this node: {fault.Message}. Check the installation, and restart the node."
             );
             throw new CannotStartException($"node {options.Node} cannot start its shim: {fault.Message}", fault);
@@ -283,9 +283,9 @@ public sealed class Shims
     }
 
     private void RecordCrash(string cause) =>
-        lastDeath = new Death(
+        lastCrash = new Death(
             clock.GetTimestamp(),
-            $"The shim died at {Instants.Text(clock.GetUtcNow())} ({cause}), and any commands in it were lost. "
+            $"The shim died at {Instants.Format(clock.GetUtcNow())} ({cause}), and any commands in it were lost. "
                 + "Check the node's log, and the kernel's log for an out-of-memory kill."
         );
 
@@ -297,15 +297,15 @@ public sealed class Shims
                 return null;
             var shim = new ShimConnection(ShimChannel.FromSocket(connected), KillShim, options.Node, clock)
             {
-                Pid = socket.Shim.Pid,
+                Pid = socket.ShimProcess.Pid,
                 IsListening = true,
             };
             if (await shim.OpenAsync(options.AttachTimeout) is not null)
                 return shim;
             if (shim.IsDead)
                 return null;
-            warn(
-                $"The shim of an earlier process (process {socket.Shim.Pid}) does not respond. Killing it; its commands are lost."
+            logWarning(
+                $"The shim of an earlier process (process {socket.ShimProcess.Pid}) does not respond. Killing it; its commands are lost."
             );
             await shim.Detach();
             KillShim();
@@ -314,15 +314,15 @@ public sealed class Shims
         catch (Exception fault)
             when (fault is IOException or UnauthorizedAccessException or SocketException or ArgumentException)
         {
-            warn($"Cannot attach to the shim at {socket.Path}: {fault.Message}. Its commands are lost.");
+            logWarning($"Cannot attach to the shim at {socket.Path}: {fault.Message}. Its commands are lost.");
         }
 
         return null;
 
         void KillShim()
         {
-            if (socket.Shim.IsAlive)
-                _ = LibC.kill(socket.Shim.Pid, LibC.SigKill);
+            if (socket.ShimProcess.IsAlive)
+                _ = LibC.kill(socket.ShimProcess.Pid, LibC.SigKill);
         }
     }
 
@@ -334,5 +334,5 @@ public sealed class Shims
                 : [.. previousShims];
     }
 
-    private sealed record Death(long Timestamp, string Problem);
+    private sealed record Death(long Timestamp, string Description);
 }

@@ -9,7 +9,7 @@ namespace Dcron.Runners.Shell.Shim;
 /// </summary>
 internal sealed record SystemdService(string Unit, bool IsUserUnit)
 {
-    private static readonly string[] Folders = ["/usr/bin", "/bin"];
+    private static readonly string[] ProgramSearchFolders = ["/usr/bin", "/bin"];
 
     /// <summary>
     /// Returns null if systemd did not start this process directly. Descendants inherit its variables, so a node
@@ -17,11 +17,11 @@ internal sealed record SystemdService(string Unit, bool IsUserUnit)
     /// </summary>
     public static SystemdService? FindCurrent() =>
         OperatingSystem.IsLinux() && Directory.Exists("/run/systemd/system") && IsMainProcess()
-            ? Find(File.ReadLines("/proc/self/cgroup"))
+            ? FindInCgroupLines(File.ReadLines("/proc/self/cgroup"))
             : null;
 
     /// <param name="memberships">The lines of /proc/self/cgroup.</param>
-    public static SystemdService? Find(IEnumerable<string> memberships)
+    public static SystemdService? FindInCgroupLines(IEnumerable<string> memberships)
     {
         // A container on a cgroup v1 host has both hierarchies, and its systemd may use either.
         var path = memberships
@@ -47,7 +47,7 @@ internal sealed record SystemdService(string Unit, bool IsUserUnit)
         return
         [
             run,
-            ManagerOption,
+            UserOrSystemOption,
             "--scope",
             "--quiet",
             "--collect",
@@ -62,11 +62,11 @@ internal sealed record SystemdService(string Unit, bool IsUserUnit)
 
     public bool KeepsChildrenOnStop() =>
         FindProgram("systemctl") is { } control
-        && RunAndReadOutput(control, ManagerOption, "show", "--property=KillMode", "--", Unit).Trim()
+        && RunAndReadOutput(control, UserOrSystemOption, "show", "--property=KillMode", "--", Unit).Trim()
             is "KillMode=process"
                 or "KillMode=none";
 
-    private string ManagerOption => IsUserUnit ? "--user" : "--system";
+    private string UserOrSystemOption => IsUserUnit ? "--user" : "--system";
 
     // SYSTEMD_EXEC_PID exists since systemd 248.
     private static bool IsMainProcess() =>
@@ -76,7 +76,7 @@ internal sealed record SystemdService(string Unit, bool IsUserUnit)
                 && File.ReadLines("/proc/self/status").Contains("PPid:\t1");
 
     private static string? FindProgram(string name) =>
-        Folders.Select(folder => Path.Combine(folder, name)).FirstOrDefault(File.Exists);
+        ProgramSearchFolders.Select(folder => Path.Combine(folder, name)).FirstOrDefault(File.Exists);
 
     private static string RunAndReadOutput(string program, params string[] arguments)
     {

@@ -13,24 +13,32 @@ public sealed class JobObject(SafeHandle handle) : IDisposable
 {
     public const int KilledExitCode = -1;
 
-    private const uint MayQuery = 0x4,
-        MayTerminate = 0x8;
-    private const nint ThisProcess = -1;
+    private const uint QueryAccessRight = 0x4,
+        TerminateAccessRight = 0x8;
+    private const nint CurrentProcessHandle = -1;
 
     /// <param name="process">Must be suspended, so that it has no children yet.</param>
     /// <exception cref="Win32Exception"/>
     public static JobObject CreateForProcess(SafeHandle process, int pid)
     {
-        var job = Kernel32.CreateJobObjectW(0, ProcessIdentity.Find(pid) is { } first ? NameOf(first) : null);
+        var job = Kernel32.CreateJobObjectW(0, ProcessIdentity.Find(pid) is { } first ? GetJobObjectName(first) : null);
         try
         {
             if (job.IsInvalid)
                 throw new Win32Exception();
-            Kernel32.Check(Kernel32.AssignProcessToJobObject(job, process));
+            Kernel32.ThrowIfFailed(Kernel32.AssignProcessToJobObject(job, process));
             // A job object keeps its name only while a handle is open. Give the process a handle, so that the node can
             // find the job object after a crash.
-            Kernel32.Check(
-                Kernel32.DuplicateHandle(ThisProcess, job, process, out _, MayQuery, inherit: 0, options: 0)
+            Kernel32.ThrowIfFailed(
+                Kernel32.DuplicateHandle(
+                    CurrentProcessHandle,
+                    job,
+                    process,
+                    out _,
+                    QueryAccessRight,
+                    inherit: 0,
+                    options: 0
+                )
             );
             return new JobObject(job);
         }
@@ -44,7 +52,7 @@ public sealed class JobObject(SafeHandle handle) : IDisposable
     /// <summary>Kills a process tree that an earlier process of the node started.</summary>
     public static void KillOrphan(ProcessIdentity first)
     {
-        using var job = Kernel32.OpenJobObjectW(MayTerminate, inherit: 0, NameOf(first));
+        using var job = Kernel32.OpenJobObjectW(TerminateAccessRight, inherit: 0, GetJobObjectName(first));
         if (!job.IsInvalid && Kernel32.TerminateJobObject(job, KilledExitCode) != 0)
             return;
         try
@@ -66,5 +74,5 @@ public sealed class JobObject(SafeHandle handle) : IDisposable
 
     public void Dispose() => handle.Dispose();
 
-    private static string NameOf(ProcessIdentity first) => $"dcron-{first.Pid}-{first.Started}";
+    private static string GetJobObjectName(ProcessIdentity first) => $"dcron-{first.Pid}-{first.StartTicks}";
 }

@@ -12,19 +12,19 @@ namespace Dcron.Runners.Shell.Windows;
 /// </summary>
 internal sealed class WindowsChild : ChildProcess
 {
-    private const int PipeBytes = 64 * 1024;
+    private const int PipeBufferBytes = 64 * 1024;
 
     private readonly ProcessHandle process;
-    private readonly JobObject job;
+    private readonly JobObject jobObject;
 
     private WindowsChild(ProcessHandle process, int pid, JobObject job, Stream[] output, Stream? input)
     {
         this.process = process;
         Pid = pid;
-        this.job = job;
+        this.jobObject = job;
         Output = output;
         Input = input;
-        Exited = WaitAsync();
+        Exited = WaitForExitAsync();
     }
 
     public override int Pid { get; }
@@ -44,7 +44,7 @@ internal sealed class WindowsChild : ChildProcess
             if (launch.Stdin is null)
                 ours[0].Dispose();
             var started = CreateSuspended(launch, [.. theirs.Select(pipe => pipe.SafePipeHandle.DangerousGetHandle())]);
-            var child = Resume(started, [.. ours[1..]], launch.Stdin is null ? null : ours[0]);
+            var child = AssignToJobObjectAndResume(started, [.. ours[1..]], launch.Stdin is null ? null : ours[0]);
             ours.Clear();
             return child;
         }
@@ -67,7 +67,7 @@ internal sealed class WindowsChild : ChildProcess
     {
         if (process.WaitOne(0))
             return false;
-        job.Kill();
+        jobObject.Kill();
         return true;
     }
 
@@ -77,7 +77,7 @@ internal sealed class WindowsChild : ChildProcess
     {
         Kill();
         Input?.Dispose();
-        job.Dispose();
+        jobObject.Dispose();
         _ = Exited.ContinueWith(_ => process.Dispose(), TaskScheduler.Default);
     }
 
@@ -94,8 +94,8 @@ internal sealed class WindowsChild : ChildProcess
             1,
             PipeTransmissionMode.Byte,
             PipeOptions.Asynchronous | PipeOptions.CurrentUserOnly,
-            PipeBytes,
-            PipeBytes
+            PipeBufferBytes,
+            PipeBufferBytes
         );
         ours.Add(server);
         var client = new NamedPipeClientStream(
@@ -126,14 +126,14 @@ internal sealed class WindowsChild : ChildProcess
         );
         var attributes = stackalloc nint[words];
         nint size = words * sizeof(nint);
-        Kernel32.Check(Kernel32.InitializeProcThreadAttributeList(attributes, 1, 0, ref size));
+        Kernel32.ThrowIfFailed(Kernel32.InitializeProcThreadAttributeList(attributes, 1, 0, ref size));
         fixed (nint* inherited = streams)
         {
             try
             {
                 // Inherit only these handles. Otherwise the child would keep open the pipes of other jobs that start at
                 // the same time.
-                Kernel32.Check(
+                Kernel32.ThrowIfFailed(
                     Kernel32.UpdateProcThreadAttribute(
                         attributes,
                         0,
@@ -153,7 +153,7 @@ internal sealed class WindowsChild : ChildProcess
                 startup.Input = streams[0];
                 startup.Output = streams[1];
                 startup.Errors = streams[^1];
-                Kernel32.Check(
+                Kernel32.ThrowIfFailed(
                     Kernel32.CreateProcessW(
                         program,
                         $"{line}\0".ToCharArray(),
@@ -176,7 +176,11 @@ internal sealed class WindowsChild : ChildProcess
         }
     }
 
-    private static WindowsChild Resume(Kernel32.ProcessInformation started, Stream[] output, Stream? input)
+    private static WindowsChild AssignToJobObjectAndResume(
+        Kernel32.ProcessInformation started,
+        Stream[] output,
+        Stream? input
+    )
     {
         using var thread = new SafeWaitHandle(started.Thread, ownsHandle: true);
         var process = new ProcessHandle { SafeWaitHandle = new SafeWaitHandle(started.Process, ownsHandle: true) };
@@ -197,7 +201,7 @@ internal sealed class WindowsChild : ChildProcess
         }
     }
 
-    private async Task<ChildExit> WaitAsync()
+    private async Task<ChildExit> WaitForExitAsync()
     {
         var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var waiting = ThreadPool.RegisterWaitForSingleObject(

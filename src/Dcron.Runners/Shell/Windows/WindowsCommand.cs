@@ -7,13 +7,13 @@ namespace Dcron.Runners.Shell.Windows;
 /// </summary>
 internal static class WindowsCommand
 {
-    private static readonly string[] Extensions = [".com", ".exe", ".bat", ".cmd"];
+    private static readonly string[] ExecutableExtensions = [".com", ".exe", ".bat", ".cmd"];
 
-    public static string Cmd => Path.Combine(Environment.SystemDirectory, "cmd.exe");
+    public static string CmdExePath => Path.Combine(Environment.SystemDirectory, "cmd.exe");
 
     /// <summary>Resolves a program with the job's PATH and directory. Windows would use the node's.</summary>
     /// <exception cref="CannotStartException"/>
-    public static string Find(string name, string directory, string path, string node)
+    public static string FindProgram(string name, string directory, string path, string node)
     {
         var isPath = Path.GetFileName(name) != name;
         string[] folders = isPath
@@ -24,7 +24,7 @@ internal static class WindowsCommand
                 Environment.SystemDirectory,
                 AppContext.BaseDirectory,
             ];
-        string[] endings = Path.HasExtension(name) ? ["", .. Extensions] : Extensions;
+        string[] endings = Path.HasExtension(name) ? ["", .. ExecutableExtensions] : ExecutableExtensions;
         var files =
             from folder in folders
             from ending in endings
@@ -68,8 +68,8 @@ internal static class WindowsCommand
     {
         if (Path.GetExtension(launch.Program).ToLowerInvariant() is ".bat" or ".cmd")
         {
-            var call = string.Join(' ', launch.Arguments.Prepend(launch.Program).Select(QuotedForBatch));
-            launch = launch with { Program = Cmd, RawArguments = $"/d /v:off /s /c \"{call}\"" };
+            var call = string.Join(' ', launch.Arguments.Prepend(launch.Program).Select(QuoteForBatchFile));
+            launch = launch with { Program = CmdExePath, RawArguments = $"/d /v:off /s /c \"{call}\"" };
         }
 
         if (launch.RawArguments is not null && launch.WorkingDirectory.StartsWith(@"\\", StringComparison.Ordinal))
@@ -83,7 +83,7 @@ internal static class WindowsCommand
     }
 
     // Batch arguments pass through cmd.exe, which interprets these characters even inside quotes.
-    private static string QuotedForBatch(string argument)
+    private static string QuoteForBatchFile(string argument)
     {
         if (argument.AsSpan().ContainsAny("\"%\r\n"))
             throw new CannotStartException(

@@ -52,7 +52,7 @@ public sealed class OrphansSpec
         Assert.SkipUnless(OperatingSystem.IsLinux(), "elsewhere a process does not show its environment");
         var attempt = Attempt(null) with
         {
-            Id = new AttemptId(ExecutionId.Scheduled(JobId.Of("unnoted"), DateTimeOffset.UnixEpoch), "n1", 3),
+            Id = new AttemptId(ExecutionId.Scheduled(JobId.Parse("unnoted"), DateTimeOffset.UnixEpoch), "n1", 3),
         };
         using var work = StartSessionLeader(
             "echo; sleep 1000",
@@ -90,7 +90,7 @@ public sealed class OrphansSpec
 
     // As on a live node, a job's background processes are not waited for.
     [Fact]
-    public async Task Waits_only_for_the_session_leader()
+    public async Task Waits_for_the_session_leader_but_not_for_its_background_processes()
     {
         using var work = StartSessionLeader("sleep 1000 & echo $!; read line");
         var child = int.Parse((await work.StandardOutput.ReadLineAsync())!);
@@ -114,7 +114,7 @@ public sealed class OrphansSpec
         using var orphans = new Orphans(OrphanPolicy.Wait, TimeProvider.System, ended.SetResult);
         orphans.Watch(Attempt(ProcessIdentity.Find(work.Id)));
 
-        orphans.End(Attempt(null).Id);
+        orphans.Terminate(Attempt(null).Id);
 
         Assert.Contains("was ended", (await ended.Task.WaitAsync(Patience, TimeProvider.System)).Reason);
     }
@@ -152,7 +152,7 @@ public sealed class OrphansSpec
 
     private static StartedAttempt Attempt(ProcessIdentity? process) =>
         new(
-            new AttemptId(ExecutionId.Scheduled(JobId.Of("a"), DateTimeOffset.UnixEpoch), "n1", 1),
+            new AttemptId(ExecutionId.Scheduled(JobId.Parse("a"), DateTimeOffset.UnixEpoch), "n1", 1),
             DateTimeOffset.UnixEpoch,
             Trigger.Schedule,
             1,

@@ -32,7 +32,7 @@ public sealed class StartLedgerSpec : IDisposable
     }
 
     [Fact]
-    public void The_next_process_recovers_unsettled_starts_and_results()
+    public void The_next_process_recovers_unacknowledged_starts_and_results()
     {
         using var ledger = Open(First);
         ledger.TryRecordStarts([CreateDueStart("a"), CreateDueStart("b"), CreateDueStart("c")]);
@@ -44,7 +44,7 @@ public sealed class StartLedgerSpec : IDisposable
         using var next = OpenAfterSimulatedCrash();
 
         Assert.Equal([First], next.Predecessors);
-        Assert.Equal([Attempt("a"), Attempt("b") with { Result = Result }], next.Unsettled);
+        Assert.Equal([Attempt("a"), Attempt("b") with { Result = Result }], next.InheritedUnsettledAttempts);
     }
 
     [Fact]
@@ -53,7 +53,7 @@ public sealed class StartLedgerSpec : IDisposable
         using var ledger = Open(First);
 
         Assert.Empty(ledger.Predecessors);
-        Assert.Empty(ledger.Unsettled);
+        Assert.Empty(ledger.InheritedUnsettledAttempts);
     }
 
     [Fact]
@@ -73,7 +73,7 @@ public sealed class StartLedgerSpec : IDisposable
         ledger.TryRecordStarts([CreateDueStart("a")]);
         ledger.RecordProcess(Attempt("a").Id, work.Id);
 
-        var process = Assert.Single(OpenAfterSimulatedCrash().Unsettled).Process;
+        var process = Assert.Single(OpenAfterSimulatedCrash().InheritedUnsettledAttempts).Process;
         Assert.True(process!.Value.IsAlive);
         work.Kill();
         work.WaitForExit();
@@ -88,7 +88,7 @@ public sealed class StartLedgerSpec : IDisposable
             ledger.TryRecordStarts([CreateDueStart("a")]);
         System.IO.File.AppendAllText(LedgerPath, "S\tb.20261124T120000Z/n1/1\t17");
 
-        Assert.Equal([Attempt("a")], OpenAsSuccessor().Unsettled);
+        Assert.Equal([Attempt("a")], OpenAsSuccessor().InheritedUnsettledAttempts);
     }
 
     [Fact]
@@ -102,7 +102,7 @@ public sealed class StartLedgerSpec : IDisposable
         using var third = Open(new Incarnation(9), boot: "another");
 
         Assert.Equal([Second], third.Predecessors);
-        Assert.Empty(third.Unsettled);
+        Assert.Empty(third.InheritedUnsettledAttempts);
     }
 
     [Theory]
@@ -116,10 +116,10 @@ public sealed class StartLedgerSpec : IDisposable
         using var ledger = Open(First);
 
         Assert.Empty(ledger.Predecessors);
-        Assert.Empty(ledger.Unsettled);
+        Assert.Empty(ledger.InheritedUnsettledAttempts);
         ledger.TryRecordStarts([CreateDueStart("a")]);
         ledger.Dispose();
-        Assert.Single(OpenAsSuccessor().Unsettled);
+        Assert.Single(OpenAsSuccessor().InheritedUnsettledAttempts);
     }
 
     [Fact]
@@ -149,7 +149,7 @@ public sealed class StartLedgerSpec : IDisposable
         ledger.Dispose();
 
         Assert.InRange(new FileInfo(LedgerPath).Length, 1, 4_000_000);
-        Assert.Equal(10, OpenAsSuccessor().Unsettled.Length);
+        Assert.Equal(10, OpenAsSuccessor().InheritedUnsettledAttempts.Length);
     }
 
     [Fact]
@@ -162,7 +162,7 @@ public sealed class StartLedgerSpec : IDisposable
 
         ledger.TryRecordStarts([CreateDueStart("b")]);
 
-        Assert.True(ledger.MayStart);
+        Assert.True(ledger.MayStartAttempts);
         Assert.False(System.IO.File.Exists(LedgerPath));
         ledger.Dispose();
         Assert.Empty(OpenAsSuccessor().Predecessors);
@@ -179,12 +179,12 @@ public sealed class StartLedgerSpec : IDisposable
         Directory.CreateDirectory(LedgerPath);
 
         Assert.False(ledger.TryRecordStarts([CreateDueStart("b")]));
-        Assert.False(ledger.MayStart);
+        Assert.False(ledger.MayStartAttempts);
         Assert.False(ledger.TryRecordStarts([CreateDueStart("c")]));
     }
 
     [Fact]
-    public void Moves_all_starts_to_the_fallback_until_the_disk_is_repaired()
+    public void Records_all_starts_in_the_fallback_directory_until_the_disk_is_repaired()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "needs Unix");
         var disk = new MemoryStream();
@@ -215,12 +215,12 @@ public sealed class StartLedgerSpec : IDisposable
 
         using var next = OpenAsSuccessor();
         Assert.Equal([First, new Incarnation(9)], next.Predecessors);
-        Assert.Equal([Attempt("a"), Attempt("b"), Attempt("c")], next.Unsettled);
-        Assert.Empty(Directory.GetFiles(fallback.Open()));
+        Assert.Equal([Attempt("a"), Attempt("b"), Attempt("c")], next.InheritedUnsettledAttempts);
+        Assert.Empty(Directory.GetFiles(fallback.GetOrCreatePath()));
     }
 
     [Fact]
-    public void Keeps_nothing_without_a_file()
+    public void Without_a_file_path_allows_starts_and_records_nothing()
     {
         using var ledger = StartLedger.Open(null, First, "boot", NoLogger.Instance);
         ledger.TryRecordStarts([CreateDueStart("a")]);
@@ -228,15 +228,15 @@ public sealed class StartLedgerSpec : IDisposable
         ledger.RecordSettled(Attempt("a").Id);
         ledger.Flush();
 
-        Assert.True(ledger.MayStart);
-        Assert.Empty(ledger.Unsettled);
+        Assert.True(ledger.MayStartAttempts);
+        Assert.Empty(ledger.InheritedUnsettledAttempts);
     }
 
     private static AttemptResult Result => new(Outcome.Failed, 3, "it said:\n\t100 % wrong", Noon, Noon.AddSeconds(2));
 
     private static StartedAttempt Attempt(string job) =>
         new(
-            new AttemptId(new ExecutionId(JobId.Of(job), Noon, job == "b" ? "m1" : ""), "n1", 2),
+            new AttemptId(new ExecutionId(JobId.Parse(job), Noon, job == "b" ? "m1" : ""), "n1", 2),
             Noon,
             Trigger.CatchUp,
             4,

@@ -19,7 +19,7 @@ internal sealed class CalendarChecker(JournalReader journal, AttemptChecker atte
 
     public void RecordReply(CalendarsRecorded reply, DateTimeOffset now)
     {
-        if (reply.Version == calendars.Version && reply.Unreached.Count == 0)
+        if (reply.Version == calendars.Version && reply.UnresponsiveNodes.Count == 0)
             confirmedAt ??= now;
     }
 

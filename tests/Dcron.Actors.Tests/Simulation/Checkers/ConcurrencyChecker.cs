@@ -91,7 +91,7 @@ internal sealed class ConcurrencyChecker(JournalReader journal, AdoptionChecker 
         );
 
     private bool IsForced(ExecutionId id) =>
-        journal.Events.Any(e => e is JobEvent.ExecutionPlanned { Forced: true } x && x.Execution == id);
+        journal.Events.Any(e => e is JobEvent.ExecutionPlanned { IgnoresOverlapPolicy: true } x && x.Execution == id);
 
     // An edit that allows overlap also allows it with attempts that have not been revoked yet.
     private bool ForbidsOverlap(ArmedAttempt attempt)

@@ -16,8 +16,8 @@ internal sealed class DependencyChecker(JournalReader journal)
         var events = journal.Events.ToList();
         var replacedSuffixes = events
             .OfType<JobEvent.ExecutionPlanned>()
-            .Where(e => e.InPlaceOf is not null)
-            .ToDictionary(e => e.Execution, e => e.InPlaceOf!);
+            .Where(e => e.ReplacedSuffix is not null)
+            .ToDictionary(e => e.Execution, e => e.ReplacedSuffix!);
         foreach (var end in events.OfType<JobEvent.ExecutionEnded>())
         {
             // A manual rerun is reported to dependent jobs as the execution that it replaces.
@@ -66,7 +66,7 @@ internal sealed class DependencyChecker(JournalReader journal)
         var skips = events
             .OfType<JobEvent.JoinSkipped>()
             .Count(e => e.Job == job.Name && e.Due == id.Due && e.Suffix == id.Suffix);
-        var waits = job.DependentInbox.Find(id.Due, id.Suffix) is { Settled: false };
+        var waits = job.DependentInbox.FindJoin(id.Due, id.Suffix) is { Settled: false };
         var isSettled = runs + skips > 0;
         Require(
             runs <= 1 && isSettled != waits,

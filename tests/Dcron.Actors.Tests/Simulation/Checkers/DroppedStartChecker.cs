@@ -9,7 +9,7 @@ namespace Dcron.Actors.Tests.Simulation.Checkers;
 /// <summary>Guarantee P10: no start is missed silently, and a healthy cluster reports no problem.</summary>
 internal sealed class DroppedStartChecker(World world)
 {
-    private static readonly StallTimes Times = new(SimulatedScheduler.Settings.StallAfter);
+    private static readonly StallTimes Times = new(SimulatedScheduler.Settings.StallThreshold);
 
     private int ordersUntilDrop;
     private ArmedAttempt? droppedAttempt;
@@ -27,10 +27,10 @@ internal sealed class DroppedStartChecker(World world)
         var partition = world.Partition;
         // Exclude jobs under a concurrency limit, because their backlog is rightly reported as a problem.
         var unlimitedJobs = partition
-            .Jobs.All.Where(job => !partition.Slots.IsLimited(job.Definition))
+            .Jobs.All.Where(job => !partition.SlotState.HasConcurrencyLimit(job.Definition))
             .Select(job => job.Name)
             .ToHashSet();
-        var misses = partition.SampleWork(world.Now).Misses.RemoveAll(miss => !unlimitedJobs.Contains(miss.Job));
+        var misses = partition.SampleWork(world.Now).MissedRuns.RemoveAll(miss => !unlimitedJobs.Contains(miss.Job));
         Require(
             misses.IsEmpty,
             $"A healthy cluster has problems: {string.Join(", ", misses)}\n{SimulatedScheduler.Describe(partition)}"
@@ -53,7 +53,7 @@ internal sealed class DroppedStartChecker(World world)
                 || job.Pause is not null
             )
                 return false;
-            if (partition.Outcomes.ProblemOf(job, world.Now) is not null)
+            if (partition.OutcomeMonitor.GetCurrentProblem(job, world.Now) is not null)
                 return true;
             // The attempt is queued behind a backlog, so it is not expected to start yet.
             var ahead = job.Open.Where(open =>

@@ -21,7 +21,7 @@ internal sealed class FailureGuardChecker(JournalReader journal)
             foreach (var e in events)
             {
                 Require(
-                    mustPause == e is JobEvent.Paused { By: Pause.ByFailureGuard },
+                    mustPause == e is JobEvent.Paused { By: Pause.FailureGuardAuthor },
                     $"{e} follows {job?.ConsecutiveFailures} failures"
                 );
                 if (mustPause)

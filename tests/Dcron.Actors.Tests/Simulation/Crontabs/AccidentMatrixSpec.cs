@@ -30,7 +30,7 @@ public sealed class AccidentMatrixSpec
 
     private static readonly Line PerNodeLine = new("plain", "*/5 * * * * *") { Overlap = OverlapPolicy.Skip };
     private static readonly Line OnceLine = PerNodeLine with { Name = "once", IsOnce = true };
-    private static readonly JobId[] JobIds = [JobId.Of("cluster"), PerNodeLine.IdOn("a"), OnceLine.IdOn("a")];
+    private static readonly JobId[] JobIds = [JobId.Parse("cluster"), PerNodeLine.IdOn("a"), OnceLine.IdOn("a")];
 
     private static readonly Dictionary<string, FaultCase> Faults = new()
     {
@@ -218,18 +218,18 @@ public sealed class AccidentMatrixSpec
     [Theory]
     [InlineData(0)]
     [InlineData(1)]
-    public void A_symptom_appears_within_two_passes_and_in_every_later_pass(int earlierPasses)
+    public void A_frozen_executor_is_detected_by_the_second_health_check_and_every_later_one(int earlierPasses)
     {
         using var world = new CrontabWorld();
         var machine = Start(world);
         world.Health = null;
         machine.AreExecutorsFrozen = true;
-        var monitor = world.Scheduler.Partition.Outcomes;
+        var monitor = world.Scheduler.Partition.OutcomeMonitor;
         for (var pass = 0; pass < earlierPasses; pass++)
-            Assert.Empty(monitor.Review(world.Now));
+            Assert.Empty(monitor.ScanForMisses(world.Now));
         world.Run(60);
 
-        var passes = Enumerable.Range(0, 5).Select(_ => monitor.Review(world.Now)).ToList();
+        var passes = Enumerable.Range(0, 5).Select(_ => monitor.ScanForMisses(world.Now)).ToList();
 
         Assert.All(passes.Skip(1), symptoms => Assert.Contains(symptoms, symptom => symptom.Job == JobIds[0]));
     }

@@ -18,7 +18,7 @@ public sealed class CrontabSimulationSpec
 
     /// <summary>Uses new seeds on each run. Run by <c>build.sh explore</c>.</summary>
     [Fact(Explicit = true)]
-    public void Keeps_its_promises_whatever_happens() => RunSeeds(Random.Shared.Next(1_000_000_000), 1000);
+    public void Keeps_the_guarantees_with_new_seeds() => RunSeeds(Random.Shared.Next(1_000_000_000), 1000);
 
     private static void RunSeeds(int first, int count) => Parallel.For(first, first + count, seed =>
         {
@@ -57,7 +57,7 @@ public sealed class CrontabSimulationSpec
         var health = world.Health!;
         var victim = machine.Lines[random.Next(machine.Lines.Count)].IdOn(machine.Name);
         var paused = Steady.IdOn(world.Machines[random.Next(3)].Name);
-        Assert.Empty(world.Scheduler.Partition.Outcomes.Jobs);
+        Assert.Empty(world.Scheduler.Partition.OutcomeMonitor.JobsWithProblems);
         Assert.Empty(health.Stalls);
         if (paused != victim)
             world.SendCommand(new JobCommand.Pause(paused, ""));
@@ -66,7 +66,7 @@ public sealed class CrontabSimulationSpec
         for (var i = 0; i < 12 && !health.Firing.Any(alert => alert.Subject == victim.Value && alert.IsOngoing); i++)
             world.Run(5);
 
-        Assert.Equal([victim], world.Scheduler.Partition.Outcomes.Jobs);
+        Assert.Equal([victim], world.Scheduler.Partition.OutcomeMonitor.JobsWithProblems);
         Assert.NotNull(health.GetFinding(victim, world.Now));
         Assert.Contains(health.Firing, alert => alert.Subject == victim.Value);
         Assert.All(world.Machines.Select(each => Steady.IdOn(each.Name)).Except([victim]), job =>

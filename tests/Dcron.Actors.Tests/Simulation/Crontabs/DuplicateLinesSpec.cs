@@ -15,7 +15,7 @@ public sealed class DuplicateLinesSpec : IDisposable
     [Theory]
     [InlineData("s", 1, "which runs instead of this line")]
     [InlineData("a", 2, "and both run when the whole cluster starts")]
-    public void A_reboot_line_yields_to_its_imported_job_only_on_a_lone_scheduler_node(
+    public void A_reboot_line_that_duplicates_an_imported_job_is_disabled_only_on_the_sole_scheduler_node(
         string node,
         int starts,
         string effect
@@ -24,7 +24,9 @@ public sealed class DuplicateLinesSpec : IDisposable
         var vpn = new Line("vpn", "@reboot");
         var machine = world.AddMachine(node, vpn);
         world.Run(12);
-        world.Ask(new JobCommand.Put(vpn.ToWatchedLine(node).Job with { Name = JobId.Of("imported"), Crontab = null }));
+        world.Ask(
+            new JobCommand.Put(vpn.ToWatchedLine(node).Job with { Name = JobId.Parse("imported"), Crontab = null })
+        );
         world.Run(2);
         Assert.Contains(effect, Assert.Single(machine.Problems));
 
@@ -39,9 +41,13 @@ public sealed class DuplicateLinesSpec : IDisposable
     [InlineData("a:/etc/cron.d/app", 2, true)]
     [InlineData(null, 1, true)]
     [InlineData(null, 2, false)]
-    public void A_line_yields_to_its_imported_job_only_on_the_source_machine(string? source, int machines, bool yields)
+    public void A_line_that_duplicates_an_imported_job_is_disabled_only_on_the_source_machine(
+        string? source,
+        int machines,
+        bool yields
+    )
     {
-        var imported = Tick.ToWatchedLine("a").Job with { Name = JobId.Of("imported"), Crontab = null };
+        var imported = Tick.ToWatchedLine("a").Job with { Name = JobId.Parse("imported"), Crontab = null };
         var a = world.AddMachine("a", Tick);
         if (machines > 1)
             world.AddMachine("b", Tick);

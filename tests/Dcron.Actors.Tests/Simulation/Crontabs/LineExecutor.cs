@@ -53,12 +53,12 @@ internal sealed class LineExecutor
                     HandleOrder(order);
         });
         to(
-            new NodeReady(Node, link, [.. ledger.Entries()], 0, 0, predecessors)
+            new NodeReady(Node, link, [.. ledger.GetEntries()], 0, 0, predecessors)
             {
                 WatchesCrontabs = machine.WatchesCrontabs,
             }
         );
-        foreach (var report in ledger.GetUnacknowledged(DateTimeOffset.MaxValue))
+        foreach (var report in ledger.GetUnacknowledgedResults(DateTimeOffset.MaxValue))
             Send(report);
     }
 
@@ -76,9 +76,9 @@ internal sealed class LineExecutor
             Finish(id, result);
         if (!IsConnected || machine.AreExecutorsFrozen)
             return;
-        if (ledger.Capacity.Limit != machine.MaxRunning)
-            ledger.Capacity = new ExecutorCapacity(machine.MaxRunning, 0, SoleJobMayUseAll: true);
-        foreach (var end in ledger.DecideOverlaps(now))
+        if (ledger.Capacity.SlotLimit != machine.MaxRunning)
+            ledger.Capacity = new ExecutorCapacity(machine.MaxRunning, 0, SingleJobMayUseAllSlots: true);
+        foreach (var end in ledger.ApplyOverlapPolicies(now))
             TerminateAttempt(end.Attempt.Id, end.Outcome, end.Reason);
         while (ledger.StartNextDue(now)?.Attempt is { } attempt)
             Start(attempt, now);
@@ -90,7 +90,7 @@ internal sealed class LineExecutor
         if (attempt.LineDigest is not null)
         {
             Assert.Null(((ShellWork)work).Command);
-            if (machine.Crontabs.Resolve(attempt, out var why) is not { } line)
+            if (machine.Crontabs.ResolveLine(attempt, out var why) is not { } line)
             {
                 Finish(attempt.Id, new AttemptResult(Outcome.Skipped, null, why, null, now));
                 return;
@@ -119,7 +119,7 @@ internal sealed class LineExecutor
                 ledger.Arm(x.Attempt);
                 break;
             case Order.Disarm x:
-                Send(ledger.Disarm(x.Attempt, x.Revocation));
+                Send(ledger.Disarm(x.Attempt, x.RevocationId));
                 break;
             case Order.Kill x:
                 TerminateAttempt(x.Attempt, Outcome.Cancelled, x.Reason);
@@ -150,7 +150,7 @@ internal sealed class LineExecutor
 
     private void Finish(AttemptId id, AttemptResult result)
     {
-        ledger.Finish(id, result);
+        ledger.RecordResult(id, result);
         ledger.RecordHistoryAck(id);
         Send(new Report.Finished(id, result));
     }

@@ -183,7 +183,7 @@ internal sealed class Machine(string name, CrontabWorld world)
         inbox.Clear();
         if (!round.Results.IsEmpty && !LosesResults)
             outbox.Add(round.Results.ToProto().ToCore());
-        if (round.HasChanged)
+        if (round.HasStateChanged)
         {
             SavedState = IsDiskFull ? null : planner.State;
             sync.MarkChanged();
@@ -195,16 +195,16 @@ internal sealed class Machine(string name, CrontabWorld world)
             }
         }
 
-        Crontabs.Duplicates = planner.Duplicates;
-        round.Round.Complete(ActorRefs.Nobody);
+        Crontabs.DuplicateLines = planner.DuplicateLines;
+        round.Round.SendOrdersAndReplies(ActorRefs.Nobody);
         local!.Tick();
-        if (session is not null && sync.IsDue(session, Clock))
+        if (session is not null && sync.IsReportDue(session, Clock))
             SendReport(session, planner, sync);
     }
 
     private void SendReport(SchedulerSession current, LocalPlanner planner, CrontabSync sync)
     {
-        recorded = Math.Max(recorded, (int)sync.RecordedThrough);
+        recorded = Math.Max(recorded, (int)sync.LastAcknowledgedOutboxEntry);
         var entries = outbox.Skip(recorded).Take(EntriesPerReport).ToList();
         var head = new OutboxHead(
             LocalResults.Concat(entries),
@@ -212,7 +212,7 @@ internal sealed class Machine(string name, CrontabWorld world)
             0,
             recorded + entries.Count == outbox.Count
         );
-        var report = CrontabExchange.Sanitize(
+        var report = CrontabExchange.SanitizeReport(
             sync.CreateReport(current, planner, head, isSaved: SavedState is not null, Clock).ToProto().ToCore(),
             name
         );
@@ -229,18 +229,18 @@ internal sealed class Machine(string name, CrontabWorld world)
     {
         var scan = new WatchedCrontabs([.. Lines.Select(line => line.ToWatchedLine(name))], [])
         {
-            RebootLines =
+            RebootJobsToStart =
             [
                 .. Lines.Where(line => isBoot && line.Schedule == "@reboot").Select(line => line.IdOn(name)),
             ],
-            CronHasRun = cronHasRun,
+            HasCronDaemonRunSinceLastLock = cronHasRun,
         };
         if (CrontabError is { } cause)
             scan = WatchedCrontabs.None with
             {
-                Inactive = [.. Lines.Select(line => new InactiveLine(line.IdOn(name), cause))],
+                InactiveLines = [.. Lines.Select(line => new InactiveLine(line.IdOn(name), cause))],
             };
-        Crontabs.Publish(scan);
+        Crontabs.PublishScan(scan);
         Tell(scan);
     }
 

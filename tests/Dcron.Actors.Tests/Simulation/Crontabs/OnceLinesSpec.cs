@@ -24,7 +24,7 @@ public sealed class OnceLinesSpec : IDisposable
     public void Dispose() => world.Dispose();
 
     [Fact]
-    public void A_rolling_deploy_runs_each_due_time_once_and_switches_with_the_majority()
+    public void A_rolling_deploy_runs_each_due_time_once_and_uses_the_version_that_most_nodes_have()
     {
         foreach (var machine in world.Machines.Take(3))
         {
@@ -38,7 +38,7 @@ public sealed class OnceLinesSpec : IDisposable
     }
 
     [Fact]
-    public void A_rolling_deploy_of_a_new_schedule_keeps_the_job_and_switches_with_the_majority()
+    public void A_rolling_deploy_of_a_new_schedule_keeps_the_job_and_switches_once_most_nodes_have_it()
     {
         foreach (var machine in world.Machines.Take(3))
         {
@@ -51,7 +51,7 @@ public sealed class OnceLinesSpec : IDisposable
     }
 
     [Fact]
-    public void An_armed_attempt_whose_line_changed_moves_despite_a_failover()
+    public void An_armed_attempt_moves_off_a_node_whose_line_changed_even_across_a_failover()
     {
         var armed = world.Machines.Single(machine => machine.Name == world.FindJob(Id)!.Open[0].Attempts[0].Id.Node);
         world.Run(4.75);
@@ -121,14 +121,14 @@ public sealed class OnceLinesSpec : IDisposable
     [Fact]
     public void A_node_can_declare_only_its_own_lines_and_only_crontab_fields()
     {
-        var once = Old.ToWatchedLine("a").DeclaredJob;
-        var plain = (Old with { IsOnce = false }).ToWatchedLine("b").DeclaredJob;
+        var once = Old.ToWatchedLine("a").SanitizedJob;
+        var plain = (Old with { IsOnce = false }).ToWatchedLine("b").SanitizedJob;
 
         Assert.Null(WatchedJobs.SanitizeDeclaration(plain, "a"));
         Assert.Null(
             WatchedJobs.SanitizeDeclaration(plain with { Crontab = plain.Crontab! with { Nodes = ["a"] } }, "a")
         );
-        Assert.Null(WatchedJobs.SanitizeDeclaration(once with { Name = JobId.Of("payroll") }, "a"));
+        Assert.Null(WatchedJobs.SanitizeDeclaration(once with { Name = JobId.Parse("payroll") }, "a"));
         Assert.Null(
             WatchedJobs.SanitizeDeclaration(once with { Work = (ShellWork)once.Work with { User = "eve" } }, "a")
         );

@@ -41,7 +41,7 @@ public sealed class PlainLinesSpec : IDisposable
     }
 
     [Fact]
-    public void Even_a_renamed_line_repeats_nothing_when_a_reboot_sets_the_clock_back()
+    public void No_due_time_repeats_when_a_reboot_sets_the_clock_back_even_if_the_line_is_renamed()
     {
         var a = world.AddMachine("a", Tick);
         var renamed = Tick with { Name = "renamed" };
@@ -62,7 +62,7 @@ public sealed class PlainLinesSpec : IDisposable
     [InlineData("reboot", 10, new int[0])]
     [InlineData("cron", 10, new int[0])]
     [InlineData("no state", 10, new int[0])]
-    public void Only_a_process_restart_catches_up_due_times_under_a_minute_old(
+    public void Due_times_under_a_minute_old_are_caught_up_after_a_process_restart_but_not_a_reboot(
         string outage,
         int seconds,
         int[] expected
@@ -151,7 +151,7 @@ public sealed class PlainLinesSpec : IDisposable
         );
         world.Run(12);
 
-        Assert.Equal(["b"], Assert.IsType<PausesApplied>(Assert.Single(answers)).Unreached);
+        Assert.Equal(["b"], Assert.IsType<PausesApplied>(Assert.Single(answers)).UnresponsiveNodes);
         Assert.Equal("b", Assert.Single(world.Starts).Id.Node);
     }
 
@@ -258,7 +258,7 @@ public sealed class PlainLinesSpec : IDisposable
     }
 
     [Fact]
-    public void A_node_that_stops_watching_loses_its_jobs()
+    public void The_jobs_of_a_node_are_deleted_when_it_stops_watching_crontabs()
     {
         var a = world.AddMachine("a", Tick, new Line("shared") { IsOnce = true });
         world.Run(11);

@@ -32,7 +32,7 @@ internal static class CommandsPage
             '\n',
             [
                 Introduction,
-                .. RenderSections(global::Dcron.Cli.CommandLine.Build(terminal), "dcron"),
+                .. RenderSections(global::Dcron.Cli.CommandLine.BuildRootCommand(terminal), "dcron"),
                 .. RenderSections(dcrond, "dcrond"),
             ]
         );

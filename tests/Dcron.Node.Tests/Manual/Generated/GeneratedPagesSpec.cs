@@ -29,7 +29,7 @@ public sealed class GeneratedPagesSpec
         var listed = SettingsPage.Entries().Where(entry => !entry.IsSection).ToList();
 
         Assert.Equal(
-            ConfigLayers.LoadReferences().Select(setting => setting.Path).Order(),
+            ConfigLayers.LoadReferenceDefaults().Select(setting => setting.Path).Order(),
             listed.Select(entry => entry.Path).Order()
         );
         Assert.Empty(listed.Where(entry => entry.Description.Length == 0).Select(entry => entry.Path));

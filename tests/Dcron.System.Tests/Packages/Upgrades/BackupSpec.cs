@@ -22,7 +22,7 @@ public sealed class BackupSpec : IDisposable
     private readonly Ticks ticks = new();
 
     [Fact]
-    public async Task Restores_everything_to_other_stores_and_catches_up_only_on_request()
+    public async Task Restores_a_backup_to_other_store_types_and_runs_missed_due_times_only_on_request()
     {
         var today = await Machine.GetCurrentReleaseAsync();
         var backup = files.PathOf("backup.json");

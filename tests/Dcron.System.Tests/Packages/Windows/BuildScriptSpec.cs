@@ -77,7 +77,7 @@ public sealed class BuildScriptSpec : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Run_builds_only_after_a_change_or_a_failed_build(bool inPowerShell)
+    public async Task The_run_verb_rebuilds_only_after_a_source_change_or_a_failed_build(bool inPowerShell)
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "the stubs are shell scripts");
         const string node = "src/Dcron.Node/bin/Release/net10.0/dcrond.dll";

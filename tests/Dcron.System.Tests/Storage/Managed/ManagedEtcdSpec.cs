@@ -20,7 +20,7 @@ public sealed class ManagedEtcdSpec
         await using var node = new StoreNode("a", "dcron.store.etcd.snapshots=2");
         await node.JoinAsync(null);
         await node.PutAsync("first");
-        await AssertStartFailsAsync(NodeExitCode.Store, "stop it first", () => node.RecoverAsync());
+        await AssertStartFailsAsync(NodeExitCode.StoreUnavailable, "stop it first", () => node.RecoverAsync());
         await AssertRejectsUntrustedClientsAsync(node);
         await AssertStatusOutlastsNodeTimeoutAsync(node);
 
@@ -31,8 +31,10 @@ public sealed class ManagedEtcdSpec
         // Simulate the etcd process that a killed dcrond leaves behind.
         await node.StopAsync();
         Assert.Null(node.Pid);
-        var authority = StoreCertificates.Renew(node.Folder, node.Settings.Host, node.GetUtcNow());
-        new EtcdProcess(node.Config.Storage, await EtcdProgram.FindAsync("etcd"), authority).Start(node.Folder.Data);
+        var authority = StoreCertificates.RenewIfNeeded(node.Folder, node.Settings.Host, node.GetUtcNow());
+        new EtcdProcess(node.Config.Storage, await EtcdProgram.FindAsync("etcd"), authority).Start(
+            node.Folder.EtcdDataDirectory
+        );
         var left = Assert.NotNull(node.Pid);
         await node.StartAsync();
         Assert.Equal("first", await node.GetAsync());
@@ -53,10 +55,12 @@ public sealed class ManagedEtcdSpec
         await node.PutAsync("second");
         await node.StopAsync();
         node.ClockOffset = TimeSpan.Zero;
-        await AssertStartFailsAsync(NodeExitCode.Usage, "Nothing was changed", () =>
+        await AssertStartFailsAsync(NodeExitCode.UsageError, "Nothing was changed", () =>
             node.RecoverAsync(snapshot, agrees: false)
         );
-        await AssertStartFailsAsync(NodeExitCode.Store, "cannot restore", () => node.RecoverAsync(node.Folder.Log));
+        await AssertStartFailsAsync(NodeExitCode.StoreUnavailable, "cannot restore", () =>
+            node.RecoverAsync(node.Folder.LogFile)
+        );
         node.MoveToOtherPorts();
         await node.StartAsync();
         Assert.Equal("second", await node.GetAsync());
@@ -66,8 +70,8 @@ public sealed class ManagedEtcdSpec
         );
 
         await node.StopAsync();
-        Directory.Delete(node.Folder.Data, recursive: true);
-        await AssertStartFailsAsync(NodeExitCode.Store, "recover --snapshot", node.StartAsync);
+        Directory.Delete(node.Folder.EtcdDataDirectory, recursive: true);
+        await AssertStartFailsAsync(NodeExitCode.StoreUnavailable, "recover --snapshot", node.StartAsync);
         await node.RecoverAsync(snapshot);
         await node.StartAsync();
         Assert.Equal("first", await node.GetAsync());
@@ -78,9 +82,9 @@ public sealed class ManagedEtcdSpec
     {
         await using var node = new StoreNode("a", "akka.persistence.etcd.quota=4MiB", "dcron.store.etcd.snapshots=0");
         var then = node.GetUtcNow().AddDays(-200);
-        StoreSetup.Write(node.Config.Storage, StoreSetup.CreateInitialGrant());
-        StoreFolder.Write(node.Folder.Authority, StoreCertificates.NewAuthority(then));
-        StoreCertificates.Renew(node.Folder, node.Settings.Host, then);
+        StoreSetup.SaveGrant(node.Config.Storage, StoreSetup.CreateInitialGrant());
+        StoreFolder.WriteFileAtomically(node.Folder.CaFile, StoreCertificates.CreateCaPem(then));
+        StoreCertificates.RenewIfNeeded(node.Folder, node.Settings.Host, then);
         await node.StartAsync();
 
         var revision = 0L;
@@ -115,8 +119,13 @@ public sealed class ManagedEtcdSpec
     )
     {
         await using var first = new StoreNode("a");
-        StoreSetup.Write(first.Config.Storage, StoreSetup.CreateInitialGrant());
-        first.Settings.Known.Save(first.Settings.Known.Last with { Version = new Version(3, 5) });
+        StoreSetup.SaveGrant(first.Config.Storage, StoreSetup.CreateInitialGrant());
+        first.Settings.KnownEtcdMembers.Save(
+            first.Settings.KnownEtcdMembers.LastSavedMembership with
+            {
+                Version = new Version(3, 5),
+            }
+        );
         var program = Path.Combine(first.DataDir, "etcd");
         if (versionOutput is not null && !OperatingSystem.IsWindows())
         {
@@ -126,7 +135,7 @@ public sealed class ManagedEtcdSpec
 
         await using var node = new StoreNode("b", $"dcron.store.etcd.program={program}");
 
-        await AssertStartFailsAsync(NodeExitCode.Configuration, expected, () => node.JoinAsync(first));
+        await AssertStartFailsAsync(NodeExitCode.ConfigurationError, expected, () => node.JoinAsync(first));
         Assert.Empty(Directory.GetFileSystemEntries(node.DataDir));
     }
 
@@ -137,16 +146,22 @@ public sealed class ManagedEtcdSpec
         using var other = new TcpListener(IPAddress.Loopback, node.Settings.PeerPort);
         other.Start();
 
-        await AssertStartFailsAsync(NodeExitCode.Port, "Set dcron.store.etcd.peer-port", () => node.JoinAsync(null));
-        await AssertStartFailsAsync(NodeExitCode.Configuration, "dcrond init --store etcd", node.StartAsync);
-        StoreSetup.Write(node.Config.Storage, StoreSetup.CreateInitialGrant());
-        await File.WriteAllTextAsync(node.Folder.Authority, "cut");
-        await AssertStartFailsAsync(NodeExitCode.Store, "Copy it from another scheduler node", node.StartAsync);
-        await File.WriteAllTextAsync(node.Folder.Members, "{}");
-        await AssertStartFailsAsync(NodeExitCode.Store, "members.json is corrupt", node.StartAsync);
-        Directory.CreateDirectory(Path.Combine(node.Folder.Data, "member", "wal"));
-        await AssertStartFailsAsync(NodeExitCode.Store, "data from a previous member", () =>
-            StoreSetup.CheckAsync(node.Config.Storage, joins: true, null)
+        await AssertStartFailsAsync(NodeExitCode.PortUnavailable, "Set dcron.store.etcd.peer-port", () =>
+            node.JoinAsync(null)
+        );
+        await AssertStartFailsAsync(NodeExitCode.ConfigurationError, "dcrond init --store etcd", node.StartAsync);
+        StoreSetup.SaveGrant(node.Config.Storage, StoreSetup.CreateInitialGrant());
+        await File.WriteAllTextAsync(node.Folder.CaFile, "cut");
+        await AssertStartFailsAsync(
+            NodeExitCode.StoreUnavailable,
+            "Copy it from another scheduler node",
+            node.StartAsync
+        );
+        await File.WriteAllTextAsync(node.Folder.MembersFile, "{}");
+        await AssertStartFailsAsync(NodeExitCode.StoreUnavailable, "members.json is corrupt", node.StartAsync);
+        Directory.CreateDirectory(Path.Combine(node.Folder.EtcdDataDirectory, "member", "wal"));
+        await AssertStartFailsAsync(NodeExitCode.StoreUnavailable, "data from a previous member", () =>
+            StoreSetup.EnsureMemberCanRunAsync(node.Config.Storage, joins: true, null)
         );
     }
 
@@ -188,8 +203,8 @@ public sealed class ManagedEtcdSpec
     private static async Task AssertRejectsUntrustedClientsAsync(StoreNode node)
     {
         await using var other = new StoreNode("other");
-        StoreSetup.Write(other.Config.Storage, StoreSetup.CreateInitialGrant());
-        StoreCertificates.Renew(other.Folder, other.Settings.Host, other.GetUtcNow());
+        StoreSetup.SaveGrant(other.Config.Storage, StoreSetup.CreateInitialGrant());
+        StoreCertificates.RenewIfNeeded(other.Folder, other.Settings.Host, other.GetUtcNow());
         foreach (var url in new[] { node.Settings.ClientUrl, node.Settings.PeerUrl })
         {
             Assert.Contains("etcdserver", await VersionAsync(url, node), StringComparison.Ordinal);

@@ -8,7 +8,7 @@ namespace Dcron.SystemTests.Storage.Managed;
 public sealed class StoreMembersSpec
 {
     [Fact]
-    public async Task Grows_to_three_cold_starts_replaces_dead_members_and_recovers_from_one()
+    public async Task Etcd_grows_to_three_members_and_survives_cold_start_member_replacement_and_quorum_loss()
     {
         await using StoreNode a = new("a"),
             b = new("b"),
@@ -40,7 +40,7 @@ public sealed class StoreMembersSpec
             );
         }
 
-        await a.UntilAsync("has seen b again", () => a.Settings.Known.Last.Members == 2);
+        await a.UntilAsync("has seen b again", () => a.Settings.KnownEtcdMembers.LastSavedMembership.Members == 2);
 
         Assert.DoesNotContain("cannot tolerate", await c.JoinAsync(a), StringComparison.Ordinal);
         await Task.WhenAll(
@@ -59,25 +59,25 @@ public sealed class StoreMembersSpec
         );
 
         await Task.WhenAll(b.StopAsync(), c.StopAsync());
-        Assert.Equal(NodeExitCode.Store, (await b.RunAsync("status")).Code);
+        Assert.Equal(NodeExitCode.StoreUnavailable, (await b.RunAsync("status")).Code);
 
         // A cold start with a new certificate authority.
         Assert.Equal(NodeExitCode.Ok, (await b.RunAsync("new-authority", "--yes")).Code);
-        File.Copy(b.Folder.Authority, c.Folder.Authority, overwrite: true);
+        File.Copy(b.Folder.CaFile, c.Folder.CaFile, overwrite: true);
         await b.StartAsync();
         var waiting = b.GetAsync();
         await b.UntilReportContainsAsync("The store has no quorum: it needs 2 of");
         Assert.False(waiting.IsCompleted);
         await c.StartAsync();
         Assert.Equal("of three", await waiting);
-        Assert.Equal(NodeExitCode.Store, (await a.RunAsync("status")).Code);
+        Assert.Equal(NodeExitCode.StoreUnavailable, (await a.RunAsync("status")).Code);
         await Until.TrueAsync("b tells", async () =>
             (await b.RunAsync("status")).Said.Contains("no answer", StringComparison.Ordinal)
         );
 
         await b.UntilReportContainsAsync("If it is permanently gone, run 'dcron node revoke a'");
         await Until.TrueAsync("c cannot be spared", async () =>
-            (await Revocations.WhyNotRevocableAsync(b.Config.Storage, "c", default))?.Contains(
+            (await Revocations.FindRevocationBlockerAsync(b.Config.Storage, "c", default))?.Contains(
                 "Start or revoke a first",
                 StringComparison.Ordinal
             ) == true
@@ -89,7 +89,7 @@ public sealed class StoreMembersSpec
 
         // Simulate 'join --replace': the same name, but no data.
         await c.StopAsync();
-        Directory.Delete(c.Folder.Data, recursive: true);
+        Directory.Delete(c.Folder.EtcdDataDirectory, recursive: true);
         await c.StartAsync();
         await c.UntilReportContainsAsync("3 voting members (b, c, d) and can tolerate 1 failure.");
 
@@ -105,7 +105,7 @@ public sealed class StoreMembersSpec
     }
 
     [Fact]
-    public async Task A_learner_replaces_a_revoked_voter_and_can_be_recovered_without_a_dead_one()
+    public async Task A_learner_replaces_a_revoked_voter_and_can_recover_the_store_when_the_voter_is_dead()
     {
         await using StoreNode a = new("a"),
             b = new("b"),
@@ -133,7 +133,7 @@ public sealed class StoreMembersSpec
 
         // b and c are separate etcd clusters after the recovery, and no client may connect to both.
         using var former = new EtcdAdmin(b.Settings);
-        b.Settings.Known.Save(c.Settings.Known.Last);
+        b.Settings.KnownEtcdMembers.Save(c.Settings.KnownEtcdMembers.LastSavedMembership);
         await Until.TrueAsync("b refuses c", async () =>
             await former.ListMembersAsync(default) is null && former.CertificateError is not null
         );
@@ -145,6 +145,6 @@ public sealed class StoreMembersSpec
         // The opposite case: the learner is lost, and the voter recovers.
         await c.StopAsync();
         await b.RecoverAsync();
-        Assert.Equal([b.Settings.ClientUrl], b.Settings.Known.Last.Voters);
+        Assert.Equal([b.Settings.ClientUrl], b.Settings.KnownEtcdMembers.LastSavedMembership.Voters);
     }
 }

@@ -41,7 +41,7 @@ public sealed class PackedHistorySpec(SharedPostgres postgres, EtcdExecutionStor
             await using var rows = await OpenAsync(kind);
             await using var busy = WithPacking(await OpenAsync(kind));
             await new TwinHistories(seed, rows, [busy, new PackedHistory(busy.Rows, clock)]).RunAsync(steps);
-            Assert.NotNull(await busy.Rows.Packs.HorizonAsync(default));
+            Assert.NotNull(await busy.Rows.Packs.ReadDueTimeUpperBoundAsync(default));
         }
     }
 
@@ -55,7 +55,7 @@ public sealed class PackedHistorySpec(SharedPostgres postgres, EtcdExecutionStor
 
         await rows.RaiseFormatAsync(StoreFormat.V3, default);
         await rows.RaiseFormatAsync(StoreFormat.V2, default);
-        await rows.Packs.ExtendHorizonAsync(Noon.ToUnixTimeSeconds(), default);
+        await rows.Packs.RaiseDueTimeUpperBoundAsync(Noon.ToUnixTimeSeconds(), default);
         await rows.InitializeAsync(default);
 
         Assert.Equal(StoreFormat.V3, await rows.ReadFormatAsync(default));
@@ -68,7 +68,7 @@ public sealed class PackedHistorySpec(SharedPostgres postgres, EtcdExecutionStor
         await using var one = WithPacking(await OpenAsync(kind));
         var other = WithPacking(one.Rows);
         var third = WithPacking(one.Rows);
-        var jobs = Enumerable.Range(0, 100).Select(i => JobId.Of($"job-{i}")).ToArray();
+        var jobs = Enumerable.Range(0, 100).Select(i => JobId.Parse($"job-{i}")).ToArray();
         var keep = new Dictionary<JobId, HistoryPolicy> { [jobs[0]] = new(2, null) };
         for (var second = 1; second <= 4; second++)
         {
@@ -87,11 +87,11 @@ public sealed class PackedHistorySpec(SharedPostgres postgres, EtcdExecutionStor
         await third.TrimAsync(keep, Noon, 10, default);
         Assert.Equal(
             (99 * 4) + 2,
-            (await one.ChartAsync(new ReadChart(Noon, Noon.AddHours(1), TimeSpan.FromHours(1), null), default))
+            (await one.ReadChartAsync(new ReadChart(Noon, Noon.AddHours(1), TimeSpan.FromHours(1), null), default))
                 .Steps[0]
                 .Total
         );
-        Assert.Empty(await one.Rows.ListIdsAsync(jobs, Pack.Earliest, Pack.Latest, default));
+        Assert.Empty(await one.Rows.ListExecutionIdsAsync(jobs, Pack.MinDueTime, Pack.MaxDueTime, default));
     }
 
     [Theory]
@@ -101,7 +101,7 @@ public sealed class PackedHistorySpec(SharedPostgres postgres, EtcdExecutionStor
         await using var rows = await OpenAsync(kind);
         await rows.Packs.ReplaceAsync(
             [],
-            [.. Enumerable.Range(0, IPackStore.MaxReplaced).Select(id => new Pack(7, 1, 2, id, new byte[1]))],
+            [.. Enumerable.Range(0, IPackStore.MaxPacksPerReplace).Select(id => new Pack(7, 1, 2, id, new byte[1]))],
             default
         );
         var read = await ReadPacksAsync(rows, 7);
@@ -110,7 +110,7 @@ public sealed class PackedHistorySpec(SharedPostgres postgres, EtcdExecutionStor
         Assert.False(await rows.Packs.ReplaceAsync(read, [], default));
 
         read = await ReadPacksAsync(rows, 7);
-        Assert.Equal(IPackStore.MaxReplaced + 1, read.Sum(pack => pack.Data.Length));
+        Assert.Equal(IPackStore.MaxPacksPerReplace + 1, read.Sum(pack => pack.Data.Length));
         Assert.True(await rows.Packs.ReplaceAsync(read, [], default));
         Assert.Empty(await ReadPacksAsync(rows, 7));
     }
@@ -147,10 +147,10 @@ public sealed class PackedHistorySpec(SharedPostgres postgres, EtcdExecutionStor
     public async Task Evicts_the_oldest_packed_results_above_half_the_limit_but_keeps_last_runs(string kind)
     {
         await using var history = WithPacking(await OpenAsync(kind, maxBytes: 10_000));
-        var monthly = PackableAttempt(0, JobId.Of("monthly"));
+        var monthly = PackableAttempt(0, JobId.Parse("monthly"));
         await history.WriteAsync(
             [
-                Attempt(Noon, JobId.Of("payroll")),
+                Attempt(Noon, JobId.Parse("payroll")),
                 monthly,
                 .. Enumerable.Range(0, 5_000).Select(s => PackableAttempt(s)),
             ],
@@ -165,10 +165,10 @@ public sealed class PackedHistorySpec(SharedPostgres postgres, EtcdExecutionStor
         Assert.InRange(range.Executions.Length, 256, 4_000);
         Assert.Equal(Noon.AddSeconds(4_999 - range.Executions.Length), range.TrimmedThrough);
         Assert.Null(await history.Rows.Packs.FindEvictionCutoffAsync(default));
-        Assert.Single((await history.ListAsync(JobId.Of("payroll"), null, 1, default)).Items);
+        Assert.Single((await history.ListAsync(JobId.Parse("payroll"), null, 1, default)).Items);
         Assert.Null(await history.Rows.FindAsync(monthly.Id.Execution, default));
         Assert.NotNull(await history.FindAsync(monthly.Id.Execution, default));
-        Assert.Equal("older packed runs", history.LastEviction?.What);
+        Assert.Equal("older packed runs", history.LastEviction?.Description);
     }
 
     [Fact]
@@ -218,7 +218,7 @@ public sealed class PackedHistorySpec(SharedPostgres postgres, EtcdExecutionStor
     private static async Task<List<Pack>> ReadPacksAsync(IRowStore rows, int shelf)
     {
         var packs = new List<Pack>();
-        await foreach (var pack in rows.Packs.ReadAsync(shelf, Pack.Earliest, Pack.Latest, default))
+        await foreach (var pack in rows.Packs.ReadAsync(shelf, Pack.MinDueTime, Pack.MaxDueTime, default))
             packs.Add(pack);
         return packs;
     }
@@ -235,7 +235,7 @@ public sealed class PackedHistorySpec(SharedPostgres postgres, EtcdExecutionStor
             "sqlite" => SqlExecutionStore.OnSqlite(folder.CreateSubdirectory(name).FullName, maxBytes),
             "postgresql" => SqlExecutionStore.OnPostgreSql(await postgres.CreateDatabaseAsync(), maxBytes),
             _ => new EtcdExecutionStore(
-                EtcdStore.Read(ConfigurationFactory.ParseString(inEtcd)),
+                EtcdStore.ReadSettings(ConfigurationFactory.ParseString(inEtcd)),
                 maxBytes,
                 TimeProvider.System
             ),

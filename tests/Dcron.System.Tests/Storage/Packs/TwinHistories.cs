@@ -21,10 +21,10 @@ internal sealed class TwinHistories(int seed, IExecutionStore rows, PackedHistor
         Backup,
         Enumerable
             .Range(0, 9_999)
-            .Select(i => JobId.Of($"größe{i}"))
+            .Select(i => JobId.Parse($"größe{i}"))
             .First(job => Shelves.BucketOf(job) == Shelves.BucketOf(Backup)),
-        JobId.Of("a"),
-        JobId.Of("a-1"),
+        JobId.Parse("a"),
+        JobId.Parse("a-1"),
     ];
 
     private readonly Random random = new(seed);
@@ -105,7 +105,7 @@ internal sealed class TwinHistories(int seed, IExecutionStore rows, PackedHistor
                 ExitCode = Pick<int?>(0, null, 204, int.MinValue),
                 StartedAt = due.AddMilliseconds(random.Next(-50, 30_000)),
             },
-            ToStartAt = Pick<DateTimeOffset?>(null, due, due.AddMilliseconds(777)),
+            ExpectedStartAt = Pick<DateTimeOffset?>(null, due, due.AddMilliseconds(777)),
             PlannedAt = Pick<DateTimeOffset?>(null, due.AddSeconds(-15)),
         };
         var other = plain.Result with { Outcome = Pick(Enum.GetValues<Outcome>()) };
@@ -125,7 +125,16 @@ internal sealed class TwinHistories(int seed, IExecutionStore rows, PackedHistor
             {
                 Result = plain.Result with { Usage = new(TimeSpan.FromSeconds(1), Pick<long?>(5, null)) },
             },
-            8 => Pick(plain with { OutputCut = 9 }, plain with { Request = new RunRequest(true, RunOverrides.None) }),
+            8 => Pick(
+                plain with
+                {
+                    TruncatedOutputBytes = 9,
+                },
+                plain with
+                {
+                    Request = new RunRequest(true, RunOverrides.None),
+                }
+            ),
             9 => plain with { Result = plain.Result with { Reason = "why" } },
             _ => plain,
         };
@@ -212,7 +221,9 @@ internal sealed class TwinHistories(int seed, IExecutionStore rows, PackedHistor
             Except = [id],
         };
         await AssertSameResultAsync(chart, async s =>
-            (await s.ChartAsync(chart, default)).Steps.Select(counts => $"{counts} {string.Join(' ', counts.Outcomes)}")
+            (await s.ReadChartAsync(chart, default)).Steps.Select(counts =>
+                $"{counts} {string.Join(' ', counts.Outcomes)}"
+            )
         );
     }
 

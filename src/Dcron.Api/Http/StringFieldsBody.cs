@@ -1,0 +1,40 @@
+using System.Text.Json;
+using Microsoft.AspNetCore.Http.Features;
+
+namespace Dcron.Api.Http;
+
+/// <summary>An optional JSON request body of optional string fields. <c>{}</c> is always accepted.</summary>
+internal sealed class StringFieldsBody
+{
+    private readonly Dictionary<string, string> valuesByName = [];
+
+    public ApiProblem? Error { get; private init; }
+
+    /// <summary>Null if the member is absent, and empty if it is JSON null.</summary>
+    public string? this[string name] => valuesByName.GetValueOrDefault(name);
+
+    public static async Task<StringFieldsBody> ReadAsync(HttpRequest request, params string[] fields)
+    {
+        if (request.HttpContext.Features.Get<IHttpRequestBodyDetectionFeature>() is { CanHaveBody: false })
+            return new StringFieldsBody();
+        using var body = await JsonBody.ReadAsync(request);
+        if (body.Error is not null)
+            return new StringFieldsBody { Error = body.Error };
+
+        var members = new StringFieldsBody();
+        var advice = fields.Length == 0 ? "this request takes no fields" : "valid fields: " + string.Join(", ", fields);
+        var problems = JsonObjectReader.OpenFlatRequest(body.Root, fields, _ => advice, members.AddText).Problems;
+        return problems.Count == 0 ? members : new StringFieldsBody { Error = ApiProblem.InvalidDocument(problems) };
+    }
+
+    private Problem? AddText(string name, JsonElement value)
+    {
+        if (value.ValueKind is not (JsonValueKind.String or JsonValueKind.Null))
+            return new Problem(name, "must be a string");
+        var text = value.ValueKind == JsonValueKind.Null ? "" : JsonText.DecodeString(value);
+        if (text is null)
+            return JsonObjectReader.InvalidUnicode;
+        valuesByName[name] = text;
+        return null;
+    }
+}

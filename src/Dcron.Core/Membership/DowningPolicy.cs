@@ -1,0 +1,160 @@
+using Dcron.Core.Nodes;
+
+namespace Dcron.Core.Membership;
+
+/// <summary>
+/// Decides which nodes to down, and when. The majority side of a split acts at once. A minority first gives the other
+/// side time to act, unless that side's heartbeats have stopped.
+/// </summary>
+internal sealed class DowningPolicy
+{
+    /// <summary>
+    /// A minority waits this long, plus the duration of three store reads, so that the majority can act first.
+    /// </summary>
+    private static readonly TimeSpan MinorityDelay = TimeSpan.FromSeconds(4);
+
+    /// <summary>How long the heartbeat of a node that refuses connections must be stalled.</summary>
+    private static readonly TimeSpan RefusalStallThreshold = TimeSpan.FromMilliseconds(700);
+
+    /// <summary>
+    /// How long the heartbeat of a merely unreachable node must be stalled: three heartbeat intervals.
+    /// </summary>
+    private static readonly TimeSpan UnreachableStallThreshold = TimeSpan.FromSeconds(3);
+
+    /// <summary>
+    /// TCP backs off its retransmissions, so a connection may stay silent this long after a brief outage that this node
+    /// survived.
+    /// </summary>
+    private static readonly TimeSpan ReconnectGrace = TimeSpan.FromSeconds(7);
+
+    private readonly Dictionary<Incarnation, (bool IsCertain, TimeSpan At)> connectionRefusals = [];
+    private readonly Dictionary<Incarnation, TimeSpan> unreachableSince = [];
+    private GossipView gossip = GossipView.None;
+
+    public bool AllReachable => gossip.PersistentlyUnreachable is { IsEmpty: true } && connectionRefusals.Count == 0;
+
+    public void RecordGossip(GossipView seen, TimeSpan now)
+    {
+        gossip = seen;
+        foreach (
+            var process in connectionRefusals
+                .Keys.Where(r => seen.Find(r) is null or { Status: SeenStatus.Down })
+                .ToList()
+        )
+            connectionRefusals.Remove(process);
+        foreach (
+            var process in unreachableSince.Keys.Where(s => seen.PersistentlyUnreachable?.Contains(s) != true).ToList()
+        )
+            unreachableSince.Remove(process);
+        foreach (var process in seen.PersistentlyUnreachable ?? [])
+            unreachableSince.TryAdd(process, now);
+    }
+
+    public void RecordConnectionRefusal(Incarnation process, bool isCertain, TimeSpan now)
+    {
+        if (!connectionRefusals.TryGetValue(process, out var known))
+            connectionRefusals[process] = (isCertain, now);
+        else if (isCertain)
+            connectionRefusals[process] = known with { IsCertain = true };
+    }
+
+    public bool IsSuspected(Incarnation process) =>
+        connectionRefusals.ContainsKey(process) || unreachableSince.ContainsKey(process);
+
+    /// <summary>The nodes to down and the reason, or null if there are none yet.</summary>
+    public (ImmutableArray<ListedNode> Nodes, string Why)? FindNodesToDown(
+        MemberList list,
+        Incarnation self,
+        HeartbeatMonitor beats,
+        MembershipObservation look,
+        TimeSpan now
+    )
+    {
+        if (gossip.PersistentlyUnreachable is null)
+            return null;
+        foreach (var (process, refusal) in connectionRefusals)
+            if (!refusal.IsCertain && beats.LastAdvancedAt(process) > refusal.At + RefusalStallThreshold)
+                connectionRefusals.Remove(process);
+
+        var remaining = gossip
+            .Nodes.Where(n => n.Status != SeenStatus.Down && list.FindDowningChange(n.Node.Process) is null)
+            .ToList();
+        ImmutableArray<ListedNode> gone = [.. remaining.Select(n => n.Node).Where(n => HasFailed(n.Process, beats))];
+        // If this node lost both the store and most peers, it was itself cut off, and its connections need time to
+        // recover. A joining node may have connected after the outage, so reaching it proves nothing.
+        var witnesses = remaining.Count(n =>
+            n.Status != SeenStatus.Joining || n.Node.Process == self || gone.Contains(n.Node)
+        );
+        if (
+            2 * gone.Count(g => !connectionRefusals.ContainsKey(g.Process)) >= witnesses
+            && now - beats.ReadsResumedAt < MinorityDelay
+        )
+            return null;
+        gone = gone.RemoveAll(g => MayReconnectSoon(g.Process, beats, now));
+        if (gone.IsEmpty)
+            return null;
+        var lost = gone.Select(g => g.Process).ToHashSet();
+        // Unreachable nodes time out one after another. Counting the later ones as reachable would let a minority down
+        // them one by one.
+        if (lost.Any(unreachableSince.ContainsKey))
+            lost.UnionWith(gossip.Unreachable);
+        ImmutableArray<ListedNode> ownSide =
+        [
+            .. list.Members.Where(m => gossip.Find(m.Process) is not null && !lost.Contains(m.Process)),
+        ];
+        if (!ownSide.Any(m => m.Process == self))
+            return null;
+        if (
+            !HasMajority(ownSide, list)
+            && !list.Members.Except(ownSide).All(m => CanMinorityDownNode(m.Process, beats, look, now))
+        )
+            return null;
+        // Also down the nodes that have joined the other side since the split.
+        gone = [.. gone, .. list.Members.Where(m => gossip.Find(m.Process) is null)];
+        return (
+            gone,
+            gone.Any(g => unreachableSince.ContainsKey(g.Process))
+                ? ListChange.LostContactReason
+                : ListChange.CrashedReason
+        );
+    }
+
+    private bool HasFailed(Incarnation process, HeartbeatMonitor beats) =>
+        unreachableSince.ContainsKey(process)
+        || (
+            connectionRefusals.TryGetValue(process, out var refusal)
+            && (refusal.IsCertain || beats.IsStalledFor(process, refusal.At, RefusalStallThreshold))
+        );
+
+    // After losing the store, this node may itself have been cut off. Wait for executors to reconnect: they have no
+    // store heartbeat, and waiting for them delays no failover.
+    private bool MayReconnectSoon(Incarnation process, HeartbeatMonitor beats, TimeSpan now) =>
+        now - beats.ReadsResumedAt < ReconnectGrace
+        && !connectionRefusals.ContainsKey(process)
+        && gossip.Find(process) is { IsScheduler: false };
+
+    private bool CanMinorityDownNode(
+        Incarnation process,
+        HeartbeatMonitor beats,
+        MembershipObservation look,
+        TimeSpan now
+    )
+    {
+        if (
+            connectionRefusals.TryGetValue(process, out var refusal)
+            && beats.IsStalledFor(process, refusal.At, RefusalStallThreshold)
+        )
+            return true;
+        // A node on the other side that was never seen has no unreachable-since time, so use the earliest one.
+        var since =
+            unreachableSince.TryGetValue(process, out var at) ? at
+            : unreachableSince.Count > 0 ? unreachableSince.Values.Min()
+            : now;
+        return beats.IsStalledFor(process, since - UnreachableStallThreshold, UnreachableStallThreshold)
+            || now - since >= MinorityDelay + 3 * look.Duration;
+    }
+
+    private static bool HasMajority(ImmutableArray<ListedNode> ownSide, MemberList list) =>
+        2 * ownSide.Length > list.Members.Length
+        || (2 * ownSide.Length == list.Members.Length && ownSide.Contains(list.Members[0]));
+}

@@ -1,0 +1,101 @@
+using Dcron.Core.History;
+
+namespace Dcron.Core.RunReports;
+
+/// <summary>Report sentences shared by the web UI, the email digest and the CLI. Job names are in backticks.</summary>
+public static class RunReportFormatter
+{
+    private const int MaxNamedJobs = 4;
+
+    public static string DisplayName(this Fate fate) =>
+        fate switch
+        {
+            Fate.Ran => "succeeded",
+            Fate.Failed => "failed",
+            Fate.NeverRan => "did not run",
+            Fate.Open => "running or queued",
+            Fate.LeftOut => "skipped",
+            Fate.Marked => "marked as succeeded",
+            _ => "not recorded",
+        };
+
+    public static string State(DueFate due) =>
+        (due.Fate, due.Entry.Outcome) switch
+        {
+            (Fate.Failed, DueTimeOutcome.TimedOut) => "timed out",
+            (Fate.Failed, DueTimeOutcome.Lost) => "lost",
+            (Fate.Failed, DueTimeOutcome.Cancelled) => "killed",
+            (Fate.Open, _) => due.Entry.StartedAt is null ? "waiting" : "running",
+            _ => due.Fate.DisplayName(),
+        };
+
+    /// <summary>Such as <c>`transform` failed</c>.</summary>
+    public static string FormatTitle(this RunReportGroup group)
+    {
+        var root = group.PrimaryFailure;
+        var many = group.Jobs.Length > 1;
+        var (was, @is) = many ? ("were", "are") : ("was", "is");
+        var verb = root.Fate switch
+        {
+            Fate.Ran => "succeeded on rerun",
+            Fate.Open => root.IsRerun ? $"{@is} being rerun" : $"{@is} still {State(root)}",
+            Fate.NeverRan => "did not run",
+            Fate.Unknown => $"{(many ? "have" : "has")} no recorded result",
+            _ => root.Entry.Outcome is DueTimeOutcome.Failed or DueTimeOutcome.TimedOut
+                ? State(root)
+                : $"{was} {State(root)}",
+        };
+        return $"{FormatJobNames(group.Jobs)} {verb}"
+            + (
+                group.RootFailures.Length > group.Jobs.Length ? $" ({group.RootFailures.Length:N0} scheduled runs)" : ""
+            );
+    }
+
+    /// <summary>Such as <c>As a result, `load` and `report` did not run.</c> Empty if no job was blocked.</summary>
+    public static string DescribeBlockedJobs(this RunReportGroup group)
+    {
+        List<JobId> jobs = [.. group.DownstreamDueTimes.Select(due => due.Job).Distinct()];
+        if (jobs.Count == 0)
+            return "";
+        return group.PrimaryFailure.IsFailure
+            ? $"As a result, {FormatJobNames(jobs)} did not run."
+            : $"{FormatJobNames(jobs)} {(jobs.Count > 1 ? "have" : "has")} not run yet.";
+    }
+
+    public static string FormatSummary(this RunReportGroup group)
+    {
+        // The title already says "was killed".
+        var hasCause = group.Cause.Length > 0 && !StoredReason.IsUnexplainedKill(group.Cause);
+        var cause = hasCause ? ": " + StoredReason.ToDisplayText(group.Cause).TrimEnd('.') : "";
+        return $"{group.FormatTitle()}{cause}. {group.DescribeBlockedJobs()}".TrimEnd();
+    }
+
+    /// <summary>The group's due times, rerun time, node and failure reason.</summary>
+    public static string FormatRunDetails(this RunReportGroup group, RunReportWindow window)
+    {
+        var first = window.FormatTime(group.RootFailures.Min(root => root.Due));
+        var last = window.FormatTime(group.RootFailures.Max(root => root.Due));
+        var entry = group.PrimaryFailure.Entry;
+        var node =
+            entry.Node is { } name && group.RootFailures.All(root => root.Entry.Node == name) ? $" · on {name}" : "";
+        var reason =
+            group.PrimaryFailure.Fate == Fate.Failed && entry.Reason.Length > 0 && entry.Reason != group.Cause
+                ? $" · {StoredReason.ToDisplayText(entry.Reason)}"
+                : "";
+        // Show the rerun time, or a rerun that fails at once would look as if it never started.
+        var again = group.PrimaryFailure is { IsRerun: true, Entry.StartedAt: { } at }
+            ? $" · rerun {window.FormatTime(at)}"
+            : "";
+        return $"Due {first}{(first == last ? "" : $" to {last}")}{again}{node}{reason}";
+    }
+
+    public static string FormatJobNames(IReadOnlyList<JobId> jobs)
+    {
+        var names = jobs.Take(jobs.Count > MaxNamedJobs ? MaxNamedJobs - 1 : MaxNamedJobs)
+            .Select(job => $"`{job}`")
+            .ToList();
+        if (jobs.Count > MaxNamedJobs)
+            names.Add($"{jobs.Count - names.Count:N0} more jobs");
+        return names.Count == 1 ? names[0] : $"{string.Join(", ", names.SkipLast(1))} and {names[^1]}";
+    }
+}
