@@ -81,7 +81,7 @@ internal static class EtcdMetrics
         "Compactions performed by this process."
     );
 
-    private static readonly ConcurrentDictionary<string, EtcdMember> MembersByEndpoint = new(StringComparer.Ordinal);
+    private static readonly ConcurrentDictionary<string, EtcdMember> MembersByEndpoint = new();
 
     static EtcdMetrics()
     {

@@ -39,7 +39,7 @@ public static class StoreCheck
         CancellationToken cancel
     )
     {
-        var warnings = new HashSet<string>(StringComparer.Ordinal);
+        var warnings = new HashSet<string>();
         if (config.Journal is { IsSqlite: true } || config.History is { IsSqlite: true })
             CreateDataDirectory(config.DataDir);
         // Skip a managed etcd: startup has already waited for it, and it can be repaired only while the node runs.

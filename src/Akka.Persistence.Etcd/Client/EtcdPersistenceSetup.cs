@@ -9,7 +9,7 @@ namespace Akka.Persistence.Etcd.Client;
 /// </summary>
 public sealed class EtcdPersistenceSetup : Setup
 {
-    private readonly ConcurrentDictionary<string, EtcdClientOptions> clientOptionsByPath = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, EtcdClientOptions> clientOptionsByPath = new();
 
     /// <param name="path">A plugin path, such as <c>akka.persistence.journal.etcd</c>, or <c>akka.persistence.etcd</c>
     /// for all plugins without their own endpoints.</param>

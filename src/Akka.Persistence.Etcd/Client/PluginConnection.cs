@@ -45,10 +45,7 @@ internal static class PluginConnection
 
         var hasOwnEndpoints =
             connection.HasPath("endpoints")
-            && !connection
-                .GetStringList("endpoints")
-                .ToHashSet(StringComparer.Ordinal)
-                .SetEquals(shared.GetStringList("endpoints"));
+            && !connection.GetStringList("endpoints").ToHashSet().SetEquals(shared.GetStringList("endpoints"));
         var section = hasOwnEndpoints
             ? connection.WithFallback(EmptyCredentialsConfig).WithFallback(shared)
             : connection.WithFallback(shared);

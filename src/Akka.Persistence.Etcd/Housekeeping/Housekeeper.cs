@@ -24,7 +24,7 @@ internal sealed class Housekeeper : IDisposable
         TimeProvider clock
     )
     {
-        this.healthCheck = health;
+        healthCheck = health;
         this.log = log;
         compactor = new Compactor(connection, keys, log);
         if (settings.CompactionInterval is { } compaction)

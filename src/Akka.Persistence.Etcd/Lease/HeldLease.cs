@@ -4,36 +4,24 @@ using Akka.Persistence.Etcd.Client;
 namespace Akka.Persistence.Etcd.Lease;
 
 /// <summary>Renews a lease every third of its time-to-live, until it is released or lost.</summary>
-internal sealed class HeldLease : IDisposable
+/// <param name="lost">Called once, with the error that prevented renewal, or with null if etcd reports that the
+/// lease expired or has another owner.</param>
+internal sealed class HeldLease(
+    long id,
+    LeaseCalls calls,
+    LeaseValidity time,
+    TimeProvider clock,
+    ILoggingAdapter log,
+    Action<HeldLease, Exception?> lost
+) : IDisposable
 {
-    private readonly LeaseCalls leaseCalls;
-    private readonly LeaseValidity validity;
-    private readonly TimeProvider clock;
-    private readonly ILoggingAdapter log;
-    private readonly Action<HeldLease, Exception?> onLeaseLost;
+    private readonly LeaseCalls leaseCalls = calls;
+    private readonly LeaseValidity validity = time;
+    private readonly Action<HeldLease, Exception?> onLeaseLost = lost;
     private readonly CancellationTokenSource renewalCancellation = new();
 
-    /// <param name="lost">Called once, with the error that prevented renewal, or with null if etcd reports that the
-    /// lease expired or has another owner.</param>
-    public HeldLease(
-        long id,
-        LeaseCalls calls,
-        LeaseValidity time,
-        TimeProvider clock,
-        ILoggingAdapter log,
-        Action<HeldLease, Exception?> lost
-    )
-    {
-        Id = id;
-        this.leaseCalls = calls;
-        this.validity = time;
-        this.clock = clock;
-        this.log = log;
-        this.onLeaseLost = lost;
-    }
-
     /// <summary>The id of the etcd lease.</summary>
-    public long Id { get; }
+    public long Id { get; } = id;
 
     public bool IsValid => !renewalCancellation.IsCancellationRequested && !validity.IsExpired;
 

@@ -26,9 +26,9 @@ public sealed class TokenSubscriber : UntypedActor
     /// <param name="polls">False if authentication is disabled. The actor then only responds to pushed updates.</param>
     public TokenSubscriber(TokenCopy copy, IActorRef scheduler, bool polls, TimeProvider clock)
     {
-        this.tokenReplica = copy;
+        tokenReplica = copy;
         this.scheduler = scheduler;
-        this.isPollingEnabled = polls;
+        isPollingEnabled = polls;
         this.clock = clock;
         timer = new WakeTimer(clock, Self);
     }

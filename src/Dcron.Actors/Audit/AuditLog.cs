@@ -28,7 +28,7 @@ public sealed class AuditLog : IAudit, IDisposable
     public AuditLog(AuditLink link, string node, TimeProvider clock, ILoggingAdapter log)
     {
         this.link = link;
-        this.nodeName = node;
+        nodeName = node;
         this.clock = clock;
         this.log = log;
         retryTimer = clock.CreateTimer(state => _ = RetryPendingAsync(), null, RetryInterval, RetryInterval);

@@ -9,26 +9,17 @@ public sealed record ChannelSet(ImmutableArray<ManagedChannel> Channels, Immutab
 /// This node's copy of the managed channels, with which it sends notifications even without a scheduler or store.
 /// Thread-safe.
 /// </summary>
-public sealed class ChannelCopy
+public sealed class ChannelCopy(ChannelFiles files, TimeProvider clock)
 {
     // The active scheduler resends its update well within this period. Receiving only older updates for longer means
     // that the store was restored.
     private static readonly TimeSpan OutdatedUpdateRejectionPeriod = TimeSpan.FromSeconds(30);
 
     private readonly Lock gate = new();
-    private readonly ChannelFiles files;
-    private readonly TimeProvider clock;
     private readonly TaskCompletionSource firstUpdateSignal = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long lastAcceptedUpdateTimestamp;
 
-    public ChannelCopy(ChannelFiles files, TimeProvider clock)
-    {
-        this.files = files;
-        this.clock = clock;
-        Current = new(new ChannelSet(files.ReadChannels(), files.ReadKeys()));
-    }
-
-    public Reloadable<ChannelSet> Current { get; }
+    public Reloadable<ChannelSet> Current { get; } = new(new ChannelSet(files.ReadChannels(), files.ReadKeys()));
 
     /// <summary>
     /// Completes with the first update from a scheduler. Until then, the channels are those of the node's last run.

@@ -377,7 +377,7 @@ public sealed class DcronClient(
         var late = open.SelectMany(o => o.Attempts)
             .Where(a => ExecutionViews.IsOverdueToStart(a, now))
             .Select(a => a.Id.Node)
-            .ToHashSet(StringComparer.Ordinal);
+            .ToHashSet();
         if (late.Count == 0)
             return open;
         var nodes = await ListNodesAsync(cancel);
@@ -387,9 +387,7 @@ public sealed class DcronClient(
                 .Where(n => n.Status == NodeStatus.Up && late.Contains(n.Name))
                 .Select(n => ReadWaitReasonAsync(n.Name))
         );
-        var reasons = answers
-            .Where(a => a.Reason is not null)
-            .ToDictionary(a => a.Node, a => a.Reason!, StringComparer.Ordinal);
+        var reasons = answers.Where(a => a.Reason is not null).ToDictionary(a => a.Node, a => a.Reason!);
         return [.. open.Select(o => ExecutionViews.WithWaitReasons(o, nodes, now, reasons))];
 
         async Task<(string Node, string? Reason)> ReadWaitReasonAsync(string node) =>

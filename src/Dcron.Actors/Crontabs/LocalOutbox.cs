@@ -27,8 +27,8 @@ internal sealed class LocalOutbox
     public LocalOutbox(string folder, Action<string> warn, long bound = DefaultMaxBytes)
     {
         this.folder = folder;
-        this.logWarning = warn;
-        this.maxBytes = bound;
+        logWarning = warn;
+        maxBytes = bound;
         if (LocalStore.TryFileOperation(() => PrivateFile.CreateFolder(folder)) is not null)
             return;
         foreach (var file in new DirectoryInfo(folder).GetFiles().OrderBy(file => file.Name, StringComparer.Ordinal))

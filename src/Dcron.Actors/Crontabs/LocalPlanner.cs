@@ -50,7 +50,7 @@ internal sealed class LocalPlanner
             RunawayProtection = RunawayLimits.Disabled,
             AcceptsLinkedExecutors = false,
         };
-        this.bootId = boot;
+        bootId = boot;
         savedBootId = saved?.Boot ?? boot;
         DuplicateLines = saved?.Duplicates ?? [];
         onceLines = saved?.OnceLines ?? [];

@@ -30,7 +30,7 @@ internal sealed class LocalStore : IDisposable
     {
         StateFile = Path.Combine(folder, "state");
         this.fallback = fallback;
-        this.logWarning = warn;
+        logWarning = warn;
         PrivateFile.CreateFolder(folder);
         lockFile = AcquireLock(folder);
         outbox = new LocalOutbox(Path.Combine(folder, OutboxFolderName), warn);

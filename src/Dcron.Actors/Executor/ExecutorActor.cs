@@ -60,7 +60,7 @@ internal sealed class ExecutorActor : UntypedActor
     )
     {
         nodeName = settings.NodeName;
-        this.ownIncarnation = self;
+        ownIncarnation = self;
         this.peers = peers;
         this.clock = clock;
         var log = Context.GetLogger();

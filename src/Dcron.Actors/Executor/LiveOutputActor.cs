@@ -35,7 +35,7 @@ internal sealed class LiveOutputActor : UntypedActor
     /// <param name="running">The output buffers of the running attempts.</param>
     public LiveOutputActor(ConcurrentDictionary<AttemptId, OutputBuffer> running, TimeProvider clock)
     {
-        this.runningOutputs = running;
+        runningOutputs = running;
         this.clock = clock;
         timer = new WakeTimer(clock, Self);
     }

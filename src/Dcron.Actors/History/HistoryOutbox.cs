@@ -13,7 +13,10 @@ namespace Dcron.Actors.History;
 /// A batch has at most 1,000 records that need a row, and at most 1 MiB (about 5,000 packable results). A record that
 /// exceeds <see cref="MessageSize.MaxBytes"/> is sent without its output.
 /// </remarks>
-public sealed class HistoryOutbox
+/// <param name="outputBound">The total size in bytes above which output is dropped.</param>
+/// <param name="recordBound">The total size in bytes above which the oldest records are dropped, once no output is
+/// left.</param>
+public sealed class HistoryOutbox(long outputBound = 64L * 1024 * 1024, long recordBound = 256L * 1024 * 1024)
 {
     public const int MaxBatchRecords = 1_000;
     public const int MaxBatchBytes = 1024 * 1024;
@@ -26,22 +29,13 @@ public sealed class HistoryOutbox
     private const string HistoryUnavailableNote = "output dropped: the history was away";
     private const string TooLargeNote = "output dropped: it was too large to send";
 
-    private readonly long dropOutputAboveBytes;
-    private readonly long dropRecordsAboveBytes;
+    private readonly long dropOutputAboveBytes = outputBound;
+    private readonly long dropRecordsAboveBytes = recordBound;
     private readonly Queue<Entry> unsentEntries = new();
     private readonly Queue<Entry> unsentEntriesWithOutput = new();
     private readonly List<InFlightBatch> inFlightBatches = [];
     private long lastBatchNumber;
     private int targetNodeIndex;
-
-    /// <param name="outputBound">The total size in bytes above which output is dropped.</param>
-    /// <param name="recordBound">The total size in bytes above which the oldest records are dropped, once no output is
-    /// left.</param>
-    public HistoryOutbox(long outputBound = 64L * 1024 * 1024, long recordBound = 256L * 1024 * 1024)
-    {
-        this.dropOutputAboveBytes = outputBound;
-        this.dropRecordsAboveBytes = recordBound;
-    }
 
     /// <summary>The number of records, including those in flight.</summary>
     public int Count => unsentEntries.Count + inFlightBatches.Sum(f => f.Entries.Count);

@@ -31,7 +31,7 @@ internal sealed class EvictionDetector : UntypedActor
 
     public EvictionDetector(Func<IEnumerable<string>> seeds, TimeProvider clock)
     {
-        this.findSeeds = seeds;
+        findSeeds = seeds;
         this.clock = clock;
         timer = new WakeTimer(clock, Self);
     }

@@ -18,7 +18,7 @@ internal sealed class GossipReader
     public GossipReader(Cluster cluster, TimeSpan stableAfter)
     {
         this.cluster = cluster;
-        this.unreachableThreshold = stableAfter;
+        unreachableThreshold = stableAfter;
         unreachableTracker = new UnreachableTracker(
             cluster.SelfUniqueAddress,
             reachability,

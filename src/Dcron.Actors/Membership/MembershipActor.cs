@@ -69,7 +69,7 @@ internal sealed class MembershipActor : UntypedActor
         this.store = store;
         this.effects = effects;
         this.clock = clock;
-        this.bootClock = boot;
+        bootClock = boot;
         gossip = new GossipReader(cluster, stableAfter);
         timer = new WakeTimer(clock, Self);
         clusterSearchLoggedAt = Now;

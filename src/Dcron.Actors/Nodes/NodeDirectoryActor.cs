@@ -33,7 +33,7 @@ public sealed class NodeDirectoryActor(TimeProvider clock, IActorRef? membership
     private readonly Dictionary<Incarnation, Load> loads = [];
     private readonly Dictionary<Incarnation, NodeProfile> profiles = [];
     private readonly ClockOffsets clockOffsets = new();
-    private readonly HashSet<string> loggedSettingsMismatches = new(StringComparer.Ordinal);
+    private readonly HashSet<string> loggedSettingsMismatches = new();
     private ImmutableArray<Disagreement> settingsMismatches = [];
     private LinkedNodes linkedNodes = new(0, []);
     private ImmutableArray<NodeView>? cachedLinkedViews;
@@ -219,7 +219,7 @@ public sealed class NodeDirectoryActor(TimeProvider clock, IActorRef? membership
     // Each mismatch is logged once while it lasts.
     private void WarnOfMismatches()
     {
-        var now = settingsMismatches.Select(d => d.Description).ToHashSet(StringComparer.Ordinal);
+        var now = settingsMismatches.Select(d => d.Description).ToHashSet();
         loggedSettingsMismatches.IntersectWith(now);
         foreach (var text in now)
             if (loggedSettingsMismatches.Add(text))

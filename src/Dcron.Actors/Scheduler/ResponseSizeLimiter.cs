@@ -64,7 +64,7 @@ internal static class ResponseSizeLimiter
             Silences = MessageBudget.TakeWhileFits(shown.Silences, MessageSize.Of, MessageSize.MaxBytes / 4),
             Deliveries = [],
         };
-        var ids = alerts.Select(alert => alert.Id).ToHashSet(StringComparer.Ordinal);
+        var ids = alerts.Select(alert => alert.Id).ToHashSet();
         var deliveries = shown.Deliveries.Select(delivery =>
             delivery with
             {

@@ -37,7 +37,7 @@ internal sealed class SchedulerHeartbeat : UntypedActor
     {
         this.term = term;
         this.node = node;
-        this.getWatchdogs = watchdogs;
+        getWatchdogs = watchdogs;
         this.clock = clock;
         pingTargets = [.. partitions, scheduler];
         lastAnsweredPingByTarget = new long[pingTargets.Count];

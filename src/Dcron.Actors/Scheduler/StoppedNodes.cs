@@ -10,7 +10,7 @@ internal sealed class StoppedNodes(TimeSpan maxShutdownDuration)
 {
     private static readonly TimeSpan Retention = TimeSpan.FromDays(1);
 
-    private readonly Dictionary<string, Stop> stopsByNodeName = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Stop> stopsByNodeName = new();
 
     /// <summary>The last result and its validity period. Cached because every scheduling round needs it.</summary>
     private (ImmutableArray<StoppedNode> Nodes, DateTimeOffset From, DateTimeOffset Through)? cachedStoppedNodes;

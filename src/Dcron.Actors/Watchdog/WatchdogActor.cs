@@ -37,8 +37,8 @@ internal sealed class WatchdogActor : UntypedActor
     public WatchdogActor(TimeProvider clock, Func<string, bool> isPublisher, Action<Update> publish)
     {
         this.clock = clock;
-        this.shouldPublishUpdates = isPublisher;
-        this.publishUpdate = publish;
+        shouldPublishUpdates = isPublisher;
+        publishUpdate = publish;
         lastHeartbeatAt = clock.GetTimestamp();
         var self = Self;
         checkTimer = clock.CreateTimer(

@@ -31,12 +31,9 @@ public abstract class RefusingSerializer(ExtendedActorSystem system, int identif
 }
 
 /// <summary>Replaces Newtonsoft JSON, Akka's fallback for unregistered types.</summary>
-public sealed class JsonRefused : RefusingSerializer
-{
-    /// <param name="settings">Ignored. Akka passes the settings of the replaced serializer.</param>
-    public JsonRefused(ExtendedActorSystem system, Config settings)
-        : base(system, 1, "Newtonsoft JSON") { }
-}
+/// <param name="settings">Ignored. Akka passes the settings of the replaced serializer.</param>
+public sealed class JsonRefused(ExtendedActorSystem system, Config settings)
+    : RefusingSerializer(system, 1, "Newtonsoft JSON") { }
 
 /// <summary>Replaces the serializer that creates Protobuf messages by class name.</summary>
 public sealed class ProtobufByNameRefused(ExtendedActorSystem system)

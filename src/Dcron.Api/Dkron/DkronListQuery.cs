@@ -6,7 +6,7 @@ namespace Dcron.Api.Dkron;
 /// <summary>Filters, sorts and pages a job list according to the query string.</summary>
 internal static class DkronListQuery
 {
-    private static readonly Dictionary<string, Comparison<DkronJob>> ComparisonsBySortKey = new(StringComparer.Ordinal)
+    private static readonly Dictionary<string, Comparison<DkronJob>> ComparisonsBySortKey = new()
     {
         ["id"] = CompareByName,
         ["name"] = CompareByName,

@@ -23,7 +23,7 @@ internal sealed class DkronReply : IResult
     private DkronReply(int status, Action<Utf8JsonWriter>? json, string? text)
     {
         this.status = status;
-        this.writeJson = json;
+        writeJson = json;
         this.text = text;
     }
 

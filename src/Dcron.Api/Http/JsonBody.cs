@@ -27,9 +27,9 @@ public sealed class JsonBody : IDisposable
     public ApiProblem? Error { get; }
 
     /// <summary>The parsed object. Valid only if <see cref="Error"/> is null.</summary>
-    public JsonElement Root => this.document?.RootElement ?? default;
+    public JsonElement Root => document?.RootElement ?? default;
 
-    public void Dispose() => this.document?.Dispose();
+    public void Dispose() => document?.Dispose();
 
     public static async Task<JsonBody> ReadAsync(HttpRequest request)
     {

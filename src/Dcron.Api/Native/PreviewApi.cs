@@ -117,11 +117,7 @@ internal static class PreviewApi
     {
         var executors = nodes
             .Where(n => n.Roles.Contains(NodeRoles.Executor))
-            .ToDictionary(
-                n => n.Name,
-                n => new RosterChange(now, n.Name, GetNodeAvailability(n), n.Tags),
-                StringComparer.Ordinal
-            );
+            .ToDictionary(n => n.Name, n => new RosterChange(now, n.Name, GetNodeAvailability(n), n.Tags));
         return Candidates.Evaluate(target, executors, nodes.Select(n => n.Name), _ => null);
     }
 

@@ -11,7 +11,7 @@ internal sealed class OpsOutputStream : IResult
 
     private OpsOutputStream(OpsCommand command, OpsValues values, CancellationTokenSource ended)
     {
-        this.cancellation = ended;
+        cancellation = ended;
         runsUntilCancelled = command.RunsUntilCancelled;
         lines = command.Handler(values, ended.Token).GetAsyncEnumerator(ended.Token);
     }

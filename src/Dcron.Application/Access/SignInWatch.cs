@@ -15,7 +15,7 @@ internal sealed class SignInWatch : IDisposable
 
     public SignInWatch(Func<bool> hasEnded, TokenCopy tokens, TimeProvider clock)
     {
-        this.hasSignInEnded = hasEnded;
+        hasSignInEnded = hasEnded;
         this.tokens = tokens;
         tokens.Changed += CancelIfEnded;
         timer = clock.CreateTimer(_ => CancelIfEnded(this, EventArgs.Empty), null, TimeSpan.Zero, PollInterval);

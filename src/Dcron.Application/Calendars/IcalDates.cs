@@ -40,9 +40,7 @@ public sealed record IcalDates(ImmutableSortedSet<DateOnly> Dates, int TimedEven
             var normalized = new StringBuilder("BEGIN:VCALENDAR\nVERSION:2.0\nPRODID:dcron\n");
             var events = IcalFile.Read(text);
             var timed = events.Count(each => !each.TryWriteAllDayEvent(normalized));
-            var rules = events
-                .Where(each => each.Rule is not null)
-                .ToLookup(each => each.Uid, each => each.Rule!, StringComparer.Ordinal);
+            var rules = events.Where(each => each.Rule is not null).ToLookup(each => each.Uid, each => each.Rule!);
             if (
                 rules.FirstOrDefault(series =>
                     series.Sum(rule => rule.EstimateCost(from.AddYears(-1), to)) > MaxSeriesCost

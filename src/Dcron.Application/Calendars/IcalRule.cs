@@ -19,13 +19,7 @@ internal sealed class IcalRule(int line, string value, DateOnly start)
         where pair[0] is not ("BYHOUR" or "BYMINUTE" or "BYSECOND")
         select (
             pair[0],
-            string.Join(
-                ',',
-                pair[^1]
-                    .Split(',', StringSplitOptions.TrimEntries)
-                    .Select(NormalizeNumber)
-                    .Distinct(StringComparer.Ordinal)
-            )
+            string.Join(',', pair[^1].Split(',', StringSplitOptions.TrimEntries).Select(NormalizeNumber).Distinct())
         ),
     ];
 

@@ -33,7 +33,7 @@ public sealed class ChangeRun
         int maxInFlight = MaxInFlight
     )
     {
-        this.getStepName = nameOf;
+        getStepName = nameOf;
         results = new StepResult?[count];
         Completion = Task.Run(async () =>
         {

@@ -84,7 +84,7 @@ public sealed class ChangeService(
             (situation, _) => Forecast.Compute(situation, accepted, clock.GetUtcNow(), cancel: cancel),
             cancel
         );
-        var refused = run.RejectedSteps.Select(remark => remark.Thing).ToHashSet(StringComparer.Ordinal);
+        var refused = run.RejectedSteps.Select(remark => remark.Thing).ToHashSet();
         var earlier = proposal.SkippedJobs.Where(remark => !remark.IsPartial || !refused.Contains(remark.Thing));
         return (proposal with { SkippedJobs = [.. earlier, .. run.RejectedSteps] }, impacts);
     }

@@ -16,7 +16,7 @@ public sealed class RunningChanges(ChangeLog changeLog, TimeProvider clock)
 {
     private static readonly TimeSpan ProgressReportInterval = TimeSpan.FromSeconds(2);
 
-    private readonly ConcurrentDictionary<string, RunningChange> changesById = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, RunningChange> changesById = new();
 
     public RunningChange? Find(string id) =>
         changesById.GetValueOrDefault(id) is { Completion.IsCompleted: false } change ? change : null;

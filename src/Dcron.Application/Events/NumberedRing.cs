@@ -17,7 +17,7 @@ public class NumberedRing<T>(int capacity)
         get
         {
             lock (gate)
-                return this.lastSequenceNumber;
+                return lastSequenceNumber;
         }
     }
 
@@ -29,8 +29,8 @@ public class NumberedRing<T>(int capacity)
         {
             foreach (var one in inputs)
             {
-                this.lastSequenceNumber++;
-                ring[this.lastSequenceNumber % ring.Length] = create(this.lastSequenceNumber, one);
+                lastSequenceNumber++;
+                ring[lastSequenceNumber % ring.Length] = create(lastSequenceNumber, one);
             }
 
             waiting = itemsAdded;
@@ -48,11 +48,11 @@ public class NumberedRing<T>(int capacity)
         lock (gate)
         {
             changed = itemsAdded.Task;
-            var first = Math.Max(1, this.lastSequenceNumber - ring.Length + 1);
+            var first = Math.Max(1, lastSequenceNumber - ring.Length + 1);
             missed = number + 1 < first;
             var from = Math.Max(number + 1, first);
             var found = new List<T>();
-            for (var n = from; n <= this.lastSequenceNumber && found.Count < limit; n++)
+            for (var n = from; n <= lastSequenceNumber && found.Count < limit; n++)
                 found.Add(ring[n % ring.Length]);
             return found;
         }

@@ -74,7 +74,7 @@ public sealed class DkronImporter(DkronJobs jobs, CallerContext access)
     /// <exception cref="DkronRefusal">A job is invalid.</exception>
     public async Task<List<(string Name, bool Saved)>> RestoreAsync(List<DkronJob> backup, CancellationToken cancel)
     {
-        var names = backup.Select(job => job.Name).ToHashSet(StringComparer.Ordinal);
+        var names = backup.Select(job => job.Name).ToHashSet();
         // Watched jobs are rejected individually when saved, and must not block the rest.
         foreach (var job in backup.Where(job => job.Metadata?.ContainsKey(DkronView.CrontabMetadataKey) != true))
         {

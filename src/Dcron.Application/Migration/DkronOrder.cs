@@ -9,7 +9,7 @@ public static class DkronOrder
     public static IEnumerable<DkronJob> SortParentsFirst(List<DkronJob> jobs)
     {
         var left = new LinkedList<DkronJob>(jobs);
-        var waiting = jobs.Select(job => job.Name).ToHashSet(StringComparer.Ordinal);
+        var waiting = jobs.Select(job => job.Name).ToHashSet();
         for (var moved = true; moved; )
         {
             moved = false;

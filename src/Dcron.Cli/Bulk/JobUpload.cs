@@ -19,8 +19,8 @@ internal sealed class JobUpload : HttpContent
     private JobUpload(Stream source, byte[] head, string type, Action<long> onSent)
     {
         this.source = source;
-        this.bufferedPrefix = head;
-        this.onBytesSent = onSent;
+        bufferedPrefix = head;
+        onBytesSent = onSent;
         Headers.ContentType = new MediaTypeHeaderValue(type);
     }
 

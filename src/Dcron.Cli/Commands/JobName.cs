@@ -80,7 +80,7 @@ internal static class JobName
         var resolved = new List<string>();
         foreach (var name in names.Select(Validate).ToList())
             resolved.Add(await ResolveAsync(name, session, cancel));
-        return [.. resolved.Distinct(StringComparer.Ordinal)];
+        return [.. resolved.Distinct()];
     }
 
     /// <summary>Resolves an optional job filter. An invalid name is passed on for the server to check.</summary>

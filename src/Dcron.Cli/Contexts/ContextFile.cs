@@ -22,7 +22,7 @@ internal sealed class ContextFile
     private ContextFile(string path, JsonObject root)
     {
         Path = path;
-        this.jsonRoot = root;
+        jsonRoot = root;
         if (root[ContextsKey] is not JsonObject)
             root[ContextsKey] = new JsonObject();
     }

@@ -27,7 +27,7 @@ internal static class JobRestore
             options,
             async (parsed, session, cancel) =>
             {
-                var all = parsed.GetValue(names)!.Distinct(StringComparer.Ordinal).ToList();
+                var all = parsed.GetValue(names)!.Distinct().ToList();
                 if ((all.Count == 0) == (parsed.GetValue(since) is null))
                     throw Failure.CreateUsageError(
                         "Specify either job names or --since TIME. Run 'dcron job list --deleted' to list deleted jobs."

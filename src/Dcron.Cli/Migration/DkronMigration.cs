@@ -7,7 +7,7 @@ namespace Dcron.Cli.Migration;
 /// <summary>Copies jobs from Dkron to Dcron. The server validates all of them before the first is copied.</summary>
 internal sealed class DkronMigration(Session session, IReadOnlyList<DkronRecord> jobs)
 {
-    private readonly ConcurrentDictionary<string, PlainAnswer> responsesByJobName = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, PlainAnswer> responsesByJobName = new();
 
     public IReadOnlyList<DkronRecord> Jobs => jobs;
 
@@ -24,7 +24,7 @@ internal sealed class DkronMigration(Session session, IReadOnlyList<DkronRecord>
         var left = jobs.Where(IsAcceptedByServer).ToList();
         while (left.Count > 0)
         {
-            var names = left.Select(job => job.Name).ToHashSet(StringComparer.Ordinal);
+            var names = left.Select(job => job.Name).ToHashSet();
             var ready = left.Where(job => !names.Contains(job.ParentJobName)).ToList();
             // In a dependency cycle no job is ready. Send them all, and let the server report the missing parents.
             if (ready.Count == 0)

@@ -30,14 +30,12 @@ internal static class MigrationReport
             );
     }
 
-    public static void PrintResult(Session session, DkronMigration migration)
-    {
+    public static void PrintResult(Session session, DkronMigration migration) =>
         session.Print(
             json => WriteJobs(json, migration),
             GetAcceptedJobNames(migration),
             () => session.Terminal.Out.WriteLine($"{migration.CopiedCount} of {migration.Jobs.Count} jobs copied")
         );
-    }
 
     private static IEnumerable<string> GetAcceptedJobNames(DkronMigration migration) =>
         migration.Jobs.Where(migration.IsAcceptedByServer).Select(job => job.Name);

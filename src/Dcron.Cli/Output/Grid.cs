@@ -12,7 +12,7 @@ internal sealed class Grid(params string[] headings)
     private const int MinWrapWidth = 20;
 
     // Clearer headings for terminals. Redirected output keeps the released ones for scripts.
-    private static readonly Dictionary<string, string> TerminalHeadingOverrides = new(StringComparer.Ordinal)
+    private static readonly Dictionary<string, string> TerminalHeadingOverrides = new()
     {
         ["Door"] = "Interface",
         ["Thing"] = "Resource",

@@ -5,7 +5,7 @@ internal static class UnreachedNodeWarning
 {
     public static void PrintIfAny(Terminal terminal, IEnumerable<string> unreached)
     {
-        var nodes = unreached.Distinct(StringComparer.Ordinal).ToList();
+        var nodes = unreached.Distinct().ToList();
         if (nodes.Count > 0)
             terminal.PrintNote(
                 $"Not confirmed by {string.Join(", ", nodes)}: armed attempts and watched crontab lines may still start there."

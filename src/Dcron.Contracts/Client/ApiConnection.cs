@@ -37,7 +37,7 @@ public sealed class ApiConnection : IDisposable
             throw new ArgumentException("At least one endpoint is required.", nameof(endpoints));
         this.endpoints = new EndpointFailover(endpoints, timeout);
         this.timeout = timeout;
-        this.exceptionTranslator = translate;
+        exceptionTranslator = translate;
         http = new HttpClient(this.endpoints)
         {
             BaseAddress = EndpointFailover.PlaceholderBaseAddress,

@@ -34,9 +34,7 @@ internal sealed class EndpointFailover : HttpMessageHandler
     public ApiEndpoint CurrentEndpoint => endpoints[currentIndex];
 
     public IEnumerable<string> OtherAddresses =>
-        endpoints
-            .Select(endpoint => endpoint.DisplayAddress)
-            .Except([CurrentEndpoint.DisplayAddress], StringComparer.Ordinal);
+        endpoints.Select(endpoint => endpoint.DisplayAddress).Except([CurrentEndpoint.DisplayAddress]);
 
     public static bool FailedBeforeSending(HttpRequestException e) =>
         e.HttpRequestError

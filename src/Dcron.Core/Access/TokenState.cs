@@ -17,7 +17,7 @@ public sealed class TokenState
 
     private readonly ImmutableDictionary<string, AccessToken> tokensById;
 
-    private TokenState(ImmutableDictionary<string, AccessToken> byId) => this.tokensById = byId;
+    private TokenState(ImmutableDictionary<string, AccessToken> byId) => tokensById = byId;
 
     /// <summary>All tokens, oldest first.</summary>
     public IEnumerable<AccessToken> All =>

@@ -21,7 +21,7 @@ public sealed class JobIncidents
     private JobIncidents(JobAlertFacts job, Watch watch, DateTimeOffset now)
     {
         this.job = job;
-        this.jobAlertState = watch;
+        jobAlertState = watch;
         this.now = now;
     }
 

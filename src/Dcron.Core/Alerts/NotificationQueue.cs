@@ -14,7 +14,7 @@ public sealed class NotificationQueue
     {
         this.state = state;
         this.channel = channel;
-        this.recipient = to;
+        recipient = to;
     }
 
     /// <param name="inFlight">The IDs of in-flight deliveries. Their queues are left unchanged.</param>

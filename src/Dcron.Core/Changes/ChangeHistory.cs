@@ -123,7 +123,7 @@ public sealed class ChangeHistory
     // their creator's subject, and thus their quota.
     private void EvictFromLargestShare(Func<StoredChange, int> size)
     {
-        var shares = changes.GroupBy(change => change.Header.Caller.Subject, StringComparer.Ordinal);
+        var shares = changes.GroupBy(change => change.Header.Caller.Subject);
         changes.Remove(
             shares
                 .OrderByDescending(share => share.Sum(size))

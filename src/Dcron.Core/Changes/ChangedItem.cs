@@ -68,7 +68,7 @@ public sealed record ChangedItem(StepTarget Target, string Name, ImmutableArray<
     /// <summary>Groups steps into items, sorted in undo order.</summary>
     public static ImmutableArray<ChangedItem> FromSteps(IEnumerable<RecordedStep> steps)
     {
-        var created = new HashSet<string>(StringComparer.Ordinal);
+        var created = new HashSet<string>();
         // Group a new job's pause with the job. Otherwise an undo that cannot delete the job would still resume it.
         var groups = steps.GroupBy(step =>
         {

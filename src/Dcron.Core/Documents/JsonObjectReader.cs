@@ -27,7 +27,7 @@ public sealed class JsonObjectReader
     }
 
     /// <summary>The problems found so far in the whole document.</summary>
-    public IReadOnlyList<Problem> Problems => this.problems.ToList();
+    public IReadOnlyList<Problem> Problems => problems.ToList();
 
     /// <summary>Reads a whole document. The result is unreliable if there are problems.</summary>
     /// <returns>Null if the root is not an object.</returns>
@@ -86,10 +86,10 @@ public sealed class JsonObjectReader
     }
 
     public void AddProblem(string name, string message, string? example = null) =>
-        this.problems.Add(new Problem(GetPath(name), message, example));
+        problems.Add(new Problem(GetPath(name), message, example));
 
     public JsonObjectReader? ReadObject(string name, string example) =>
-        ReadRaw(name) is { } element ? Open(element, GetPath(name), this.problems, example) : null;
+        ReadRaw(name) is { } element ? Open(element, GetPath(name), problems, example) : null;
 
     internal string? ReadString(string name, TextRule rule) =>
         ReadRaw(name) is { } element ? ParseString(element, name, rule) : null;
@@ -229,7 +229,7 @@ public sealed class JsonObjectReader
     public IReadOnlyList<JsonObjectReader> ReadObjects(string name, int maxCount, string example) =>
         [
             .. (ReadArrayItems(name, maxCount, example) ?? [])
-                .Select(item => Open(item.Element, GetPath(item.Name), this.problems, example))
+                .Select(item => Open(item.Element, GetPath(item.Name), problems, example))
                 .OfType<JsonObjectReader>(),
         ];
 
@@ -302,10 +302,10 @@ public sealed class JsonObjectReader
     private string GetPath(string name)
     {
         if (name.Length == 0)
-            return this.path;
+            return path;
 
         var shown = TextRule.ToPrintable(name);
-        return this.path.Length == 0 ? shown : $"{this.path}.{shown}";
+        return path.Length == 0 ? shown : $"{path}.{shown}";
     }
 
     // Pairs each array item with its name for problem reports, such as "jobs[0]".

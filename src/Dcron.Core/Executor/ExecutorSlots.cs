@@ -12,7 +12,7 @@ namespace Dcron.Core.Executor;
 internal sealed class ExecutorSlots
 {
     private readonly Dictionary<JobId, JobShare> jobShares = [];
-    private readonly Dictionary<string, HostShare> hostShares = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, HostShare> hostShares = new();
     private readonly string slotName;
     private readonly HostShare shareForWorkWithoutHost;
     private readonly RecentStarts recentStarts = new();

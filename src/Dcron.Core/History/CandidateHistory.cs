@@ -34,9 +34,7 @@ public sealed class CandidateHistory(JobView job, Roster roster, ImmutableArray<
             return null;
         if (last.Id.Number == 1 || !job.Definition.Retry.OtherNode)
             return GetCandidatesAt(at);
-        var before = execution
-            .Attempts.Where(a => a.Id.Number < last.Id.Number)
-            .ToLookup(a => a.Id.Node, StringComparer.Ordinal);
+        var before = execution.Attempts.Where(a => a.Id.Number < last.Id.Number).ToLookup(a => a.Id.Node);
         if (at < job.UpdatedAt)
             return null;
         return ComputeCandidates(at, node =>

@@ -32,7 +32,7 @@ public sealed class ChartBuilder
                 nameof(to)
             );
         this.from = from;
-        this.stepLength = step;
+        stepLength = step;
         countsByStep = [.. Enumerable.Range(0, (int)count).Select(_ => new Counts())];
     }
 

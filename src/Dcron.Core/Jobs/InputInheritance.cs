@@ -63,7 +63,7 @@ public static class InputInheritance
         if (upstream is null)
             return null;
         var values = upstream.Environment.RemoveRange(
-            upstream.Environment.Keys.Except(job.Inputs.Select(input => input.Variable), StringComparer.Ordinal)
+            upstream.Environment.Keys.Except(job.Inputs.Select(input => input.Variable))
         );
         return values.IsEmpty ? null : (upstream with { Environment = values }).WithSecretInputsFromJob(job);
     }

@@ -420,7 +420,7 @@ public sealed record JobState
         var result = new UndeliveredEnd(0, due, suffix, Outcome.Succeeded, e.At, e.Dependents) { Again = true };
         return RecordOutcome(new LastOutcome(e.Execution, Outcome.Succeeded, e.Reason, e.At), Open, EndedAhead) with
         {
-            Recent = this.Recent,
+            Recent = Recent,
             DependentInbox = DependentInbox.SettleManually(due, suffix, e.At, Parents),
             ParentOutbox = ParentOutbox.Enqueue(result),
         };

@@ -25,7 +25,7 @@ public sealed class ExecutorRegistry
     {
         Version = version;
         this.nodes = nodes;
-        this.barReasonsByProcess = barred;
+        barReasonsByProcess = barred;
     }
 
     public long Version { get; }

@@ -23,7 +23,7 @@ public sealed record RevokedNodes(bool IncludesSelf, ImmutableHashSet<string> Na
         var cluster = SelectNewerTrust(own.Cluster, stored);
         var names = cluster
             .Nodes.Select(node => node.Name)
-            .Except(cluster.GetUnrevokedNodes().Select(node => node.Name), StringComparer.Ordinal);
+            .Except(cluster.GetUnrevokedNodes().Select(node => node.Name));
         return new RevokedNodes(
             (own with { Cluster = cluster }).GetRevocationTime(own.Certificate) is not null,
             [.. names]

@@ -16,7 +16,7 @@ public static class AgreedSettings
             .. from said in nodes.SelectMany(n => n.Settings.Select(s => (n.Node, s.Key, s.Value)))
             group said by said.Key into setting
             let values = setting
-                .GroupBy(s => s.Value, s => s.Node, StringComparer.Ordinal)
+                .GroupBy(s => s.Value, s => s.Node)
                 .ToImmutableSortedDictionary(
                     nodes => nodes.Key,
                     nodes => nodes.Order(StringComparer.Ordinal).ToImmutableArray(),

@@ -19,7 +19,7 @@ public sealed class JobFields
     private readonly ConcurrentDictionary<Type, JobProperty[]> propertiesByType = new();
     private readonly Func<JobFieldAttribute, bool> fieldFilter;
 
-    private JobFields(Func<JobFieldAttribute, bool> includes) => this.fieldFilter = includes;
+    private JobFields(Func<JobFieldAttribute, bool> includes) => fieldFilter = includes;
 
     /// <summary>
     /// Whether two jobs, or two parts, are equal in these fields. Collections are compared by content.

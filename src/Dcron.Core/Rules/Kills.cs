@@ -21,7 +21,7 @@ internal static class Kills
         var nodes = open
             .Attempts.Where(a => a.Phase is AttemptPhase.Armed or AttemptPhase.Revoking)
             .Select(a => a.Id.Node);
-        decision.WithReply(new JobReply.KillAccepted(kill.Execution, [.. nodes.Distinct(StringComparer.Ordinal)]));
+        decision.WithReply(new JobReply.KillAccepted(kill.Execution, [.. nodes.Distinct()]));
         Planning.PlanDueTimes(decision);
         return decision;
     }

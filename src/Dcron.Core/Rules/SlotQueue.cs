@@ -11,25 +11,15 @@ public sealed class SlotQueue(SlotLimits limits, int partitionCount)
 
     private readonly ImmutableArray<(string Name, int Max)> allLimits = [.. limits.AllLimits];
     private readonly Dictionary<JobId, JobSlots> slotsByJob = [];
-    private readonly Dictionary<string, int> usedSlotsByLimit = limits.AllLimits.ToDictionary(
-        l => l.Name,
-        _ => 0,
-        StringComparer.Ordinal
-    );
-    private readonly Dictionary<string, int> waitingCountByLimit = limits.AllLimits.ToDictionary(
-        l => l.Name,
-        _ => 0,
-        StringComparer.Ordinal
-    );
+    private readonly Dictionary<string, int> usedSlotsByLimit = limits.AllLimits.ToDictionary(l => l.Name, _ => 0);
+    private readonly Dictionary<string, int> waitingCountByLimit = limits.AllLimits.ToDictionary(l => l.Name, _ => 0);
     private readonly SortedSet<QueueEntry> waitingEntries = [];
     private readonly HashSet<int> reportedPartitions = [];
     private readonly List<Grant> unacknowledgedGrants = [];
 
     // Per limit, the attempt that free slots were first reserved for, and when. The attempt may have been queued much
     // earlier.
-    private readonly Dictionary<string, (AttemptId For, DateTimeOffset Since)> reservations = new(
-        StringComparer.Ordinal
-    );
+    private readonly Dictionary<string, (AttemptId For, DateTimeOffset Since)> reservations = new();
     private long lastGrantNumber;
 
     /// <summary>Discards a partition's state when it starts, before it reports all its jobs.</summary>
@@ -73,7 +63,7 @@ public sealed class SlotQueue(SlotLimits limits, int partitionCount)
             if (!IsWaiting(attempt))
                 reservations.Remove(limit);
         var given = ImmutableArray.CreateBuilder<Grant>();
-        var kept = new Dictionary<string, AttemptId>(StringComparer.Ordinal);
+        var kept = new Dictionary<string, AttemptId>();
         foreach (var place in waitingEntries)
         {
             if (allLimits.All(l => usedSlotsByLimit[l.Name] >= l.Max || kept.ContainsKey(l.Name)))
@@ -109,7 +99,7 @@ public sealed class SlotQueue(SlotLimits limits, int partitionCount)
     public IEnumerable<QueuedView> GetQueuedExecutions(DateTimeOffset now)
     {
         var position = 0;
-        var kept = new Dictionary<string, AttemptId>(StringComparer.Ordinal);
+        var kept = new Dictionary<string, AttemptId>();
         foreach (var place in waitingEntries)
         {
             if (IsGranted(place))

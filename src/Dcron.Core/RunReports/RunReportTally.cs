@@ -18,7 +18,7 @@ public sealed class RunReportTally
 
     public RunReportTally(RunReportQuery question, DateTimeOffset now)
     {
-        this.query = question;
+        query = question;
         this.now = now;
         var from = question.Window.From;
         var length = question.Window.To - question.Window.From;

@@ -26,27 +26,20 @@ public enum AfterJoin
 /// The <c>after</c> schedule, which has no due times of its own. The job runs when its parents have ended, for their
 /// due time. Its text is only for display: a job document stores it as an object.
 /// </summary>
-public sealed class AfterSchedule : Schedule
+/// <param name="jobs">At least one, without duplicates.</param>
+public sealed class AfterSchedule(ImmutableArray<JobId> jobs, AfterOn on, AfterJoin join)
+    : Schedule(Describe(jobs, on, join), null)
 {
     public const int MaxParentJobs = 20;
 
     private const string TextPrefix = "after ";
 
-    /// <param name="jobs">At least one, without duplicates.</param>
-    public AfterSchedule(ImmutableArray<JobId> jobs, AfterOn on, AfterJoin join)
-        : base(Describe(jobs, on, join), null)
-    {
-        Jobs = jobs;
-        On = on;
-        Join = join;
-    }
-
     /// <summary>The parents, in the order in which the user named them.</summary>
-    public ImmutableArray<JobId> Jobs { get; }
+    public ImmutableArray<JobId> Jobs { get; } = jobs;
 
-    public AfterOn On { get; }
+    public AfterOn On { get; } = on;
 
-    public AfterJoin Join { get; }
+    public AfterJoin Join { get; } = join;
 
     public static bool IsAfterScheduleText(string text) => text.StartsWith(TextPrefix, StringComparison.Ordinal);
 

@@ -16,7 +16,7 @@ public sealed partial class AnchoredSchedule : Schedule
     private AnchoredSchedule(string text, ScheduleParser.Context context, TimeSpan period, long start, long localStart)
         : base(text, context.TimeZone)
     {
-        this.zone = context.Zone;
+        zone = context.Zone;
         Period = period;
         Start = new DateTimeOffset(start, TimeSpan.Zero);
         LocalStart = new DateTime(localStart);
@@ -45,7 +45,7 @@ public sealed partial class AnchoredSchedule : Schedule
             var ticks = (inDays ? LocalStart.Ticks : Start.UtcTicks) + ((Int128)count * Period.Ticks);
             if (ticks > ZoneClock.MaxSupportedTicks)
                 return null;
-            var due = inDays ? this.zone.ToUtcTicks((long)ticks) : (long)ticks;
+            var due = inDays ? zone.ToUtcTicks((long)ticks) : (long)ticks;
             if (due > after.UtcTicks)
                 return new DateTimeOffset(due, TimeSpan.Zero);
         }

@@ -19,17 +19,17 @@ internal sealed class CronFields
 
     private CronFields(string[] fields) => this.fields = fields;
 
-    public CronFormat Format => this.fields.Length == 6 ? CronFormat.IncludeSeconds : CronFormat.Standard;
+    public CronFormat Format => fields.Length == 6 ? CronFormat.IncludeSeconds : CronFormat.Standard;
 
-    public bool HasHashedField => this.fields.Any(each => each[0] == 'H');
+    public bool HasHashedField => fields.Any(each => each[0] == 'H');
 
     /// <summary>
     /// Whether the expression repeats within a day (a star, range or step in the hour, minute or second), rather than
     /// naming fixed times. The two behave differently when clocks are set back.
     /// </summary>
-    public bool RepeatsWithinDay => this.fields.SkipLast(3).Any(each => each.AsSpan().IndexOfAny("*?-/") >= 0);
+    public bool RepeatsWithinDay => fields.SkipLast(3).Any(each => each.AsSpan().IndexOfAny("*?-/") >= 0);
 
-    public override string ToString() => string.Join(' ', this.fields);
+    public override string ToString() => string.Join(' ', fields);
 
     public static string[] SplitOnWhitespace(string text) =>
         text.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries);

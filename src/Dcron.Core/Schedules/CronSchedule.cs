@@ -28,7 +28,7 @@ public sealed class CronSchedule : Schedule
     {
         Expression = spelled;
         this.expression = expression;
-        this.runsTwiceInRepeatedHour = repeats;
+        runsTwiceInRepeatedHour = repeats;
         this.zone = zone;
     }
 
@@ -54,7 +54,7 @@ public sealed class CronSchedule : Schedule
     public override DateTimeOffset? GetNextDueTime(DateTimeOffset after)
     {
         var second = after.UtcTicks - (after.UtcTicks % TimeSpan.TicksPerSecond);
-        var next = this.zone.IsUtc ? GetNextLocalTicks(second, inclusive: false) : GetNextUtcTicksInZone(second);
+        var next = zone.IsUtc ? GetNextLocalTicks(second, inclusive: false) : GetNextUtcTicksInZone(second);
         return next is null ? null : new DateTimeOffset(next.Value, TimeSpan.Zero);
     }
 
@@ -107,10 +107,10 @@ public sealed class CronSchedule : Schedule
     // Walks from one change of the zone's offset to the next. Between changes, local time is UTC plus a constant.
     private long? GetNextUtcTicksInZone(long after)
     {
-        var stretch = this.zone.GetPeriodAt(after);
+        var stretch = zone.GetPeriodAt(after);
         var from = after + stretch.Offset;
         var inclusive = false;
-        if (!this.runsTwiceInRepeatedHour && from < stretch.RepeatedLocalTimeEnd)
+        if (!runsTwiceInRepeatedHour && from < stretch.RepeatedLocalTimeEnd)
         {
             from = stretch.RepeatedLocalTimeEnd;
             inclusive = true;
@@ -123,12 +123,12 @@ public sealed class CronSchedule : Schedule
             if (stretch.End >= ZoneClock.MaxSupportedTicks)
                 return null;
 
-            var following = this.zone.GetPeriodAt(stretch.End);
+            var following = zone.GetPeriodAt(stretch.End);
             if (next < stretch.End + following.Offset && !SkipsDaylightSavingGap)
                 return stretch.End;
 
             from = stretch.End + following.Offset;
-            if (!this.runsTwiceInRepeatedHour && from < following.RepeatedLocalTimeEnd)
+            if (!runsTwiceInRepeatedHour && from < following.RepeatedLocalTimeEnd)
                 from = following.RepeatedLocalTimeEnd;
             stretch = following;
             inclusive = true;
@@ -141,5 +141,5 @@ public sealed class CronSchedule : Schedule
     private long? GetNextLocalTicks(long ticks, bool inclusive) =>
         ticks > ZoneClock.MaxSupportedTicks
             ? null
-            : this.expression.GetNextOccurrence(new DateTime(Math.Max(ticks, 0), DateTimeKind.Utc), inclusive)?.Ticks;
+            : expression.GetNextOccurrence(new DateTime(Math.Max(ticks, 0), DateTimeKind.Utc), inclusive)?.Ticks;
 }

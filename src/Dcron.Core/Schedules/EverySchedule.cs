@@ -15,7 +15,7 @@ public sealed class EverySchedule : Schedule
         : base(text, timeZone)
     {
         Period = period;
-        this.periodSeconds = period.Ticks / TimeSpan.TicksPerSecond;
+        periodSeconds = period.Ticks / TimeSpan.TicksPerSecond;
     }
 
     /// <summary>Whole seconds, at least one.</summary>
@@ -24,7 +24,7 @@ public sealed class EverySchedule : Schedule
     public override DateTimeOffset? GetNextDueTime(DateTimeOffset after)
     {
         var now = after.ToUnixTimeSeconds();
-        var next = now - GetSecondsIntoPeriod(now) + (Int128)this.periodSeconds;
+        var next = now - GetSecondsIntoPeriod(now) + (Int128)periodSeconds;
         return next > DateTimeOffset.MaxValue.ToUnixTimeSeconds()
             ? null
             : DateTimeOffset.FromUnixTimeSeconds((long)next);
@@ -75,7 +75,7 @@ public sealed class EverySchedule : Schedule
     // Never negative, even before 1970.
     private long GetSecondsIntoPeriod(long seconds)
     {
-        var remainder = seconds % this.periodSeconds;
-        return remainder < 0 ? remainder + this.periodSeconds : remainder;
+        var remainder = seconds % periodSeconds;
+        return remainder < 0 ? remainder + periodSeconds : remainder;
     }
 }

@@ -23,8 +23,8 @@ internal sealed class ZoneClock
 
     private ZoneClock(Func<long, long> offsetAt)
     {
-        this.offsetLookup = offsetAt;
-        this.lastUsedPeriod = new OffsetPeriod(0, 0, 0, 0);
+        offsetLookup = offsetAt;
+        lastUsedPeriod = new OffsetPeriod(0, 0, 0, 0);
     }
 
     public bool IsUtc => ReferenceEquals(this, Utc);
@@ -131,7 +131,7 @@ internal sealed class ZoneClock
         return high;
     }
 
-    private long OffsetAt(long utcTicks) => this.offsetLookup(utcTicks);
+    private long OffsetAt(long utcTicks) => offsetLookup(utcTicks);
 
     /// <summary>A period with a constant offset, also split at each new year. All values are in ticks.</summary>
     /// <param name="RepeatedLocalTimeEnd">The local time until which the clock repeats times from before this period, or 0 if

@@ -25,8 +25,8 @@ public sealed class CertificateAuthority
 
     private CertificateAuthority(ImmutableArray<X509Certificate2> lineage, ECDsa key)
     {
-        this.crossSignedChain = lineage;
-        this.privateKeyPem = key.ExportPkcs8PrivateKeyPem();
+        crossSignedChain = lineage;
+        privateKeyPem = key.ExportPkcs8PrivateKeyPem();
     }
 
     /// <summary>The CA certificate, without the private key.</summary>

@@ -20,10 +20,7 @@ internal static partial class BodyPatterns
 
     public static Regex Compile(string pattern)
     {
-        var sets = TokenRegex()
-            .Matches(pattern)
-            .Select(token => token.Groups["set"].Value)
-            .Distinct(StringComparer.Ordinal);
+        var sets = TokenRegex().Matches(pattern).Select(token => token.Groups["set"].Value).Distinct();
         if (sets.Sum(set => set.Length) <= MaxCharacterSetsLength)
             return new Regex(pattern, NonBacktrackingOptions, MatchTimeout);
         var backtracking = new Regex(pattern, RegexOptions.CultureInvariant, MatchTimeout);

@@ -33,7 +33,7 @@ internal static class ExecutorKeys
         JobLabel.TryParse(text, out _)
     );
 
-    private static readonly Dictionary<string, Expected> ListEntryRulesByKey = new(StringComparer.Ordinal)
+    private static readonly Dictionary<string, Expected> ListEntryRulesByKey = new()
     {
         [AllowKeyPrefix + "kinds"] = Expected.OneOf([
             ShellWork.KindName,
@@ -67,7 +67,7 @@ internal static class ExecutorKeys
         ),
     };
 
-    private static readonly Dictionary<string, Expected> ValueRulesByKey = new(StringComparer.Ordinal)
+    private static readonly Dictionary<string, Expected> ValueRulesByKey = new()
     {
         [LimitsKeyPrefix + "memory"] = new("0B, or at least 4MiB", "512MiB", text =>
             Quantity.ParseByteSize(text) is 0 or >= 4 << 20

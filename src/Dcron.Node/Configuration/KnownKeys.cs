@@ -12,7 +12,7 @@ namespace Dcron.Node.Configuration;
 internal sealed class KnownKeys
 {
     // Constraints that the default value does not imply. Plain booleans, durations, integers and lists need no entry.
-    private static readonly Dictionary<string, Expected> Constraints = new(StringComparer.Ordinal)
+    private static readonly Dictionary<string, Expected> Constraints = new()
     {
         ["dcron.http.port"] = Expected.Port,
         ["dcron.http.requests-per-client"] = Expected.Between(1, 1_000_000),
@@ -54,10 +54,10 @@ internal sealed class KnownKeys
 
     private KnownKeys(IEnumerable<Setting> reference)
     {
-        this.referenceSettings = new Settings(reference);
+        referenceSettings = new Settings(reference);
         freeFormSections =
         [
-            .. this.referenceSettings.All.Where(setting => setting.IsEmptySection).Select(setting => setting.Path),
+            .. referenceSettings.All.Where(setting => setting.IsEmptySection).Select(setting => setting.Path),
         ];
     }
 
@@ -67,12 +67,12 @@ internal sealed class KnownKeys
     public static KnownKeys ForAkka() => new(LoadAkkaReferenceSettings());
 
     public bool IsKnown(string path) =>
-        this.referenceSettings.Find(path) is { IsEmptySection: false } || IsInFreeFormSection(path);
+        referenceSettings.Find(path) is { IsEmptySection: false } || IsInFreeFormSection(path);
 
     public Expected? FindConstraint(string path) =>
         Constraints.GetValueOrDefault(path)
         ?? (
-            this.referenceSettings.Find(path) is { IsEmptySection: false } setting
+            referenceSettings.Find(path) is { IsEmptySection: false } setting
                 ? Expected.InferFromDefault(setting)
                 : null
         );
@@ -94,7 +94,7 @@ internal sealed class KnownKeys
     {
         // Try an omitted section first: by edit distance, an unrelated sibling key would win.
         var typed = HoconPath.Split(path);
-        var paths = this.referenceSettings.All.Select(s => s.Path);
+        var paths = referenceSettings.All.Select(s => s.Path);
         var longer = paths
             .Where(known => HasOneMoreSection(HoconPath.Split(known)))
             .Order(StringComparer.Ordinal)

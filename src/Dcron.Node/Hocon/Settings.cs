@@ -47,7 +47,7 @@ internal sealed class Settings
     };
 
     private readonly SortedSet<string> paths = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, Setting> byPath = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Setting> byPath = new();
 
     public Settings(params IEnumerable<Setting> settings) => Set(settings);
 

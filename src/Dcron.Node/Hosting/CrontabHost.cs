@@ -27,7 +27,7 @@ internal sealed class CrontabHost : IAsyncDisposable
     {
         this.host = host;
         Crontabs = crontabs;
-        this.spoolServer = spool;
+        spoolServer = spool;
     }
 
     public NodeCrontabs Crontabs { get; }

@@ -26,7 +26,7 @@ internal sealed class JsonLines : ITextFormatter
         output.Write(logEvent.Level.ToString().ToLowerInvariant());
         output.Write("\",\"@m\":");
         using var message = new StringWriter();
-        this.messageFormatter.Format(logEvent, message);
+        messageFormatter.Format(logEvent, message);
         JsonValueFormatter.WriteQuotedJsonString(message.ToString(), output);
         if (logEvent.Exception is { } exception)
             WriteStringProperty("@x", exception.ToString(), output);

@@ -43,7 +43,7 @@ internal sealed class NodeDraft
     /// <exception cref="ConfigException">A file or an option cannot be read.</exception>
     public NodeDraft(SetupArguments call)
     {
-        this.setupArguments = call;
+        setupArguments = call;
         var ofFiles = new Settings(ConfigLayers.Load(call.ConfigFilePaths));
         overlays = NodeConfig.ReadOverlays(call.SettingOverrides, call.Environment);
         Merge(

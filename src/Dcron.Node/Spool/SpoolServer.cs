@@ -38,7 +38,7 @@ internal sealed class SpoolServer : IAsyncDisposable
     )
     {
         this.listener = listener;
-        this.handleRequest = perform;
+        handleRequest = perform;
         this.log = log;
         this.clock = clock;
         acceptLoopTask = Task.Run(AcceptAsync, CancellationToken.None);

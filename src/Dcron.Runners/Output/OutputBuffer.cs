@@ -29,10 +29,10 @@ public sealed class OutputBuffer
     public int Capacity { get; }
 
     /// <summary>Bytes written so far, kept or not.</summary>
-    public long BytesWritten => this.storage?.BytesWritten ?? 0;
+    public long BytesWritten => storage?.BytesWritten ?? 0;
 
     /// <summary>Bytes omitted between the head and the tail.</summary>
-    public long OmittedBytes => this.storage?.OmittedBytes ?? 0;
+    public long OmittedBytes => storage?.OmittedBytes ?? 0;
 
     /// <summary>Files that receive the complete masked output, or null if this process writes none.</summary>
     public OutputFiles? Files { get; private set; }
@@ -90,17 +90,17 @@ public sealed class OutputBuffer
 
     private HeadAndTailStorage GetOrCreateStorage()
     {
-        if (Volatile.Read(ref this.storage) is { } existing)
+        if (Volatile.Read(ref storage) is { } existing)
             return existing;
         var fresh = new HeadAndTailStorage(Capacity);
-        return Interlocked.CompareExchange(ref this.storage, fresh, null) ?? fresh;
+        return Interlocked.CompareExchange(ref storage, fresh, null) ?? fresh;
     }
 
     /// <summary>
     /// Returns the head and tail chunks that a replica lacks if it has everything before this offset.
     /// </summary>
     internal IReadOnlyList<(long Offset, byte[] Bytes)> GetChunksSince(long offset) =>
-        Volatile.Read(ref this.storage)?.GetChunksSince(offset) ?? [];
+        Volatile.Read(ref storage)?.GetChunksSince(offset) ?? [];
 
     /// <summary>
     /// Appends an already masked chunk from <see cref="GetChunksSince"/> of a buffer with the same capacity.
@@ -118,13 +118,13 @@ public sealed class OutputBuffer
     public string ToText() => MakePrintable(ToRawText());
 
     /// <summary>Like <see cref="ToText"/>, but keeps control characters.</summary>
-    public string ToRawText() => this.storage?.ToText() ?? "";
+    public string ToRawText() => storage?.ToText() ?? "";
 
     /// <summary>Returns the retained output from this offset, or null if there is none yet.</summary>
     /// <param name="maxBytes">Maximum number of bytes. Must be at least 4.</param>
     /// <param name="ended">Whether the output is complete, so that an incomplete last character is included.</param>
     public OutputPart? Read(long offset, int maxBytes, bool ended) =>
-        Volatile.Read(ref this.storage)?.Read(offset, maxBytes, ended);
+        Volatile.Read(ref storage)?.Read(offset, maxBytes, ended);
 
     /// <summary>
     /// One array that holds the head, followed by a ring buffer for the tail. It is contiguous until the ring wraps.
@@ -136,7 +136,7 @@ public sealed class OutputBuffer
         private byte[] bytes = [];
         private long bytesWritten;
 
-        private int RingSize => capacity - this.headCapacity;
+        private int RingSize => capacity - headCapacity;
 
         public long BytesWritten
         {
@@ -161,8 +161,8 @@ public sealed class OutputBuffer
             lock (gate)
             {
                 Grow(bytes.Length);
-                if (bytesWritten < this.headCapacity)
-                    CopyIn(ref bytes, (int)Math.Min(this.headCapacity - bytesWritten, bytes.Length), (int)bytesWritten);
+                if (bytesWritten < headCapacity)
+                    CopyIn(ref bytes, (int)Math.Min(headCapacity - bytesWritten, bytes.Length), (int)bytesWritten);
                 if (bytes.Length > RingSize)
                 {
                     bytesWritten += bytes.Length - RingSize;
@@ -171,8 +171,8 @@ public sealed class OutputBuffer
 
                 while (!bytes.IsEmpty)
                 {
-                    var at = (int)((bytesWritten - this.headCapacity) % RingSize);
-                    CopyIn(ref bytes, Math.Min(RingSize - at, bytes.Length), this.headCapacity + at);
+                    var at = (int)((bytesWritten - headCapacity) % RingSize);
+                    CopyIn(ref bytes, Math.Min(RingSize - at, bytes.Length), headCapacity + at);
                 }
             }
         }
@@ -194,11 +194,11 @@ public sealed class OutputBuffer
                 if (offset >= bytesWritten)
                     return [];
                 var from = Math.Max(offset, bytesWritten - RingSize);
-                if (from <= Math.Max(offset, this.headCapacity))
+                if (from <= Math.Max(offset, headCapacity))
                     return [(offset, GetBytesAt(offset, (int)(bytesWritten - offset)).ToArray())];
                 var tail = (from, GetBytesAt(from, RingSize).ToArray());
-                return offset < this.headCapacity
-                    ? [(offset, GetBytesAt(offset, (int)(this.headCapacity - offset)).ToArray()), tail]
+                return offset < headCapacity
+                    ? [(offset, GetBytesAt(offset, (int)(headCapacity - offset)).ToArray()), tail]
                     : [tail];
             }
         }
@@ -208,7 +208,7 @@ public sealed class OutputBuffer
             lock (gate)
             {
                 if (bytesWritten <= capacity)
-                    return Encoding.UTF8.GetString(this.bytes.AsSpan(0, (int)bytesWritten));
+                    return Encoding.UTF8.GetString(bytes.AsSpan(0, (int)bytesWritten));
                 var head = GetHeadBytes();
                 var tail = GetTailBytes();
                 var cut = bytesWritten - head.Length - tail.Length;
@@ -247,14 +247,12 @@ public sealed class OutputBuffer
         {
             if (count <= 0)
                 return [];
-            if (from + count <= this.headCapacity || bytesWritten <= capacity)
-                return this.bytes.AsSpan((int)from, count);
+            if (from + count <= headCapacity || bytesWritten <= capacity)
+                return bytes.AsSpan((int)from, count);
             var copy = new byte[count];
             for (var i = 0; i < count; i++)
-                copy[i] = this.bytes[
-                    from + i < this.headCapacity
-                        ? from + i
-                        : this.headCapacity + (from + i - this.headCapacity) % RingSize
+                copy[i] = bytes[
+                    from + i < headCapacity ? from + i : headCapacity + (from + i - headCapacity) % RingSize
                 ];
             return copy;
         }
@@ -269,22 +267,19 @@ public sealed class OutputBuffer
         private void Grow(int more)
         {
             var needed = (int)Math.Min(bytesWritten + more, capacity);
-            if (needed <= this.bytes.Length)
+            if (needed <= bytes.Length)
                 return;
-            Array.Resize(
-                ref this.bytes,
-                (int)Math.Min(capacity, Math.Max(needed, Math.Max(256, 2L * this.bytes.Length)))
-            );
+            Array.Resize(ref bytes, (int)Math.Min(capacity, Math.Max(needed, Math.Max(256, 2L * bytes.Length))));
         }
 
-        private ReadOnlySpan<byte> GetHeadBytes() => Utf8Edges.TrimEnd(this.bytes.AsSpan(0, this.headCapacity));
+        private ReadOnlySpan<byte> GetHeadBytes() => Utf8Edges.TrimEnd(bytes.AsSpan(0, headCapacity));
 
         private ReadOnlySpan<byte> GetTailBytes()
         {
             if (RingSize == 0)
                 return [];
-            var oldest = (int)((bytesWritten - this.headCapacity) % RingSize);
-            var ring = this.bytes.AsSpan(this.headCapacity);
+            var oldest = (int)((bytesWritten - headCapacity) % RingSize);
+            var ring = bytes.AsSpan(headCapacity);
             var tail = new byte[RingSize];
             ring[oldest..].CopyTo(tail);
             ring[..oldest].CopyTo(tail.AsSpan(RingSize - oldest));

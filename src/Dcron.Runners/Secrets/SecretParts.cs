@@ -32,7 +32,7 @@ internal static partial class SecretParts
             .Concat(named)
             .Concat(whole)
             .SelectMany(part => new[] { part, Uri.UnescapeDataString(part) })
-            .Distinct(StringComparer.Ordinal);
+            .Distinct();
     }
 
     // The password may contain @, so the user information may end at the first or the last one.

@@ -29,7 +29,7 @@ public sealed class SecretSources
 
     public SecretSources(RunnerOptions options, Func<string, string?> environment)
     {
-        this.getEnvironmentVariable = environment;
+        getEnvironmentVariable = environment;
         requiresRule = options.SecretsRequireRule;
         var folder = Path.GetFullPath(options.SecretsFolder);
         Folders = environment("CREDENTIALS_DIRECTORY") is { Length: > 0 } credentials

@@ -81,7 +81,7 @@ public sealed class NodeEnvironment
         name.StartsWith("DCRON__", StringComparison.OrdinalIgnoreCase)
         || name.StartsWith("AKKA__", StringComparison.OrdinalIgnoreCase)
         || name.StartsWith(SecretSources.VariablePrefix, StringComparison.OrdinalIgnoreCase)
-        || ServiceManagerVariables.Contains(name, StringComparer.Ordinal);
+        || ServiceManagerVariables.Contains(name);
 
     private sealed record Selection(InheritedVariables Rule, Dictionary<string, string> Variables, byte[][] Secrets);
 }

@@ -38,8 +38,8 @@ internal sealed class OutputPipe
         this.output = output;
         this.files = files;
         this.clock = clock;
-        this.ownBacklog = own;
-        this.precedingPipeBacklog = ahead;
+        ownBacklog = own;
+        precedingPipeBacklog = ahead;
         Closed = ReadAsync(from);
     }
 

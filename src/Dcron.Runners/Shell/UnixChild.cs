@@ -39,9 +39,8 @@ internal sealed class UnixChild : ChildProcess
     public bool SamplesMemory { get; private init; }
 
     public override int Pid { get; }
-    public override IReadOnlyList<Stream> Output =>
-        this.errorOutput is null ? [this.output] : [this.output, this.errorOutput];
-    public override Stream? Input => this.input;
+    public override IReadOnlyList<Stream> Output => errorOutput is null ? [output] : [output, errorOutput];
+    public override Stream? Input => input;
     public override Task<ChildExit> Exited => exitSource.Task;
 
     public override long? MemoryBytes => unix.HasProcFileSystem ? Session.GetCachedMemory(Pid) : null;
@@ -222,6 +221,6 @@ internal sealed class UnixChild : ChildProcess
     public override void Dispose()
     {
         Kill();
-        this.input?.Dispose();
+        input?.Dispose();
     }
 }

@@ -36,7 +36,7 @@ internal sealed class EtcdHistoryEviction(
         var jobs = await MeasureJobSizesAsync(cancel);
         if (jobs.Sum(job => job.Bytes) <= maxBytes)
             return [];
-        var before = jobs.ToDictionary(job => job.Name, job => job.Bytes, StringComparer.Ordinal);
+        var before = jobs.ToDictionary(job => job.Name, job => job.Bytes);
 
         // Repeat if removing output freed less than estimated.
         while (jobs.Sum(job => job.Bytes) > targetBytes)
@@ -76,7 +76,7 @@ internal sealed class EtcdHistoryEviction(
 
     private async Task<List<JobHistory>> MeasureJobSizesAsync(CancellationToken cancel)
     {
-        var jobs = new Dictionary<string, JobHistory>(StringComparer.Ordinal);
+        var jobs = new Dictionary<string, JobHistory>();
         await foreach (var kv in indexScan.ReadAllEntriesAsync(cancel))
         {
             var (isSkip, path) = keys.ParseIndexKey(kv.Key);

@@ -52,8 +52,7 @@ internal sealed class EtcdHistoryReader(EtcdConnection connection, EtcdHistoryKe
             [PrefixRange(keys.GetAttemptKey(execution)), PrefixRange(keys.GetOutputPrefix(execution))],
             cancel
         );
-        var outputs = ranges[1]
-            .ToLookup(kv => keys.GetPathFromOutputKey(kv.Key), kv => kv.Value, StringComparer.Ordinal);
+        var outputs = ranges[1].ToLookup(kv => keys.GetPathFromOutputKey(kv.Key), kv => kv.Value);
         var rows = ranges[0]
             .Select(kv => EtcdHistoryValues.ParseAttempt(kv.Value))
             .Select(r =>

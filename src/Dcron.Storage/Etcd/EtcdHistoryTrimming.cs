@@ -223,7 +223,7 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
     )
     {
         var millis = before.ToUnixTimeMilliseconds();
-        var paths = already.Select(d => d.Path).ToHashSet(StringComparer.Ordinal);
+        var paths = already.Select(d => d.Path).ToHashSet();
         var toDelete = await FindAttemptsAsync(
             keys.GetJobAttemptsPrefix(job),
             keys.GetAttemptRangeStart(job, before.ToUnixTimeSeconds()),
@@ -290,7 +290,7 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
     {
         var marks = toDelete
             .Select(d => EtcdHistoryKeys.ParseJobAndDueTime(d.IsSkip, d.Path))
-            .GroupBy(d => d.Job, d => d.Due, StringComparer.Ordinal)
+            .GroupBy(d => d.Job, d => d.Due)
             .Select(g => (Job: g.Key, Through: g.Max()));
         var options = new ParallelOptions { MaxDegreeOfParallelism = MaxParallelRequests, CancellationToken = cancel };
         await Parallel.ForEachAsync(marks.Chunk(TrimPointsPerTransaction), options, async (some, c) =>

@@ -25,8 +25,8 @@ internal sealed class SqlAuditStore : IAuditStore
 
     private SqlAuditStore(DbDataSource source, string where, string setupSql, string textType)
     {
-        this.dataSource = source;
-        this.location = where;
+        dataSource = source;
+        location = where;
         createTableSql = $"""
             {setupSql};
             CREATE TABLE IF NOT EXISTS dcron_audit (id {textType} NOT NULL PRIMARY KEY, thing {textType} NOT NULL, entry text NOT NULL);

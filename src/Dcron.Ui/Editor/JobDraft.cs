@@ -33,8 +33,8 @@ public sealed class JobDraft
     public JobDraft(JsonObject document, JobId? fixedName, Func<JobId, bool>? isTaken = null)
     {
         this.document = document;
-        this.existingJobName = fixedName;
-        this.isNameTaken = isTaken;
+        existingJobName = fixedName;
+        isNameTaken = isTaken;
         Yaml = "";
         RegenerateYaml();
     }

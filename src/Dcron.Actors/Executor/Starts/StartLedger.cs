@@ -42,10 +42,10 @@ internal sealed class StartLedger : IDisposable
     )
     {
         this.path = path;
-        this.ownIncarnation = self;
-        this.bootId = boot;
+        ownIncarnation = self;
+        bootId = boot;
         this.log = log;
-        this.openForAppend = append;
+        openForAppend = append;
         this.fallback = fallback;
         contents = new StartFile(boot);
     }

@@ -41,7 +41,7 @@ internal sealed class UplinkActor : UntypedActor
     public UplinkActor(ClusterContact contact, LinkCall call, Uplink uplink, TimeProvider clock)
     {
         this.contact = contact;
-        this.linkRequest = call;
+        linkRequest = call;
         this.uplink = uplink;
         this.clock = clock;
         tickTimer = new WakeTimer(clock, Self);

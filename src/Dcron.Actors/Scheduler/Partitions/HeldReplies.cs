@@ -30,7 +30,7 @@ internal sealed class HeldReplies
             var revoking = h
                 .Jobs.Select(partition.Jobs.Find)
                 .SelectMany(partition.GetNodesWithUnconfirmedRevocations)
-                .Distinct(StringComparer.Ordinal)
+                .Distinct()
                 .ToList();
             if (revoking.Count > 0 && now < h.Deadline)
                 return false;

@@ -168,10 +168,8 @@ internal sealed class NodeChanges(Partition partition, PartitionRound round)
         hasNewNodes = true;
     }
 
-    public void HandleNodeUnavailable(NodeUnavailable unavailable)
-    {
+    public void HandleNodeUnavailable(NodeUnavailable unavailable) =>
         MakeUnavailable(unavailable.Process, unavailable.IsRemoved ? NodeStanding.Gone : NodeStanding.Unreachable);
-    }
 
     public void HandleNodeLeaving(NodeLeaving leaving)
     {

@@ -7,7 +7,7 @@ namespace Dcron.Actors.Scheduler.Partitions;
 /// </summary>
 internal sealed class NodeRoster
 {
-    private readonly Dictionary<string, RosterChange> lastChangeByNode = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, RosterChange> lastChangeByNode = new();
     private readonly List<RosterChange> unsavedChanges = [];
 
     /// <summary>The changes that are persisted or being persisted.</summary>

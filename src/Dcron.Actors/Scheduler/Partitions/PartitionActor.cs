@@ -70,7 +70,7 @@ internal sealed class PartitionActor : UntypedPersistentActor
         this.term = term;
         this.scheduler = scheduler;
         this.history = history;
-        this.pubSubMediator = mediator;
+        pubSubMediator = mediator;
         this.clock = clock;
         partition = new Partition(settings, Context.GetLogger(), index, options);
         isAwaitingMembershipCheck = settings.UsesMembershipTable;

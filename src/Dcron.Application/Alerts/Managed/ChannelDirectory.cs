@@ -17,8 +17,8 @@ public sealed partial class ChannelDirectory
 
     public ChannelDirectory(Reloadable<AlertSettings> files, ChannelCopy copy, ILogger<ChannelDirectory> log)
     {
-        this.fileSettings = files;
-        this.managedChannelCache = copy;
+        fileSettings = files;
+        managedChannelCache = copy;
         this.log = log;
         effectiveSettings = files.Value;
         Policies = new(effectiveSettings.Policy);

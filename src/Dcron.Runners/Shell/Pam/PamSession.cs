@@ -83,7 +83,7 @@ internal sealed unsafe class PamSession
     {
         const int duplicateCloseOnExec = 1030;
         this.arguments = arguments;
-        this.inheritedVariables = inherited;
+        inheritedVariables = inherited;
         this.variables = variables;
         pamMode = (PamUse)ParseNumber(settings[0]);
         user = settings[1];

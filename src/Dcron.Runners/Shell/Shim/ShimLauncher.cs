@@ -16,7 +16,7 @@ internal sealed class ShimLauncher(
 )
 {
     // The node's runtime settings favor throughput. A shim needs little CPU, and several may run at once.
-    private static readonly Dictionary<string, string> LowMemoryRuntimeSettings = new(StringComparer.Ordinal)
+    private static readonly Dictionary<string, string> LowMemoryRuntimeSettings = new()
     {
         ["DOTNET_gcServer"] = "0",
         ["DOTNET_gcConcurrent"] = "0",

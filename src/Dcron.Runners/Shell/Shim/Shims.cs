@@ -40,7 +40,7 @@ public sealed class Shims
         this.options = options;
         this.clock = clock;
         this.bootClock = bootClock;
-        this.logWarning = warn;
+        logWarning = warn;
         pingTimer = clock.CreateTimer(
             _ => GetConnections().ForEach(shim => shim.Ping(bootClock.Milliseconds)),
             null,

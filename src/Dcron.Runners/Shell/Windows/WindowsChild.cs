@@ -21,7 +21,7 @@ internal sealed class WindowsChild : ChildProcess
     {
         this.process = process;
         Pid = pid;
-        this.jobObject = job;
+        jobObject = job;
         Output = output;
         Input = input;
         Exited = WaitForExitAsync();
