@@ -1,6 +1,3 @@
-using Akka.Actor;
-using Akka.Configuration;
-using Akka.Event;
 using Akka.Persistence.Etcd.Client;
 using Akka.Persistence.Etcd.Housekeeping;
 using Akka.Persistence.Etcd.Keys;

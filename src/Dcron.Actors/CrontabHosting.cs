@@ -1,13 +1,7 @@
-using Akka.Actor;
-using Akka.Event;
-using Akka.Hosting;
 using Dcron.Actors.Crontabs;
 using Dcron.Actors.Executor;
 using Dcron.Actors.Executor.Starts;
 using Dcron.Actors.Settings;
-using Dcron.Core.Crontabs;
-using Dcron.Runners.Platform;
-using Dcron.Runners.Shell.Shim;
 
 namespace Dcron.Actors;
 

@@ -1,9 +1,4 @@
 using Akka;
-using Akka.Actor;
-using Akka.Cluster;
-using Akka.Cluster.Tools.PublishSubscribe;
-using Akka.Event;
-using Akka.Hosting;
 using Dcron.Actors.AkkaInternals;
 using Dcron.Actors.Client;
 using Dcron.Actors.Executor;
@@ -22,12 +17,9 @@ using Dcron.Actors.Trust;
 using Dcron.Actors.Upgrades;
 using Dcron.Actors.Watchdog;
 using Dcron.Actors.Wire;
-using Dcron.Runners;
 using Dcron.Runners.Attempts;
 using Dcron.Runners.Connectors;
-using Dcron.Runners.Platform;
 using Dcron.Runners.Policy;
-using Dcron.Runners.Shell.Shim;
 
 namespace Dcron.Actors;
 

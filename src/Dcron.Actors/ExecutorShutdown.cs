@@ -1,4 +1,3 @@
-using Akka.Actor;
 using Dcron.Actors.Executor;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Protocol;

@@ -1,7 +1,4 @@
-using System.Net;
 using Akka;
-using Akka.Actor;
-using Akka.Hosting;
 using Dcron.Actors.Executor;
 using Dcron.Actors.Links;
 using Dcron.Actors.Links.Uplinks;

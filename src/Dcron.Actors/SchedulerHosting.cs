@@ -1,6 +1,4 @@
-using Akka.Actor;
 using Akka.Cluster.Tools.Singleton;
-using Akka.Hosting;
 using Dcron.Actors.Access;
 using Dcron.Actors.Alerts;
 using Dcron.Actors.Changes;

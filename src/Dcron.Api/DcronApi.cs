@@ -5,7 +5,6 @@ using Dcron.Api.Native;
 using Dcron.Api.Native.Bulk;
 using Dcron.Api.Ops;
 using Dcron.Application;
-using Dcron.Application.Events;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 

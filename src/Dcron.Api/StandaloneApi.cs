@@ -1,6 +1,5 @@
 using Dcron.Api.Authentication;
 using Dcron.Api.Http;
-using Dcron.Application.Access;
 using Dcron.Application.Health;
 using Dcron.Core.Findings;
 

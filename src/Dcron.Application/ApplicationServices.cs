@@ -1,6 +1,3 @@
-using Dcron.Actors.Changes;
-using Dcron.Actors.Client;
-using Dcron.Actors.Projection;
 using Dcron.Application.Access;
 using Dcron.Application.Alerts;
 using Dcron.Application.Alerts.Managed;

@@ -1,4 +1,3 @@
-using System.CommandLine;
 using System.CommandLine.Help;
 using Dcron.Cli.Alerts;
 using Dcron.Cli.Audit;

@@ -1,9 +1,6 @@
 using System.Text;
-using System.Text.Json;
 using Dcron.Connectors.Protobuf;
-using Dcron.Core.Connectors;
 using Dcron.Core.Documents;
-using Google.Protobuf.Reflection;
 using Grpc.Core;
 using Grpc.Net.Client;
 

@@ -1,7 +1,5 @@
 using System.Security.Cryptography;
 using System.Text;
-using System.Text.Json;
-using Dcron.Core.Connectors;
 using NATS.Client.Core;
 
 namespace Dcron.Connectors;

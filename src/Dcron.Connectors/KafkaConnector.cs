@@ -1,6 +1,5 @@
 using System.Text;
 using Confluent.Kafka;
-using Dcron.Core.Connectors;
 
 namespace Dcron.Connectors;
 

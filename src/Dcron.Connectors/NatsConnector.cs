@@ -1,4 +1,3 @@
-using Dcron.Core.Connectors;
 using Microsoft.Extensions.Logging;
 using NATS.Client.Core;
 

@@ -1,4 +1,3 @@
-using Dcron.Core.Connectors;
 using NATS.Client.Core;
 using NATS.NKeys;
 

@@ -1,4 +1,3 @@
-using Dcron.Core.Connectors;
 using RabbitMQ.Client;
 using RabbitMQ.Client.Exceptions;
 

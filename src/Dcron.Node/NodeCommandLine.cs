@@ -1,5 +1,4 @@
 using System.Collections;
-using System.CommandLine;
 using Dcron.Node.Configuration;
 using Dcron.Node.Hocon;
 using Dcron.Node.Setup;

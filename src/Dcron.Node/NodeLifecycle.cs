@@ -1,21 +1,13 @@
-using System.Net.Sockets;
 using Akka.Actor;
 using Dcron.Actors;
-using Dcron.Actors.Executor;
 using Dcron.Actors.Membership;
-using Dcron.Actors.Nodes;
-using Dcron.Api.Ops;
-using Dcron.Application.Alerts;
 using Dcron.Node.Configuration;
 using Dcron.Node.Discovery;
 using Dcron.Node.Hosting;
 using Dcron.Node.Telemetry;
 using Dcron.Node.Trust;
-using Dcron.Runners.Platform;
 using Dcron.Runners.Shell.Shim;
 using Dcron.Storage;
-using Dcron.Storage.Managed;
-using Dcron.Storage.Sql;
 using Serilog.Extensions.Logging;
 using ILogger = Serilog.ILogger;
 

@@ -1,12 +1,9 @@
-using Dcron.Actors.Nodes;
-using Dcron.Api.Ops;
 using Dcron.Node.Configuration;
 using Dcron.Node.Hosting;
 using Dcron.Node.Logging;
 using Dcron.Node.Telemetry;
 using Dcron.Node.Windows;
 using Dcron.Runners.Shell.Shim;
-using Microsoft.Extensions.Hosting.Systemd;
 
 namespace Dcron.Node;
 

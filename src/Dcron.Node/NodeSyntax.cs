@@ -1,5 +1,4 @@
 using System.Collections;
-using System.CommandLine;
 using Dcron.ManPages;
 using Dcron.Node.Setup;
 

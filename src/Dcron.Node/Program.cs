@@ -1,5 +1,3 @@
-using System.Text;
-using Dcron.Actors.Settings;
 using Dcron.Node;
 using Dcron.Node.Configuration;
 using Dcron.Node.Hocon;

@@ -1,5 +1,4 @@
 using System.Collections.Frozen;
-using Dcron.Core.Connectors;
 using Dcron.Core.Definitions;
 using Dcron.Core.Executor;
 using Dcron.Core.Nodes;

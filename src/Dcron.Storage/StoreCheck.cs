@@ -1,17 +1,10 @@
-using System.Data.Common;
-using Akka.Persistence.Etcd.Client;
 using Akka.Persistence.Etcd.Housekeeping;
 using Dcron.Actors.Executor.Starts;
-using Dcron.Actors.Protocol;
-using Dcron.Core.Membership;
-using Dcron.Runners.Platform;
 using Dcron.Storage.Copy;
 using Dcron.Storage.Factories;
 using Dcron.Storage.Options;
 using Dcron.Storage.Sql;
 using Etcdserverpb;
-using Google.Protobuf;
-using Microsoft.Data.Sqlite;
 using Npgsql;
 
 namespace Dcron.Storage;

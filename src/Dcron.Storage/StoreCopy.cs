@@ -1,13 +1,8 @@
-using System.Data.Common;
-using Akka.Persistence.Etcd.Client;
-using Dcron.Actors.History;
-using Dcron.Actors.Protocol;
 using Dcron.Storage.Copy;
 using Dcron.Storage.EtcdMembers;
 using Dcron.Storage.Managed;
 using Dcron.Storage.Options;
 using Dcron.Storage.Sql;
-using Microsoft.Data.Sqlite;
 using Serilog.Core;
 
 namespace Dcron.Storage;

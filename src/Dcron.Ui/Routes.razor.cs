@@ -1,9 +1,6 @@
 using System.Reflection;
 using Dcron.Api.Http;
-using Dcron.Ui.Access;
 using Dcron.Ui.Live;
-using Microsoft.AspNetCore.Components;
-using Microsoft.JSInterop;
 using RouteData = Microsoft.AspNetCore.Components.RouteData;
 
 namespace Dcron.Ui;

@@ -1,5 +1,3 @@
-using Google.Protobuf;
-
 namespace Akka.Persistence.Etcd.Chunks;
 
 /// <summary>Splits a sequence of buffers into fixed-size chunks. The last chunk may be smaller.</summary>

@@ -1,6 +1,5 @@
 using Akka.Persistence.Etcd.Client;
 using Etcdserverpb;
-using Google.Protobuf;
 
 namespace Akka.Persistence.Etcd.Chunks;
 

@@ -1,8 +1,5 @@
-using System.Diagnostics;
-using System.Runtime.CompilerServices;
 using Akka.Persistence.Etcd.Keys;
 using Etcdserverpb;
-using Google.Protobuf;
 using Grpc.Core;
 
 namespace Akka.Persistence.Etcd.Client;

@@ -1,5 +1,3 @@
-using Akka.Configuration;
-
 namespace Akka.Persistence.Etcd.Client;
 
 /// <summary>The connection settings under <c>akka.persistence.etcd</c>, documented in reference.conf.</summary>

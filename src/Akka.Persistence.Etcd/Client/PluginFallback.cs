@@ -1,5 +1,3 @@
-using Akka.Configuration;
-
 namespace Akka.Persistence.Etcd.Client;
 
 /// <summary>The settings that Akka.Persistence itself reads from a plugin's section.</summary>

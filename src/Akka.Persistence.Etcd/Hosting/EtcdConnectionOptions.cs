@@ -1,7 +1,5 @@
 using System.Globalization;
 using System.Text;
-using Akka.Configuration;
-using Akka.Hosting;
 using Akka.Persistence.Etcd.Client;
 
 namespace Akka.Persistence.Etcd.Hosting;

@@ -1,4 +1,3 @@
-using Akka.Hosting;
 using Akka.Persistence.Hosting;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 

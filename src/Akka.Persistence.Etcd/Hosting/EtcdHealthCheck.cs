@@ -1,4 +1,3 @@
-using Akka.Hosting;
 using Akka.Persistence.Etcd.Housekeeping;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 

@@ -1,5 +1,4 @@
 using Akka.Actor.Setup;
-using Akka.Hosting;
 using Akka.Hosting.Coordination;
 using Akka.Persistence.Etcd.Lease;
 

@@ -1,5 +1,3 @@
-using System.Runtime.CompilerServices;
-using Akka.Hosting;
 using Akka.Persistence.Etcd.Client;
 using Akka.Persistence.Hosting;
 

@@ -1,6 +1,4 @@
 using System.Globalization;
-using Akka.Configuration;
-using Akka.Hosting;
 using Akka.Persistence.Etcd.Client;
 using Akka.Persistence.Etcd.Housekeeping;
 using Akka.Persistence.Etcd.Lease;

@@ -1,5 +1,4 @@
 using System.Text;
-using Akka.Configuration;
 using Akka.Persistence.Etcd.Snapshot;
 using Akka.Persistence.Hosting;
 

@@ -1,4 +1,3 @@
-using Akka.Event;
 using Akka.Persistence.Etcd.Client;
 using Akka.Persistence.Etcd.Keys;
 

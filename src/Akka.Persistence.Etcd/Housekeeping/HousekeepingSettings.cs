@@ -1,5 +1,3 @@
-using Akka.Configuration;
-
 namespace Akka.Persistence.Etcd.Housekeeping;
 
 /// <summary>The intervals of periodic etcd maintenance, documented in reference.conf.</summary>

@@ -1,9 +1,5 @@
 using System.Collections.Immutable;
-using Akka.Actor;
-using Akka.Configuration;
 using Akka.Persistence.Etcd.Chunks;
-using Akka.Persistence.Etcd.Client;
-using Akka.Persistence.Etcd.Keys;
 using Akka.Persistence.Journal;
 
 namespace Akka.Persistence.Etcd.Journal;

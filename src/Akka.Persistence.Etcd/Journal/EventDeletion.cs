@@ -1,7 +1,6 @@
 using Akka.Persistence.Etcd.Client;
 using Akka.Persistence.Etcd.Keys;
 using Etcdserverpb;
-using Google.Protobuf;
 using Mvccpb;
 
 namespace Akka.Persistence.Etcd.Journal;

@@ -1,9 +1,7 @@
-using System.Runtime.CompilerServices;
 using Akka.Persistence.Etcd.Chunks;
 using Akka.Persistence.Etcd.Client;
 using Akka.Persistence.Etcd.Keys;
 using Etcdserverpb;
-using Google.Protobuf;
 using Mvccpb;
 
 namespace Akka.Persistence.Etcd.Journal;

@@ -1,5 +1,3 @@
-using Google.Protobuf;
-
 namespace Akka.Persistence.Etcd.Journal;
 
 /// <summary>A serialized event, ready to be stored.</summary>

@@ -1,7 +1,5 @@
-using Akka.Actor;
 using Akka.Persistence.Etcd.Keys;
 using Akka.Persistence.Journal;
-using Google.Protobuf;
 using AkkaSerialization = Akka.Serialization.Serialization;
 
 namespace Akka.Persistence.Etcd.Journal;

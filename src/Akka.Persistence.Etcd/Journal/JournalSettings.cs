@@ -1,4 +1,3 @@
-using Akka.Configuration;
 using Akka.Persistence.Etcd.Client;
 
 namespace Akka.Persistence.Etcd.Journal;

@@ -1,5 +1,4 @@
 using System.Numerics;
-using Google.Protobuf;
 
 namespace Akka.Persistence.Etcd.Journal;
 

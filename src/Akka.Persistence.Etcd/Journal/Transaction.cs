@@ -1,6 +1,5 @@
 using Akka.Persistence.Etcd.Keys;
 using Etcdserverpb;
-using Google.Protobuf;
 
 namespace Akka.Persistence.Etcd.Journal;
 

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text;
-using Google.Protobuf;
 
 namespace Akka.Persistence.Etcd.Keys;
 

@@ -1,6 +1,4 @@
-using Akka.Actor;
 using Akka.Coordination;
-using Akka.Event;
 using Akka.Persistence.Etcd.Client;
 using Grpc.Core;
 using Mvccpb;

@@ -1,6 +1,3 @@
-using Akka.Event;
-using Akka.Persistence.Etcd.Client;
-
 namespace Akka.Persistence.Etcd.Lease;
 
 /// <summary>Renews a lease every third of its time-to-live, until it is released or lost.</summary>

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Akka.Persistence.Etcd.Client;
 using Akka.Persistence.Etcd.Keys;
 using Etcdserverpb;

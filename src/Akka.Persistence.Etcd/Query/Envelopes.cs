@@ -1,6 +1,5 @@
 using Akka.Persistence.Etcd.Journal;
 using Akka.Persistence.Journal;
-using Akka.Persistence.Query;
 
 namespace Akka.Persistence.Etcd.Query;
 

@@ -1,10 +1,6 @@
-using Akka.Actor;
-using Akka.Configuration;
-using Akka.Event;
 using Akka.Persistence.Etcd.Chunks;
 using Akka.Persistence.Etcd.Client;
 using Akka.Persistence.Etcd.Journal;
-using Akka.Persistence.Query;
 using Akka.Streams;
 using Akka.Streams.Dsl;
 

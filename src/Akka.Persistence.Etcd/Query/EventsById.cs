@@ -1,9 +1,6 @@
-using System.Runtime.CompilerServices;
-using Akka.Event;
 using Akka.Persistence.Etcd.Client;
 using Akka.Persistence.Etcd.Journal;
 using Akka.Persistence.Etcd.Keys;
-using Akka.Persistence.Query;
 
 namespace Akka.Persistence.Etcd.Query;
 

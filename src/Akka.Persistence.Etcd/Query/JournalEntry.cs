@@ -1,5 +1,4 @@
 using Akka.Persistence.Etcd.Keys;
-using Google.Protobuf;
 using Mvccpb;
 
 namespace Akka.Persistence.Etcd.Query;

@@ -1,7 +1,6 @@
 using Akka.Persistence.Etcd.Client;
 using Akka.Persistence.Etcd.Keys;
 using Etcdserverpb;
-using Google.Protobuf;
 
 namespace Akka.Persistence.Etcd.Query;
 

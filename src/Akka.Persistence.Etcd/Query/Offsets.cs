@@ -1,5 +1,3 @@
-using Akka.Persistence.Query;
-
 namespace Akka.Persistence.Etcd.Query;
 
 /// <summary>Resolves the offset types that queries accept.</summary>

@@ -1,8 +1,5 @@
-using System.Runtime.CompilerServices;
-using Akka.Event;
 using Akka.Persistence.Etcd.Client;
 using Akka.Persistence.Etcd.Keys;
-using Etcdserverpb;
 
 namespace Akka.Persistence.Etcd.Query;
 

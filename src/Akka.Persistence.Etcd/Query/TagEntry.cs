@@ -1,7 +1,6 @@
 using Akka.Persistence.Etcd.Client;
 using Akka.Persistence.Etcd.Journal.Proto;
 using Akka.Persistence.Etcd.Keys;
-using Google.Protobuf;
 using Mvccpb;
 
 namespace Akka.Persistence.Etcd.Query;

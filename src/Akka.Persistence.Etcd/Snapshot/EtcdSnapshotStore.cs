@@ -1,9 +1,5 @@
-using Akka.Actor;
-using Akka.Configuration;
 using Akka.Persistence.Etcd.Chunks;
-using Akka.Persistence.Etcd.Client;
 using Akka.Persistence.Snapshot;
-using Etcdserverpb;
 using AkkaSerialization = Akka.Serialization.Serialization;
 
 namespace Akka.Persistence.Etcd.Snapshot;

@@ -1,6 +1,3 @@
-using Akka.Actor;
-using Akka.Cluster;
-
 namespace Dcron.Actors.Access;
 
 /// <summary>A node that replicates the tokens.</summary>

@@ -1,6 +1,3 @@
-using System.Security.Cryptography;
-using Akka.Actor;
-using Akka.Event;
 using Dcron.Actors.ClusterState;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.Access;

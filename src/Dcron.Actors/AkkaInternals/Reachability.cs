@@ -1,6 +1,5 @@
 using System.Collections;
 using System.Reflection;
-using Akka.Cluster;
 
 namespace Dcron.Actors.AkkaInternals;
 

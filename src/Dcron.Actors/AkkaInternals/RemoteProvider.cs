@@ -1,5 +1,3 @@
-using Akka.Actor;
-using Akka.Cluster;
 using Akka.Remote;
 
 namespace Dcron.Actors.AkkaInternals;

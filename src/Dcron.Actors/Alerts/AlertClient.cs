@@ -1,4 +1,3 @@
-using Akka.Actor;
 using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.Alerts;

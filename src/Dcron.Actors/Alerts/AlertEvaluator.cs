@@ -1,5 +1,4 @@
 using Dcron.Actors.Protocol;
-using Dcron.Core.Crontabs;
 
 namespace Dcron.Actors.Alerts;
 

@@ -1,5 +1,3 @@
-using System.Diagnostics.Metrics;
-
 namespace Dcron.Actors.Alerts;
 
 /// <summary>Metrics for a node's notifications and, while it runs the alert actor, for the alert state.</summary>

@@ -1,4 +1,3 @@
-using Akka.Actor;
 using Dcron.Actors.Scheduler.Partitions;
 
 namespace Dcron.Actors.Alerts;

@@ -1,5 +1,3 @@
-using System.Security.Cryptography;
-using Akka.Event;
 using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.Audit;

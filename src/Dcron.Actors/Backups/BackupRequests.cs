@@ -1,7 +1,5 @@
-using Akka.Actor;
 using Dcron.Actors.Client;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Identity;
 
 namespace Dcron.Actors.Backups;
 

@@ -3,7 +3,6 @@ using Dcron.Actors.Client;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Wire;
 using Dcron.Core.Findings;
-using Dcron.Core.Identity;
 
 namespace Dcron.Actors.Backups;
 

@@ -1,8 +1,6 @@
-using Akka.Actor;
 using Dcron.Actors.Channels;
 using Dcron.Actors.Client;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Identity;
 
 namespace Dcron.Actors.Backups;
 

@@ -1,9 +1,6 @@
-using Akka.Actor;
-using Akka.Cluster;
 using Dcron.Actors.ClusterState;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Wire;
-using Dcron.Core.Changes;
 
 namespace Dcron.Actors.Changes;
 

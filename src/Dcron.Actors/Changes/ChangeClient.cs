@@ -1,7 +1,4 @@
-using Akka.Actor;
-using Akka.Cluster;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Changes;
 
 namespace Dcron.Actors.Changes;
 

@@ -1,7 +1,5 @@
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Wire;
-using Dcron.Core.Changes;
-using Microsoft.Extensions.Logging;
 
 namespace Dcron.Actors.Changes;
 

@@ -1,6 +1,4 @@
 using Dcron.Actors.Wire;
-using Dcron.Runners.Platform;
-using Microsoft.Extensions.Logging;
 
 namespace Dcron.Actors.Channels;
 

@@ -1,7 +1,3 @@
-using Akka.Actor;
-using Akka.Cluster;
-using Akka.Event;
-
 namespace Dcron.Actors.Channels;
 
 /// <summary>

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Dcron.Actors.Executor;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Protocol;

@@ -1,7 +1,6 @@
 using Dcron.Actors.Executor;
 using Dcron.Actors.Scheduler;
 using Dcron.Actors.Wire;
-using Dcron.Core.Crontabs;
 
 namespace Dcron.Actors.Crontabs;
 

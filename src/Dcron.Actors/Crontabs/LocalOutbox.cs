@@ -1,6 +1,4 @@
-using System.Globalization;
 using Dcron.Actors.Wire;
-using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Crontabs;
 

@@ -1,9 +1,7 @@
-using Akka.Event;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Scheduler;
 using Dcron.Actors.Scheduler.Partitions;
 using Dcron.Actors.Settings;
-using Dcron.Core.Crontabs;
 
 namespace Dcron.Actors.Crontabs;
 

@@ -1,12 +1,8 @@
-using System.Net;
-using Akka.Actor;
-using Akka.Event;
 using Dcron.Actors.Executor;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Scheduler;
 using Dcron.Actors.Settings;
-using Dcron.Core.Crontabs;
 
 namespace Dcron.Actors.Crontabs;
 

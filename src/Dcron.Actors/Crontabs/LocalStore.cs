@@ -1,7 +1,5 @@
-using System.Runtime.Serialization;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Wire;
-using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Crontabs;
 

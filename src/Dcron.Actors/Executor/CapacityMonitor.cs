@@ -1,6 +1,4 @@
-using Akka.Event;
 using Dcron.Actors.Settings;
-using Dcron.Runners;
 
 namespace Dcron.Actors.Executor;
 

@@ -1,6 +1,4 @@
 using Akka;
-using Akka.Actor;
-using Akka.Configuration;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Settings;
 

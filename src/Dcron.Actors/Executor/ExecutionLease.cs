@@ -1,6 +1,3 @@
-using Akka.Actor;
-using Dcron.Runners.Platform;
-
 namespace Dcron.Actors.Executor;
 
 /// <summary>Permission to start armed attempts, valid for a short time after scheduler nodes confirm that this node is

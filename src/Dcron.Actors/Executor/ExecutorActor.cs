@@ -1,5 +1,3 @@
-using Akka.Actor;
-using Akka.Event;
 using Dcron.Actors.Executor.Copies;
 using Dcron.Actors.Executor.Starts;
 using Dcron.Actors.Nodes;
@@ -7,8 +5,6 @@ using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Settings;
 using Dcron.Actors.Telemetry;
-using Dcron.Runners;
-using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Executor;
 

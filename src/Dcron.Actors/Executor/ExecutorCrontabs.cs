@@ -1,7 +1,5 @@
-using Akka.Actor;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Settings;
-using Dcron.Core.Crontabs;
 
 namespace Dcron.Actors.Executor;
 

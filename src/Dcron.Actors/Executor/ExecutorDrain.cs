@@ -1,9 +1,6 @@
-using Akka.Actor;
-using Akka.Event;
 using Dcron.Actors.Executor.Starts;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Settings;
-using Dcron.Runners;
 
 namespace Dcron.Actors.Executor;
 

@@ -1,12 +1,9 @@
-using Akka.Actor;
-using Akka.Event;
 using Dcron.Actors.AkkaInternals;
 using Dcron.Actors.Executor.Starts;
 using Dcron.Actors.History;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Wire;
-using Dcron.Runners.Shell.Shim;
 
 namespace Dcron.Actors.Executor;
 

@@ -1,10 +1,6 @@
-using Akka.Actor;
-using Akka.Event;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Settings;
-using Dcron.Runners;
-using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Executor;
 

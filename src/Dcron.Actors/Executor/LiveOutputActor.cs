@@ -1,9 +1,6 @@
-using System.Collections.Concurrent;
-using Akka.Actor;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
-using Dcron.Runners.Output;
 
 namespace Dcron.Actors.Executor;
 

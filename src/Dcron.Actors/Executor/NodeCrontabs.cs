@@ -1,10 +1,5 @@
-using System.Collections.Concurrent;
-using Akka.Actor;
 using Dcron.Actors.Executor.Copies;
 using Dcron.Actors.Telemetry;
-using Dcron.Core.Crontabs;
-using Dcron.Runners.Output;
-using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Dcron.Actors.Executor;

@@ -1,6 +1,3 @@
-using Akka.Actor;
-using Dcron.Runners.Platform;
-
 namespace Dcron.Actors.Executor;
 
 /// <summary>

@@ -1,11 +1,7 @@
-using System.Collections.Concurrent;
 using Dcron.Actors.Executor.Copies;
 using Dcron.Actors.Settings;
 using Dcron.Actors.Telemetry;
-using Dcron.Runners;
 using Dcron.Runners.Attempts;
-using Dcron.Runners.Output;
-using Dcron.Runners.Shell.Shim;
 
 namespace Dcron.Actors.Executor;
 

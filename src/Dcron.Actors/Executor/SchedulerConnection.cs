@@ -1,5 +1,3 @@
-using Akka.Actor;
-using Akka.Event;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Settings;
 

@@ -1,11 +1,8 @@
-using Akka.Event;
 using Dcron.Actors.Executor.Copies;
 using Dcron.Actors.Executor.Starts;
 using Dcron.Actors.Settings;
 using Dcron.Actors.Wire;
-using Dcron.Runners;
 using Dcron.Runners.Attempts;
-using Dcron.Runners.Shell.Shim;
 
 namespace Dcron.Actors.Executor;
 

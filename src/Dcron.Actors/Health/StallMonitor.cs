@@ -1,5 +1,3 @@
-using Akka.Actor;
-using Akka.Event;
 using Dcron.Actors.ClusterState;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Primitives;

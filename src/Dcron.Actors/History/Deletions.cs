@@ -1,5 +1,3 @@
-using Akka.Actor;
-
 namespace Dcron.Actors.History;
 
 /// <summary>Pending requests to delete a job's entire history, processed one job at a time in request order.</summary>

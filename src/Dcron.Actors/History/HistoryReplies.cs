@@ -1,4 +1,3 @@
-using System.Text;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Wire;
 

@@ -1,4 +1,3 @@
-using Akka.Actor;
 using Dcron.Actors.History.Packs;
 using Dcron.Actors.Wire;
 

@@ -1,7 +1,3 @@
-using Akka.Actor;
-using Akka.Cluster;
-using Akka.Cluster.Tools.PublishSubscribe;
-using Akka.Event;
 using Dcron.Actors.ClusterState;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Primitives;

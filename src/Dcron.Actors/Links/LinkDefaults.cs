@@ -1,5 +1,3 @@
-using Akka.Actor;
-
 namespace Dcron.Actors.Links;
 
 public static class LinkDefaults

@@ -1,7 +1,3 @@
-using System.Buffers.Binary;
-using System.Net;
-using System.Net.Sockets;
-
 namespace Dcron.Actors.Links;
 
 /// <summary>A port that a linked executor keeps open, so that a closed port proves a crash. It reads nothing and only

@@ -1,6 +1,3 @@
-using Akka.Actor;
-using Akka.Event;
-using Akka.Persistence;
 using Dcron.Actors.Primitives;
 
 namespace Dcron.Actors.Membership;

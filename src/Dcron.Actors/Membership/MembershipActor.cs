@@ -1,10 +1,6 @@
-using Akka.Actor;
-using Akka.Cluster;
-using Akka.Event;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
-using Dcron.Runners.Platform;
 using static Dcron.Actors.Nodes.ClusterMembers;
 
 namespace Dcron.Actors.Membership;

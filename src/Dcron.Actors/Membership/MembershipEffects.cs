@@ -1,5 +1,3 @@
-using Akka.Actor;
-using Akka.Event;
 using Dcron.Actors.Settings;
 using Dcron.Actors.Trust;
 

@@ -1,4 +1,3 @@
-using Akka.Cluster;
 using Dcron.Actors.AkkaInternals;
 using Dcron.Actors.Nodes;
 

@@ -1,6 +1,3 @@
-using Akka.Actor;
-using Akka.Cluster;
-
 namespace Dcron.Actors.Nodes;
 
 /// <summary>Akka's members and addresses in Dcron's terms.</summary>

@@ -1,6 +1,3 @@
-using Akka.Actor;
-using Akka.Cluster;
-using Akka.Event;
 using Akka.Remote;
 using Dcron.Actors.Protocol;
 using static Dcron.Actors.Nodes.ClusterMembers;

@@ -1,6 +1,3 @@
-using System.Globalization;
-using Akka.Actor;
-using Akka.Cluster;
 using Dcron.Actors.AkkaInternals;
 using Dcron.Actors.Protocol;
 

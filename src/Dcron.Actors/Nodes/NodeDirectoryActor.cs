@@ -1,7 +1,3 @@
-using Akka.Actor;
-using Akka.Cluster;
-using Akka.Cluster.Tools.PublishSubscribe;
-using Akka.Event;
 using Akka.Util;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;

@@ -1,5 +1,3 @@
-using Akka.Actor;
-using Akka.Cluster;
 using Dcron.Actors.AkkaInternals;
 
 namespace Dcron.Actors.Nodes;

@@ -1,5 +1,3 @@
-using System.Net.Sockets;
-
 namespace Dcron.Actors.Nodes;
 
 /// <summary>Checks whether a remote process has released its TCP port.</summary>

@@ -1,4 +1,3 @@
-using Akka.Cluster;
 using Dcron.Actors.AkkaInternals;
 
 namespace Dcron.Actors.Nodes;

@@ -1,5 +1,3 @@
-using Akka.Actor;
-using Akka.Cluster;
 using Akka.Cluster.SBR;
 
 namespace Dcron.Actors.Nodes;

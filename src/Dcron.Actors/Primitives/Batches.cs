@@ -1,5 +1,3 @@
-using System.Runtime.InteropServices;
-
 namespace Dcron.Actors.Primitives;
 
 internal static class Batches

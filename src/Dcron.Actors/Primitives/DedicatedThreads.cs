@@ -1,6 +1,4 @@
-using Akka.Configuration;
 using Akka.Dispatch;
-using Akka.Event;
 
 namespace Dcron.Actors.Primitives;
 

@@ -1,5 +1,3 @@
-using System.Runtime.CompilerServices;
-
 namespace Dcron.Actors.Projection;
 
 /// <summary>Filters a node's read models for a caller with restricted access. Only changed blocks are filtered

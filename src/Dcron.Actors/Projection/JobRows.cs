@@ -1,5 +1,3 @@
-using System.Runtime.InteropServices;
-
 namespace Dcron.Actors.Projection;
 
 /// <summary>Jobs sorted by name and stored in blocks, so that a change copies only its own block.</summary>

@@ -1,5 +1,3 @@
-using Dcron.Core.Identity;
-
 namespace Dcron.Actors.Protocol;
 
 /// <summary>

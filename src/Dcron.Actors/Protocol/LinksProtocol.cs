@@ -1,5 +1,3 @@
-using Akka.Actor;
-
 namespace Dcron.Actors.Protocol;
 
 /// <summary>Client to a gateway: a request for the named linked executor, which answers as a member would.</summary>

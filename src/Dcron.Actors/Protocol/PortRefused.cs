@@ -1,8 +1,3 @@
-using Akka.Actor;
-using Akka.Cluster;
-using Akka.Event;
-using Akka.Remote;
-
 namespace Dcron.Actors.Protocol;
 
 /// <summary>A crash detector's vote that a node's port is closed, sent to the crash detectors of all scheduler

@@ -1,6 +1,3 @@
-using Akka.Actor;
-using Akka.Event;
-
 namespace Dcron.Actors.Protocol;
 
 /// <summary>Sent at every interval from the stall monitor to its scheduler, which forwards it to alerting.</summary>

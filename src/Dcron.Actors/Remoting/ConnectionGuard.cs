@@ -1,6 +1,3 @@
-using System.Security.Authentication;
-using Akka.Actor;
-using Akka.Cluster;
 using Dcron.Actors.AkkaInternals.Frames;
 using Dcron.Actors.Nodes;
 

@@ -1,6 +1,3 @@
-using System.Globalization;
-using System.Net.Sockets;
-using System.Security.Authentication;
 using Dcron.Actors.Trust;
 
 namespace Dcron.Actors.Remoting;

@@ -1,5 +1,3 @@
-using System.Buffers.Binary;
-using System.Text;
 using System.Threading.Channels;
 using Dcron.Actors.Wire;
 

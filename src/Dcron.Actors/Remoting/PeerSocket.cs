@@ -1,5 +1,3 @@
-using System.Net;
-using System.Net.Sockets;
 using Dcron.Actors.Trust;
 
 namespace Dcron.Actors.Remoting;

@@ -1,8 +1,4 @@
-using System.Buffers.Binary;
-using System.Security.Authentication;
 using System.Threading.Channels;
-using Akka.Actor;
-using Akka.Event;
 using Akka.Remote.Transport;
 using Dcron.Actors.AkkaInternals.Frames;
 

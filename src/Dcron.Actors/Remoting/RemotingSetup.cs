@@ -1,6 +1,4 @@
-using Akka.Actor;
 using Akka.Actor.Setup;
-using Akka.Configuration;
 using Dcron.Actors.Trust;
 
 namespace Dcron.Actors.Remoting;

@@ -1,10 +1,3 @@
-using System.Collections.Concurrent;
-using System.Net;
-using System.Net.Sockets;
-using System.Security.Authentication;
-using Akka.Actor;
-using Akka.Configuration;
-using Akka.Event;
 using Akka.Remote.Transport;
 using Dcron.Actors.Trust;
 

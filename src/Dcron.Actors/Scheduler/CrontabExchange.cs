@@ -1,6 +1,4 @@
-using Akka.Actor;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Crontabs;
 
 namespace Dcron.Actors.Scheduler;
 

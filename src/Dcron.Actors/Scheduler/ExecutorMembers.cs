@@ -1,5 +1,3 @@
-using Akka.Actor;
-using Akka.Cluster;
 using Dcron.Actors.Nodes;
 
 namespace Dcron.Actors.Scheduler;

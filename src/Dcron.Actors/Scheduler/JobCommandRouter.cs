@@ -1,6 +1,4 @@
-using Akka.Actor;
 using Dcron.Actors.Protocol;
-using Dcron.Actors.Scheduler.Partitions;
 using Dcron.Actors.Upgrades;
 
 namespace Dcron.Actors.Scheduler;

@@ -1,5 +1,3 @@
-using Akka.Actor;
-
 namespace Dcron.Actors.Scheduler;
 
 // Messages between the scheduler, its partitions and its links. They never leave the node, so they have no serializer.

@@ -1,5 +1,3 @@
-using Akka.Actor;
-
 namespace Dcron.Actors.Scheduler;
 
 /// <summary>Sends messages to the partitions of one term.</summary>

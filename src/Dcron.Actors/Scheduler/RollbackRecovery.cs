@@ -1,4 +1,3 @@
-using Akka.Event;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Settings;
 

@@ -1,4 +1,3 @@
-using Akka.Actor;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Settings;
 using Dcron.Actors.Telemetry;

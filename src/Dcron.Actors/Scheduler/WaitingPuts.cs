@@ -1,5 +1,3 @@
-using Akka.Actor;
-
 namespace Dcron.Actors.Scheduler;
 
 /// <summary>Put requests that wait for the dependency graph or a storage format upgrade, until they time out.</summary>

@@ -1,6 +1,3 @@
-using Akka.Configuration;
-using Dcron.Runners.Platform;
-
 namespace Dcron.Actors.Settings;
 
 /// <summary>The settings under <c>dcron</c> that the actors read. They are documented in reference.conf.</summary>

@@ -1,4 +1,3 @@
-using Akka.Actor;
 using Dcron.Actors.Primitives;
 using Dcron.Runners.Policy;
 

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Settings;
 

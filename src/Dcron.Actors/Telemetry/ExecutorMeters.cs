@@ -1,5 +1,3 @@
-using System.Diagnostics.Metrics;
-
 namespace Dcron.Actors.Telemetry;
 
 /// <summary>Executor metrics on the meter <see cref="Name"/>. Nearly free without a listener.</summary>

@@ -1,5 +1,3 @@
-using System.Diagnostics.Metrics;
-
 namespace Dcron.Actors.Telemetry;
 
 /// <summary>Write latency of the journal and of the history store, on the meter <see cref="Name"/>.</summary>

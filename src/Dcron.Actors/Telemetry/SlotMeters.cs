@@ -1,5 +1,3 @@
-using System.Diagnostics.Metrics;
-
 namespace Dcron.Actors.Telemetry;
 
 /// <summary>Usage of the concurrency limits, on the node of the active scheduler.</summary>

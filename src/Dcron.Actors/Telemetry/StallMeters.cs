@@ -1,5 +1,3 @@
-using System.Diagnostics.Metrics;
-
 namespace Dcron.Actors.Telemetry;
 
 /// <summary>The stalls of the cluster, on the node of the active scheduler.</summary>

@@ -1,5 +1,3 @@
-using System.Diagnostics.Metrics;
-
 namespace Dcron.Actors.Telemetry;
 
 /// <summary>The watchdog's metrics about the scheduler, on the meter <see cref="Name"/>.</summary>

@@ -1,5 +1,3 @@
-using Akka.Actor;
-using Akka.Persistence;
 using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.Trust;

@@ -1,7 +1,3 @@
-using System.Security.Cryptography;
-using Akka.Actor;
-using Akka.Cluster;
-using Akka.Event;
 using Dcron.Actors.ClusterState;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;

@@ -1,5 +1,3 @@
-using Akka.Actor;
-using Akka.Hosting;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Settings;
 

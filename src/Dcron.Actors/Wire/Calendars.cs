@@ -1,6 +1,4 @@
-using System.Runtime.Serialization;
 using Dcron.Actors.Protocol;
-using Riok.Mapperly.Abstractions;
 using static Dcron.Actors.Wire.Values;
 
 namespace Dcron.Actors.Wire;

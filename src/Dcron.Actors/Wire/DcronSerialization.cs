@@ -1,6 +1,3 @@
-using System.Text;
-using Akka.Configuration;
-
 namespace Dcron.Actors.Wire;
 
 /// <summary>Configures Akka to serialize only the registered types, for remoting and the journal.</summary>

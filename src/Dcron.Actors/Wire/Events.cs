@@ -1,4 +1,3 @@
-using Riok.Mapperly.Abstractions;
 using static Dcron.Actors.Wire.Values;
 using Kind = Dcron.Actors.Wire.Proto.JobEvent.KindOneofCase;
 

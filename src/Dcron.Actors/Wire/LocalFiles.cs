@@ -1,5 +1,4 @@
 using Dcron.Actors.Protocol;
-using Google.Protobuf;
 
 namespace Dcron.Actors.Wire;
 

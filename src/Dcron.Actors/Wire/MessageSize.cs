@@ -1,5 +1,4 @@
 using Dcron.Actors.Wire.Ends;
-using Google.Protobuf;
 
 namespace Dcron.Actors.Wire;
 

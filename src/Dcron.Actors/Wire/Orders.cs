@@ -1,5 +1,4 @@
 using Dcron.Actors.Protocol;
-using Riok.Mapperly.Abstractions;
 using static Dcron.Actors.Wire.Values;
 
 namespace Dcron.Actors.Wire;

@@ -1,6 +1,3 @@
-using System.Runtime.Serialization;
-using Akka.Actor;
-using Akka.Configuration;
 using Akka.Serialization;
 
 namespace Dcron.Actors.Wire;

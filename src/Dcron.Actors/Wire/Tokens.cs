@@ -1,7 +1,4 @@
 using Dcron.Actors.Protocol;
-using Dcron.Core.Identity;
-using Google.Protobuf;
-using Riok.Mapperly.Abstractions;
 using static Dcron.Actors.Wire.Values;
 
 namespace Dcron.Actors.Wire;

@@ -1,9 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Runtime.InteropServices;
-using System.Runtime.Serialization;
-using Google.Protobuf;
 using Google.Protobuf.Collections;
-using Riok.Mapperly.Abstractions;
 
 namespace Dcron.Actors.Wire;
 

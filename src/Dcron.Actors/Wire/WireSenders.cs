@@ -1,6 +1,5 @@
 using System.Collections.Frozen;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Changes;
 
 namespace Dcron.Actors.Wire;
 

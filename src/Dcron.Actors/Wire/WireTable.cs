@@ -1,5 +1,4 @@
 using System.Collections.Frozen;
-using Google.Protobuf;
 
 namespace Dcron.Actors.Wire;
 

@@ -1,4 +1,3 @@
-using Dcron.Application.Access;
 using Microsoft.AspNetCore.HttpOverrides;
 
 namespace Dcron.Api.Authentication;

@@ -1,6 +1,4 @@
-using System.Net;
 using Dcron.Actors.Access;
-using Dcron.Application.Access;
 using Dcron.Core.Access;
 using Dcron.Core.Trust;
 

@@ -1,5 +1,4 @@
 using System.Buffers.Text;
-using System.Text;
 using Dcron.Core.Trust;
 
 namespace Dcron.Api.Authentication;

@@ -1,6 +1,4 @@
 using Dcron.Api.Http;
-using Dcron.Application.Access;
-using Dcron.Application.Errors;
 using Dcron.Contracts.Client;
 using Microsoft.AspNetCore.RateLimiting;
 

@@ -1,7 +1,5 @@
 using System.Diagnostics;
-using Dcron.Actors.Protocol;
 using Dcron.Api.Authentication;
-using Dcron.Application.Errors;
 
 namespace Dcron.Api.Dkron;
 

@@ -1,9 +1,5 @@
-using System.Globalization;
-using Dcron.Actors.Client;
 using Dcron.Api.Http;
-using Dcron.Application.Dkron;
 using Dcron.Application.Migration;
-using Dcron.Core.Executions;
 using Dcron.Core.Schedules;
 
 namespace Dcron.Api.Dkron;

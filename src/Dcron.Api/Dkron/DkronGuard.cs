@@ -1,4 +1,3 @@
-using System.Net;
 using Dcron.Api.Http;
 
 namespace Dcron.Api.Dkron;

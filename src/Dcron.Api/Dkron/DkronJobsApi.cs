@@ -1,6 +1,4 @@
-using Dcron.Actors.Protocol;
 using Dcron.Api.Http;
-using Dcron.Application.Dkron;
 using Dcron.Application.Migration;
 
 namespace Dcron.Api.Dkron;

@@ -1,6 +1,3 @@
-using System.Globalization;
-using Dcron.Application.Dkron;
-
 namespace Dcron.Api.Dkron;
 
 /// <summary>Filters, sorts and pages a job list according to the query string.</summary>

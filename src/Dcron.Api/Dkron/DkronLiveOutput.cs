@@ -1,8 +1,3 @@
-using System.Text;
-using Dcron.Actors.Client;
-using Dcron.Actors.Projection;
-using Dcron.Actors.Protocol;
-using Dcron.Application.Dkron;
 using Dcron.Core.Work;
 
 namespace Dcron.Api.Dkron;

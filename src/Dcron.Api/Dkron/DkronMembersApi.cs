@@ -1,10 +1,4 @@
-using System.Globalization;
-using System.Text.Json;
-using Dcron.Actors.Client;
-using Dcron.Actors.Protocol;
 using Dcron.Api.Http;
-using Dcron.Application.Nodes;
-using Dcron.Core.Nodes;
 
 namespace Dcron.Api.Dkron;
 

@@ -1,7 +1,4 @@
-using System.Text.Json;
-using Dcron.Application.Dkron;
 using Dcron.Application.Migration;
-using Microsoft.AspNetCore.Http.Features;
 
 namespace Dcron.Api.Dkron;
 

@@ -1,5 +1,4 @@
 using Dcron.Api.Http;
-using Dcron.Application.Access;
 
 namespace Dcron.Api.Dkron;
 

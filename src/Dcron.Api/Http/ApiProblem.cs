@@ -1,4 +1,3 @@
-using Dcron.Core.Calendars;
 using Dcron.Core.Channels;
 
 namespace Dcron.Api.Http;

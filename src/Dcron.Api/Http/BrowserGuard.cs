@@ -1,5 +1,3 @@
-using System.Net;
-
 namespace Dcron.Api.Http;
 
 /// <summary>

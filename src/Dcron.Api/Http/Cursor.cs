@@ -2,10 +2,8 @@ using System.Buffers.Binary;
 using System.Buffers.Text;
 using System.Diagnostics.CodeAnalysis;
 using System.Security.Cryptography;
-using System.Text;
 using System.Text.Unicode;
 using Dcron.Actors.Access;
-using Dcron.Application.Access;
 using Microsoft.AspNetCore.DataProtection;
 
 namespace Dcron.Api.Http;

@@ -1,6 +1,3 @@
-using System.Globalization;
-using Microsoft.Net.Http.Headers;
-
 namespace Dcron.Api.Http;
 
 /// <summary>

@@ -1,7 +1,5 @@
 using System.Buffers;
-using System.Text.Json;
 using System.Text.Unicode;
-using Microsoft.Net.Http.Headers;
 
 namespace Dcron.Api.Http;
 

@@ -1,5 +1,3 @@
-using Dcron.Application.Errors;
-
 namespace Dcron.Api.Http;
 
 /// <summary>The optional body of a request that carries an <see cref="OperatorNote"/>.</summary>

@@ -1,6 +1,3 @@
-using System.Text.Json;
-using Dcron.Core.Calendars;
-
 namespace Dcron.Api.Http;
 
 /// <summary>A request parameter in the OpenAPI document.</summary>

@@ -1,6 +1,4 @@
-using Dcron.Actors.Client;
 using Microsoft.Extensions.Primitives;
-using Microsoft.Net.Http.Headers;
 
 namespace Dcron.Api.Http;
 

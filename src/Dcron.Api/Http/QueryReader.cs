@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace Dcron.Api.Http;
 
 /// <summary>Reads query parameters. The values are valid only if <see cref="ValidationError"/> is null.</summary>

@@ -1,6 +1,3 @@
-using System.Text.Json;
-using Microsoft.AspNetCore.Http.Features;
-
 namespace Dcron.Api.Http;
 
 /// <summary>An optional JSON request body of optional string fields. <c>{}</c> is always accepted.</summary>

@@ -1,7 +1,4 @@
-using Dcron.Actors.Client;
-using Dcron.Actors.Projection;
 using Dcron.Api.Http;
-using Dcron.Application.Access;
 using Dcron.Application.Alerts;
 using OpenTelemetry.Metrics;
 using OpenTelemetry.Resources;

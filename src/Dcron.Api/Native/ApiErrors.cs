@@ -1,8 +1,6 @@
 using System.Diagnostics;
-using Dcron.Actors.Protocol;
 using Dcron.Api.Authentication;
 using Dcron.Api.Http;
-using Dcron.Application.Errors;
 
 namespace Dcron.Api.Native;
 

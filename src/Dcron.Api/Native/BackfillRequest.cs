@@ -1,5 +1,3 @@
-using System.Text.Json;
-
 namespace Dcron.Api.Native;
 
 /// <summary>A backfill request body. Its values are valid only if there are no problems.</summary>

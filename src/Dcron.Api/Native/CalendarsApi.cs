@@ -1,11 +1,7 @@
-using Dcron.Actors.Client;
 using Dcron.Api.Description;
 using Dcron.Api.Http;
 using Dcron.Api.Views;
 using Dcron.Application.Calendars;
-using Dcron.Core.Calendars;
-using Dcron.Core.Rules;
-using Microsoft.Net.Http.Headers;
 
 namespace Dcron.Api.Native;
 

@@ -1,9 +1,6 @@
-using Dcron.Actors.Client;
-using Dcron.Actors.Projection;
 using Dcron.Api.Description;
 using Dcron.Api.Http;
 using Dcron.Api.Views;
-using Dcron.Application.Jobs;
 
 namespace Dcron.Api.Native;
 

@@ -1,6 +1,5 @@
 using Dcron.Api.Http;
 using Dcron.Api.Views;
-using Dcron.Application.Nodes;
 
 namespace Dcron.Api.Native;
 

@@ -1,6 +1,3 @@
-using System.Text;
-using Dcron.Application.Events;
-
 namespace Dcron.Api.Native;
 
 /// <summary>Streams server-sent events to one client until it disconnects or the node stops. Resumes after

@@ -1,8 +1,5 @@
-using System.Globalization;
 using Dcron.Api.Description;
 using Dcron.Api.Http;
-using Dcron.Application.Access;
-using Dcron.Application.Events;
 
 namespace Dcron.Api.Native;
 

@@ -1,8 +1,6 @@
-using Dcron.Actors.Protocol;
 using Dcron.Api.Authentication;
 using Dcron.Api.Description;
 using Dcron.Api.Http;
-using Dcron.Application.Access;
 using Dcron.Application.Health;
 using Dcron.Core.Findings;
 

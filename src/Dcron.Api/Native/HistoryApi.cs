@@ -1,8 +1,6 @@
 using Dcron.Api.Description;
 using Dcron.Api.Http;
 using Dcron.Api.Views;
-using Dcron.Application.Access;
-using Dcron.Core.Executions;
 
 namespace Dcron.Api.Native;
 

@@ -1,8 +1,5 @@
-using System.Globalization;
-using Dcron.Actors.Projection;
 using Dcron.Api.Http;
 using Dcron.Api.Views;
-using Dcron.Application.Access;
 
 namespace Dcron.Api.Native;
 

@@ -1,8 +1,3 @@
-using System.Globalization;
-using Dcron.Actors.Client;
-using Dcron.Actors.Projection;
-using Dcron.Actors.Protocol;
-
 namespace Dcron.Api.Native;
 
 /// <summary>Job reads that also work during a failover and without an active scheduler.</summary>

@@ -1,11 +1,6 @@
-using Dcron.Actors.Client;
-using Dcron.Actors.Projection;
 using Dcron.Api.Description;
 using Dcron.Api.Http;
 using Dcron.Api.Views;
-using Dcron.Application.Access;
-using Dcron.Application.Errors;
-using Dcron.Core.Rules;
 
 namespace Dcron.Api.Native;
 

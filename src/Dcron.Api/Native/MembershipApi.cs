@@ -1,7 +1,5 @@
 using Dcron.Api.Description;
 using Dcron.Api.Http;
-using Dcron.Application.Errors;
-using Dcron.Application.Nodes;
 
 namespace Dcron.Api.Native;
 

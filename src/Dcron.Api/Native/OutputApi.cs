@@ -1,7 +1,4 @@
-using System.Globalization;
-using Dcron.Actors.Client;
 using Dcron.Api.Http;
-using Dcron.Core.Executions;
 
 namespace Dcron.Api.Native;
 

@@ -1,5 +1,3 @@
-using Dcron.Actors.Client;
-using Dcron.Api.Authentication;
 using Dcron.Api.Description;
 using Dcron.Api.Http;
 

@@ -1,7 +1,3 @@
-using System.Globalization;
-using System.Text.Json;
-using Dcron.Core.Executions;
-
 namespace Dcron.Api.Native;
 
 /// <summary>

@@ -1,12 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Text.Json;
-using Dcron.Actors.Client;
 using Dcron.Api.Description;
 using Dcron.Api.Http;
 using Dcron.Api.Views;
-using Dcron.Application.Access;
-using Dcron.Core.Calendars;
-using Dcron.Core.Nodes;
 
 namespace Dcron.Api.Native;
 

@@ -1,4 +1,3 @@
-using Dcron.Actors.Client;
 using Dcron.Api.Description;
 using Dcron.Api.Http;
 

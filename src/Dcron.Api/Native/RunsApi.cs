@@ -1,10 +1,5 @@
-using Dcron.Actors.Client;
-using Dcron.Actors.Projection;
-using Dcron.Actors.Protocol;
 using Dcron.Api.Http;
-using Dcron.Application.Jobs;
 using Dcron.Application.RunReports;
-using Microsoft.AspNetCore.Http.Features;
 
 namespace Dcron.Api.Native;
 

@@ -1,8 +1,6 @@
-using Dcron.Actors.Client;
 using Dcron.Api.Description;
 using Dcron.Api.Http;
 using Dcron.Api.Views;
-using Dcron.Core.Rules;
 using Dcron.Core.Schedules;
 
 namespace Dcron.Api.Native;

@@ -1,9 +1,7 @@
 using Dcron.Api.Description;
 using Dcron.Api.Http;
 using Dcron.Application.Alerts;
-using Dcron.Application.Errors;
 using Dcron.Core.Alerts;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Api.Native;
 

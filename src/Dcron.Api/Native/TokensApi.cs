@@ -1,7 +1,5 @@
-using System.Text.Json;
 using Dcron.Api.Description;
 using Dcron.Api.Http;
-using Dcron.Application.Access;
 using Dcron.Core.Access;
 
 namespace Dcron.Api.Native;

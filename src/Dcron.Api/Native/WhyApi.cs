@@ -1,10 +1,7 @@
-using Dcron.Actors.Client;
 using Dcron.Api.Http;
 using Dcron.Api.Views;
-using Dcron.Application.Access;
 using Dcron.Application.Health;
 using Dcron.Core.Findings;
-using Dcron.Core.Rules;
 
 namespace Dcron.Api.Native;
 

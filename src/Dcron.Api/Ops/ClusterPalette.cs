@@ -1,8 +1,4 @@
-using Dcron.Actors.Client;
-using Dcron.Application.Events;
-using Dcron.Application.Nodes;
 using Dcron.Core.Health;
-using Dcron.Core.Nodes;
 using Dcron.Core.Updates;
 
 namespace Dcron.Api.Ops;

@@ -1,9 +1,4 @@
-using Dcron.Actors.Client;
-using Dcron.Actors.Protocol;
 using Dcron.Api.Http;
-using Dcron.Application.Errors;
-using Dcron.Application.Jobs;
-using Dcron.Application.Nodes;
 
 namespace Dcron.Api.Ops;
 

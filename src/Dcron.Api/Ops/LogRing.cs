@@ -1,5 +1,3 @@
-using System.Globalization;
-using Dcron.Application.Events;
 using Serilog.Core;
 using Serilog.Events;
 using Serilog.Formatting.Display;

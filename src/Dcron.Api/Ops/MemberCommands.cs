@@ -1,7 +1,3 @@
-using Dcron.Actors.Client;
-using Dcron.Application.Nodes;
-using Dcron.Core.Rules;
-
 namespace Dcron.Api.Ops;
 
 /// <summary>Ops commands for membership and draining. Only the CLI's <c>--force</c> overrides safety checks.</summary>

@@ -1,11 +1,6 @@
 using Akka.Actor;
-using Dcron.Actors.Client;
 using Dcron.Api.Description;
 using Dcron.Api.Http;
-using Dcron.Application.Access;
-using Dcron.Application.Errors;
-using Dcron.Application.Events;
-using Dcron.Application.Nodes;
 
 namespace Dcron.Api.Ops;
 

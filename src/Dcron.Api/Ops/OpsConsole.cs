@@ -1,5 +1,3 @@
-using Dcron.Application.Dkron;
-
 namespace Dcron.Api.Ops;
 
 /// <summary>Parses ops command lines.</summary>

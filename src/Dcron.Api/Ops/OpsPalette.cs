@@ -1,5 +1,3 @@
-using Dcron.Application.Errors;
-
 namespace Dcron.Api.Ops;
 
 /// <summary>A group of ops commands, defined once for all clients. The term comes from Petabridge.Cmd.</summary>

@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Dcron.Application.Events;
 
 namespace Dcron.Api.Ops;
 

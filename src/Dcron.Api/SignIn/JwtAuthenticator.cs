@@ -1,4 +1,3 @@
-using Dcron.Actors.Protocol;
 using Dcron.Api.Authentication;
 using Microsoft.IdentityModel.JsonWebTokens;
 using Microsoft.IdentityModel.Tokens;

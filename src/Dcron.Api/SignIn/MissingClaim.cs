@@ -1,5 +1,3 @@
-using System.Text.Json;
-
 namespace Dcron.Api.SignIn;
 
 /// <summary>Explains why the role claim is absent, where the provider's tokens show the cause.</summary>

@@ -1,6 +1,3 @@
-using Dcron.Core.Calendars;
-using Dcron.Core.Rules;
-
 namespace Dcron.Api.Views;
 
 internal static class CalendarResponses

@@ -1,8 +1,5 @@
-using Dcron.Actors.Projection;
-using Dcron.Core.Executions;
 using Dcron.Core.Health;
 using Dcron.Core.Membership;
-using Dcron.Core.Nodes;
 
 namespace Dcron.Api.Views;
 

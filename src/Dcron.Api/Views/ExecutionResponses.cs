@@ -1,6 +1,3 @@
-using Dcron.Core.Executions;
-using Dcron.Core.Nodes;
-
 namespace Dcron.Api.Views;
 
 internal static class ExecutionResponses

@@ -1,5 +1,3 @@
-using System.Text.Json;
-
 namespace Dcron.Api.Views;
 
 internal static class JobResponses

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Dcron.Application.RunReports;
 using Dcron.Core.Alerts;
 using Dcron.Core.RunReports;

@@ -1,5 +1,3 @@
-using System.Text;
-using Dcron.Core.Trust;
 using Dcron.Runners.Platform;
 
 namespace Dcron.Application.Access;

@@ -1,6 +1,4 @@
 using System.Collections.Concurrent;
-using Dcron.Actors.Access;
-using Dcron.Actors.Protocol;
 
 namespace Dcron.Application.Access;
 

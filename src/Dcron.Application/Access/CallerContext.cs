@@ -1,5 +1,3 @@
-using Dcron.Actors.Access;
-using Dcron.Actors.Protocol;
 using Dcron.Application.Errors;
 
 namespace Dcron.Application.Access;

@@ -1,8 +1,4 @@
 using System.Collections.Concurrent;
-using System.Text.Json;
-using Dcron.Actors.Access;
-using Dcron.Actors.Client;
-using Dcron.Actors.Projection;
 
 namespace Dcron.Application.Access;
 

@@ -1,7 +1,4 @@
 using System.Security.Cryptography;
-using System.Text;
-using Dcron.Actors.Changes;
-using Dcron.Core.Changes;
 
 namespace Dcron.Application.Access;
 

@@ -1,9 +1,5 @@
 using System.Runtime.CompilerServices;
-using Dcron.Actors.Client;
-using Dcron.Actors.Projection;
-using Dcron.Actors.Protocol;
 using Dcron.Application.Errors;
-using Dcron.Core.Health;
 
 namespace Dcron.Application.Access;
 

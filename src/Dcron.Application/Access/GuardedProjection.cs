@@ -1,5 +1,3 @@
-using Dcron.Actors.Projection;
-
 namespace Dcron.Application.Access;
 
 /// <summary>The job read model, filtered to what the current caller may see.</summary>

@@ -1,7 +1,3 @@
-using Dcron.Actors.Client;
-using Dcron.Actors.Projection;
-using Dcron.Actors.Protocol;
-
 namespace Dcron.Application.Access;
 
 /// <summary>

@@ -1,5 +1,3 @@
-using Dcron.Actors.Client;
-using Dcron.Actors.Projection;
 using Dcron.Application.Errors;
 
 namespace Dcron.Application.Access;

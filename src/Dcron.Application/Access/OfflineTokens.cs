@@ -1,6 +1,3 @@
-using System.Globalization;
-using Dcron.Actors.Access;
-using Dcron.Core.Trust;
 using Dcron.Runners.Platform;
 
 namespace Dcron.Application.Access;

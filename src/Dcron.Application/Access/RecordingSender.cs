@@ -1,7 +1,3 @@
-using Dcron.Actors.Client;
-using Dcron.Actors.Protocol;
-using Dcron.Core.Changes;
-
 namespace Dcron.Application.Access;
 
 /// <summary>Sends the commands that <see cref="GuardedClient"/> has authorized, and records them for undo.</summary>

@@ -1,6 +1,3 @@
-using Dcron.Actors.Client;
-using Dcron.Actors.Projection;
-
 namespace Dcron.Application.Access;
 
 /// <summary>Assembles a label-restricted caller's run chart job by job, because the history has no labels.</summary>

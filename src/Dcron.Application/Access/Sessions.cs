@@ -1,5 +1,3 @@
-using Dcron.Actors.Access;
-
 namespace Dcron.Application.Access;
 
 /// <summary>

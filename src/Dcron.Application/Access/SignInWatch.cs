@@ -1,5 +1,3 @@
-using Dcron.Actors.Access;
-
 namespace Dcron.Application.Access;
 
 /// <summary>Detects the end of a sign-in: immediately on revocation, and within a second of expiry.</summary>

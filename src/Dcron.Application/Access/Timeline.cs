@@ -1,7 +1,3 @@
-using Dcron.Actors.Client;
-using Dcron.Actors.Projection;
-using Dcron.Actors.Protocol;
-
 namespace Dcron.Application.Access;
 
 /// <summary>Counts runs per time step: past ones from the history, future ones from schedules.</summary>

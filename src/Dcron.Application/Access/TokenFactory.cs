@@ -1,5 +1,4 @@
 using Dcron.Application.Errors;
-using Dcron.Core.Trust;
 
 namespace Dcron.Application.Access;
 

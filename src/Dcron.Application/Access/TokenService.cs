@@ -1,6 +1,4 @@
-using Dcron.Actors.Access;
 using Dcron.Application.Errors;
-using Dcron.Core.Trust;
 
 namespace Dcron.Application.Access;
 

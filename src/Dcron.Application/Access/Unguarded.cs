@@ -1,7 +1,3 @@
-using Akka.Actor;
-using Akka.Hosting;
-using Microsoft.Extensions.DependencyInjection.Extensions;
-
 namespace Dcron.Application.Access;
 
 /// <summary>

@@ -1,5 +1,3 @@
-using Dcron.Actors.Projection;
-
 namespace Dcron.Application.Access;
 
 /// <summary>Filters and masks data for a caller. Null means that the caller may not see the item.</summary>

@@ -1,4 +1,3 @@
-using Dcron.Actors.Alerts;
 using Dcron.Application.Access;
 using Dcron.Core.Crontabs;
 

@@ -1,4 +1,3 @@
-using Dcron.Actors.Alerts;
 using Dcron.Actors.Primitives;
 using Dcron.Application.Alerts.Channels;
 

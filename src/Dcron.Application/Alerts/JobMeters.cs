@@ -1,5 +1,4 @@
 using System.Diagnostics.Metrics;
-using Dcron.Actors.Projection;
 using Dcron.Application.Access;
 
 namespace Dcron.Application.Alerts;

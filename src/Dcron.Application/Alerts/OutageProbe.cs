@@ -1,10 +1,6 @@
-using Akka.Actor;
 using Akka.Cluster;
-using Dcron.Actors.Client;
-using Dcron.Actors.Protocol;
 using Dcron.Application.Access;
 using Dcron.Application.Options;
-using Dcron.Core.Health;
 
 namespace Dcron.Application.Alerts;
 

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Dcron.Application.Options;
 using Dcron.Runners.Platform;
 

@@ -1,6 +1,4 @@
-using Dcron.Actors.Alerts;
 using Dcron.Actors.Primitives;
-using Dcron.Actors.Protocol;
 using Dcron.Actors.Settings;
 
 namespace Dcron.Application.Alerts;

@@ -1,8 +1,6 @@
 using System.Security.Cryptography;
-using Dcron.Actors.Alerts;
 using Dcron.Application.Access;
 using Dcron.Application.Errors;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Application.Alerts;
 

@@ -1,5 +1,3 @@
-using Dcron.Actors.Protocol;
-using Dcron.Core.Audit;
 using Dcron.Core.Channels;
 
 namespace Dcron.Application.Audit;

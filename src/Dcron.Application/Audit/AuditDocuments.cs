@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Dcron.Application.Access;
-using Dcron.Core.Audit;
 
 namespace Dcron.Application.Audit;
 

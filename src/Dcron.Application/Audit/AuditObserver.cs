@@ -1,8 +1,5 @@
 using Dcron.Actors.Audit;
-using Dcron.Actors.Client;
-using Dcron.Actors.Protocol;
 using Dcron.Application.Access;
-using Dcron.Core.Audit;
 
 namespace Dcron.Application.Audit;
 

@@ -1,6 +1,5 @@
 using Dcron.Actors.Audit;
 using Dcron.Application.Access;
-using Dcron.Core.Audit;
 
 namespace Dcron.Application.Audit;
 

@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace Dcron.Application.Calendars;
 
 /// <summary>One property of an iCalendar file, with its value trimmed.</summary>

@@ -1,5 +1,3 @@
-using Dcron.Core.Changes;
-
 namespace Dcron.Application.Changes;
 
 /// <summary>

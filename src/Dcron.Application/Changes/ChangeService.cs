@@ -1,9 +1,5 @@
-using Dcron.Actors.Changes;
-using Dcron.Actors.Projection;
-using Dcron.Actors.Protocol;
 using Dcron.Application.Access;
 using Dcron.Application.Errors;
-using Dcron.Core.Changes;
 
 namespace Dcron.Application.Changes;
 

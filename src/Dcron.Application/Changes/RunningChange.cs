@@ -1,6 +1,4 @@
 using System.Collections.Concurrent;
-using Dcron.Actors.Changes;
-using Dcron.Core.Changes;
 
 namespace Dcron.Application.Changes;
 

@@ -1,6 +1,4 @@
-using Dcron.Actors.Protocol;
 using Dcron.Application.Access;
-using Dcron.Core.Changes;
 
 namespace Dcron.Application.Changes;
 

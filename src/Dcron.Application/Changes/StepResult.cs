@@ -1,4 +1,3 @@
-using Dcron.Actors.Protocol;
 using Dcron.Application.Errors;
 
 namespace Dcron.Application.Changes;

@@ -1,8 +1,5 @@
-using Dcron.Actors.Changes;
-using Dcron.Actors.Projection;
 using Dcron.Application.Access;
 using Dcron.Application.Errors;
-using Dcron.Core.Changes;
 
 namespace Dcron.Application.Changes;
 

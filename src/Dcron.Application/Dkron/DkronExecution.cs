@@ -1,7 +1,3 @@
-using System.Globalization;
-using System.Text;
-using System.Text.Json;
-
 namespace Dcron.Application.Dkron;
 
 /// <summary>A Dkron execution, which corresponds to a Dcron attempt.</summary>

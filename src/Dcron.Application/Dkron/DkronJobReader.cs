@@ -1,6 +1,3 @@
-using System.Globalization;
-using System.Text.Json;
-
 namespace Dcron.Application.Dkron;
 
 /// <summary>

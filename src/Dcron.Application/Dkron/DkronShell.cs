@@ -1,7 +1,3 @@
-using System.Globalization;
-using System.Text;
-using System.Text.RegularExpressions;
-
 namespace Dcron.Application.Dkron;
 
 /// <summary>Converts the configuration of Dkron's shell executor to and from Dcron's.</summary>

@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace Dcron.Application.Dkron;
 
 /// <summary>

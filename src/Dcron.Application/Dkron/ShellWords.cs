@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace Dcron.Application.Dkron;
 
 /// <summary>

@@ -1,6 +1,4 @@
-using Akka.Actor;
 using Akka.Cluster.Tools.PublishSubscribe;
-using Dcron.Actors.Protocol;
 using Dcron.Core.Updates;
 
 namespace Dcron.Application.Events;

@@ -1,6 +1,3 @@
-using Dcron.Actors.Client;
-using Dcron.Actors.Projection;
-using Dcron.Actors.Protocol;
 using Dcron.Application.Access;
 using Dcron.Core.Updates;
 

@@ -1,7 +1,3 @@
-using Dcron.Actors.Projection;
-using Dcron.Actors.Protocol;
-using Dcron.Core.Health;
-
 namespace Dcron.Application.Health;
 
 /// <summary>Pure functions that compute findings about the scheduler and its store.</summary>

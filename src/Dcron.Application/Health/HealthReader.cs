@@ -1,12 +1,7 @@
-using Dcron.Actors.Alerts;
-using Dcron.Actors.Client;
 using Dcron.Actors.Executor;
-using Dcron.Actors.Projection;
-using Dcron.Actors.Protocol;
 using Dcron.Actors.Upgrades;
 using Dcron.Application.Access;
 using Dcron.Application.Alerts.Managed;
-using Dcron.Core.Health;
 
 namespace Dcron.Application.Health;
 

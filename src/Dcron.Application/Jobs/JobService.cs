@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Dcron.Application.Access;
 using Dcron.Application.Changes;
 using Dcron.Core.Crontabs;

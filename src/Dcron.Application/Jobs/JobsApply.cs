@@ -1,6 +1,4 @@
 using System.Runtime.InteropServices;
-using System.Text.Json;
-using Dcron.Actors.Protocol;
 using Dcron.Application.Access;
 using Dcron.Application.Changes;
 using Dcron.Application.Errors;

@@ -1,5 +1,3 @@
-using Dcron.Actors.Projection;
-using Dcron.Actors.Protocol;
 using Dcron.Application.Access;
 using Dcron.Application.Dkron;
 using Dcron.Application.Errors;

@@ -1,5 +1,3 @@
-using Dcron.Core.Trust;
-
 namespace Dcron.Application.Nodes;
 
 /// <summary>The nodes of a cluster and their certificates, as the API and UI show them.</summary>

@@ -1,10 +1,7 @@
-using Dcron.Actors.Client;
-using Dcron.Actors.Protocol;
 using Dcron.Actors.Trust;
 using Dcron.Application.Access;
 using Dcron.Application.Errors;
 using Dcron.Application.Options;
-using Dcron.Core.Trust;
 
 namespace Dcron.Application.Nodes;
 

@@ -1,12 +1,7 @@
 using System.Net;
-using Akka.Actor;
 using Akka.Cluster;
-using Dcron.Actors.Client;
-using Dcron.Actors.Projection;
-using Dcron.Actors.Protocol;
 using Dcron.Application.Access;
 using Dcron.Application.Errors;
-using Dcron.Core.Health;
 
 namespace Dcron.Application.Nodes;
 

@@ -1,5 +1,3 @@
-using Dcron.Actors.Protocol;
-
 namespace Dcron.Application.Notifications;
 
 /// <summary>

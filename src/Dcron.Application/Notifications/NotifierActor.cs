@@ -1,6 +1,4 @@
-using Akka.Actor;
 using Akka.Event;
-using Dcron.Actors.Protocol;
 
 namespace Dcron.Application.Notifications;
 

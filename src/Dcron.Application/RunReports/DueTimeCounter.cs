@@ -1,6 +1,3 @@
-using Dcron.Actors.Client;
-using Dcron.Actors.Projection;
-
 namespace Dcron.Application.RunReports;
 
 /// <summary>

@@ -1,9 +1,5 @@
-using System.Text.Json;
 using System.Text.Json.Nodes;
-using Dcron.Actors.Client;
-using Dcron.Actors.Protocol;
 using Dcron.Application.Access;
-using Dcron.Core.Audit;
 
 namespace Dcron.Application.RunReports;
 

@@ -1,6 +1,5 @@
 using Dcron.Application.Access;
 using Dcron.Application.Errors;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Application.RunReports;
 

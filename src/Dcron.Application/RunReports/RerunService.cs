@@ -1,4 +1,3 @@
-using Dcron.Actors.Client;
 using Dcron.Application.Access;
 
 namespace Dcron.Application.RunReports;

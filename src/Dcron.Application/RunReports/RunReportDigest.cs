@@ -1,10 +1,6 @@
 using System.Text.Encodings.Web;
-using Dcron.Actors.Alerts;
 using Dcron.Actors.Audit;
-using Dcron.Actors.Client;
-using Dcron.Actors.Projection;
 using Dcron.Application.Audit;
-using Dcron.Core.Audit;
 
 namespace Dcron.Application.RunReports;
 

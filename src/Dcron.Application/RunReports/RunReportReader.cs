@@ -1,6 +1,3 @@
-using Dcron.Actors.Alerts;
-using Dcron.Actors.Client;
-using Dcron.Actors.Projection;
 using Dcron.Core.Connectors;
 
 namespace Dcron.Application.RunReports;

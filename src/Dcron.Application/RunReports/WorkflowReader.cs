@@ -1,5 +1,3 @@
-using Dcron.Actors.Client;
-
 namespace Dcron.Application.RunReports;
 
 /// <summary>

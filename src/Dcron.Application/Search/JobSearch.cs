@@ -1,5 +1,3 @@
-using Dcron.Actors.Projection;
-
 namespace Dcron.Application.Search;
 
 /// <summary>Searches jobs. Matches in the name rank above matches in the description, labels and command.</summary>

@@ -1,4 +1,3 @@
-using Dcron.Actors.Client;
 using Dcron.Core.Causes;
 
 namespace Dcron.Application.Search;

@@ -1,6 +1,3 @@
-using System.Globalization;
-using Dcron.Actors.Client;
-using Dcron.Actors.Protocol;
 using Dcron.Application.Dkron;
 using Dcron.Application.Notifications;
 

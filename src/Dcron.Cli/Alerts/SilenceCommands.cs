@@ -1,8 +1,6 @@
-using System.CommandLine;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Cli.Alerts;
 

@@ -1,4 +1,3 @@
-using System.CommandLine;
 using System.Runtime.InteropServices;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;

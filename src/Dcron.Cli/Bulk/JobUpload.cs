@@ -1,6 +1,4 @@
-using System.Net;
 using System.Net.Http.Headers;
-using System.Text;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
 

@@ -1,5 +1,3 @@
-using System.CommandLine;
-using System.Text.Json.Nodes;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Primitives;
 using Dcron.Core.Changes;

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-using System.CommandLine;
 using Dcron.Cli.Alerts;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Login;

@@ -1,7 +1,4 @@
-using System.CommandLine;
-using System.Text.Json;
 using Dcron.Cli.Commands;
-using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
 using static Dcron.Core.Primitives.DisplayText;
 

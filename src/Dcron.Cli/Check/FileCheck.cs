@@ -1,5 +1,3 @@
-using System.Text;
-using System.Text.Json;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;

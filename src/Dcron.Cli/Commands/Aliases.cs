@@ -1,5 +1,3 @@
-using System.CommandLine;
-
 namespace Dcron.Cli.Commands;
 
 /// <summary>Aliases known from other tools, added centrally so that all commands have the same ones.</summary>

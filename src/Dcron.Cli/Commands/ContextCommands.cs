@@ -1,5 +1,3 @@
-using System.CommandLine;
-using System.Text.Json;
 using Dcron.Cli.Api;
 using Dcron.Cli.Contexts;
 using Dcron.Cli.Output;

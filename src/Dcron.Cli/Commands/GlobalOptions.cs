@@ -1,4 +1,3 @@
-using System.CommandLine;
 using Dcron.Cli.Api;
 using Dcron.Cli.Contexts;
 using Dcron.Cli.Output;

@@ -1,5 +1,3 @@
-using System.CommandLine;
-using System.CommandLine.Parsing;
 using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Commands;

@@ -1,4 +1,3 @@
-using System.CommandLine;
 using Dcron.Cli.Output;
 
 namespace Dcron.Cli.Commands;

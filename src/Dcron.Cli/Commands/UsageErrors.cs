@@ -1,6 +1,4 @@
-using System.CommandLine;
 using System.CommandLine.Invocation;
-using System.CommandLine.Parsing;
 using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Commands;

@@ -1,4 +1,3 @@
-using System.CommandLine;
 using Dcron.Cli.Api;
 
 namespace Dcron.Cli.Commands;

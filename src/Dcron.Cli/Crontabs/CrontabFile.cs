@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-using System.Text.Json;
 using Dcron.Cli.Jobs;
 using Dcron.Cli.Primitives;
 

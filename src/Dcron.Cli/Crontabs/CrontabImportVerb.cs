@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-using System.CommandLine;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Jobs;
 using Dcron.Cli.Output;

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Net;
 using Dcron.Cli.Jobs;
 using Dcron.Cli.Primitives;
 

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
 

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Dcron.Core.Findings;
 
 namespace Dcron.Cli.Doctor;

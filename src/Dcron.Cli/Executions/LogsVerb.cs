@@ -1,4 +1,3 @@
-using System.CommandLine;
 using Dcron.Cli.Api;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;

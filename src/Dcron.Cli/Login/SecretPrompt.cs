@@ -1,4 +1,3 @@
-using System.Text;
 using Dcron.Cli.Output;
 using Dcron.Cli.Pbm;
 

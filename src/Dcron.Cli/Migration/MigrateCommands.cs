@@ -1,4 +1,3 @@
-using System.CommandLine;
 using Dcron.Cli.Commands;
 
 namespace Dcron.Cli.Migration;

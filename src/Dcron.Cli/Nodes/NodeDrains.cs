@@ -1,4 +1,3 @@
-using System.CommandLine;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Primitives;
 using Dcron.Core.Rules;

@@ -1,4 +1,3 @@
-using System.CommandLine;
 using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Output;

@@ -1,6 +1,3 @@
-using System.Text;
-using System.Text.Json;
-
 namespace Dcron.Cli.Output;
 
 /// <summary>Prints machine-readable JSON, one value per line.</summary>

@@ -1,5 +1,3 @@
-using System.Net;
-using System.Text;
 using Microsoft.Win32.SafeHandles;
 using Spectre.Console;
 

@@ -1,5 +1,3 @@
-using System.Text.Json;
-
 namespace Dcron.Cli.Primitives;
 
 /// <summary>Reads raw JSON, which the CLI passes on unchanged to keep fields of newer releases.</summary>

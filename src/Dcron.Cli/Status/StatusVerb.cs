@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Doctor;
 using Dcron.Cli.Output;

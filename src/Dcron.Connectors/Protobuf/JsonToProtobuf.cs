@@ -1,9 +1,6 @@
 using System.Globalization;
 using System.Numerics;
-using System.Text.Json;
-using Dcron.Core.Connectors;
 using Google.Protobuf;
-using Google.Protobuf.Reflection;
 using Google.Protobuf.WellKnownTypes;
 using static Google.Protobuf.WireFormat;
 using FieldType = Google.Protobuf.Reflection.FieldType;

@@ -1,6 +1,4 @@
-using Dcron.Core.Connectors;
 using Google.Protobuf;
-using Google.Protobuf.Reflection;
 using Grpc.Core;
 using Grpc.Reflection.V1Alpha;
 

@@ -1,6 +1,5 @@
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
-using System.Text.Json;
 using Dcron.Contracts.Responses;
 
 namespace Dcron.Contracts.Client;

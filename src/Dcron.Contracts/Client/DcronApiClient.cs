@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Dcron.Contracts.Responses;
 
 namespace Dcron.Contracts.Client;

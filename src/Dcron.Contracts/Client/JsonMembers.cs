@@ -1,5 +1,3 @@
-using System.Text.Json;
-
 namespace Dcron.Contracts.Client;
 
 /// <summary>Lenient accessors for untyped JSON: job documents, page envelopes and errors.</summary>

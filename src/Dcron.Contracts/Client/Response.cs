@@ -1,5 +1,3 @@
-using System.Text.Json;
-
 namespace Dcron.Contracts.Client;
 
 /// <summary>A response or list item, both deserialized and as raw JSON.</summary>

@@ -1,6 +1,3 @@
-using System.ComponentModel;
-using System.ComponentModel.DataAnnotations;
-
 namespace Dcron.Contracts.Responses;
 
 [Schema("CalendarDocument"), Description("A calendar document. After a change, it also describes the change.")]

@@ -1,6 +1,3 @@
-using System.ComponentModel;
-using System.ComponentModel.DataAnnotations;
-
 namespace Dcron.Contracts.Responses;
 
 [Description("The predicted effect of a change on the next 24 hours.")]

@@ -1,6 +1,3 @@
-using System.ComponentModel;
-using System.ComponentModel.DataAnnotations;
-
 namespace Dcron.Contracts.Responses;
 
 public sealed record ClusterResponse(

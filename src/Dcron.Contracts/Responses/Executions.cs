@@ -1,6 +1,3 @@
-using System.ComponentModel;
-using System.ComponentModel.DataAnnotations;
-
 namespace Dcron.Contracts.Responses;
 
 [Description("One run of a job, for a due time or a manual request.")]

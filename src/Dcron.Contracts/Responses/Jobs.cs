@@ -1,7 +1,3 @@
-using System.ComponentModel;
-using System.ComponentModel.DataAnnotations;
-using System.Text.Json;
-
 namespace Dcron.Contracts.Responses;
 
 [Description(

@@ -1,6 +1,3 @@
-using System.ComponentModel;
-using System.ComponentModel.DataAnnotations;
-
 namespace Dcron.Contracts.Responses;
 
 [Description("The run report: the outcomes of all due times in a time window.")]

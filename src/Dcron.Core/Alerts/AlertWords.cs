@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Dcron.Core.Causes;
 
 namespace Dcron.Core.Alerts;

@@ -1,6 +1,5 @@
 using System.IO.Enumeration;
 using Dcron.Core.Definitions;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Alerts;
 

@@ -1,7 +1,5 @@
-using System.Text.Json;
 using Dcron.Core.Definitions;
 using Dcron.Core.Documents;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Alerts;
 

@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace Dcron.Core.Audit;
 
 /// <summary>One completed or attempted action in the audit log.</summary>

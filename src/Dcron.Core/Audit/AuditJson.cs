@@ -1,6 +1,3 @@
-using System.Buffers;
-using System.Text;
-using System.Text.Json;
 using Dcron.Core.Documents;
 
 namespace Dcron.Core.Audit;

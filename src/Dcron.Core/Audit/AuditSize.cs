@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace Dcron.Core.Audit;
 
 /// <summary>Keeps audit entries within every store's message and transaction limits, for any input.</summary>

@@ -1,5 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
-
 namespace Dcron.Core.Calendars;
 
 /// <summary>A calendar's name. It follows the rules for job names and is unique in the cluster.</summary>

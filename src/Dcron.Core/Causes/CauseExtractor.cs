@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Dcron.Core.Work;
 
 namespace Dcron.Core.Causes;

@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace Dcron.Core.Causes;
 
 /// <summary>Reduces a failure cause to a grouping key. When in doubt it keeps causes apart, because a wrong merge hides

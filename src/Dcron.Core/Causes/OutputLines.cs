@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace Dcron.Core.Causes;
 
 /// <summary>Splits a run's output into lines for quoting and comparison.</summary>

@@ -1,5 +1,3 @@
-using System.Text.Json;
-using System.Text.Json.Nodes;
 using Dcron.Core.Calendars;
 using Dcron.Core.Definitions;
 using Dcron.Core.Documents;

@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using Dcron.Core.Documents;
 
 namespace Dcron.Core.Changes;

@@ -1,5 +1,3 @@
-using System.Text.Json.Nodes;
-
 namespace Dcron.Core.Changes;
 
 /// <summary>An owner on one line: <c>Ops &lt;ops@example.org&gt;</c>, either part alone, or <c>none</c>.</summary>

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Dcron.Core.Calendars;
 using Dcron.Core.Definitions;
 using Dcron.Core.Documents;

@@ -1,5 +1,3 @@
-using System.Text.Json;
-
 namespace Dcron.Core.Channels;
 
 public enum ChannelFieldKind

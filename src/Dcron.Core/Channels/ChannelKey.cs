@@ -1,6 +1,3 @@
-using System.Security.Cryptography;
-using System.Text;
-using System.Text.Json;
 using Dcron.Core.Trust;
 
 namespace Dcron.Core.Channels;

@@ -1,4 +1,3 @@
-using System.Text;
 using Values = System.Collections.Immutable.ImmutableSortedDictionary<string, string>;
 
 namespace Dcron.Core.Channels;

@@ -1,5 +1,3 @@
-using System.Globalization;
-using System.Text.RegularExpressions;
 using Dcron.Core.Definitions;
 using Dcron.Core.Documents;
 using Dcron.Core.Work;

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Dcron.Core.Definitions;
 using Dcron.Core.Documents;
 using Dcron.Core.Work;

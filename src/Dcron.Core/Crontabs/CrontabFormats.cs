@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace Dcron.Core.Crontabs;
 
 /// <summary>Detects a crontab's format from the words that follow its schedules.</summary>

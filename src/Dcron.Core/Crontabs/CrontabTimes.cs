@@ -1,5 +1,3 @@
-using System.Globalization;
-using System.Text.RegularExpressions;
 using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Crontabs;

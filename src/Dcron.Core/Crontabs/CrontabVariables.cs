@@ -1,5 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
-using System.Text.RegularExpressions;
 using Dcron.Core.Definitions;
 using Dcron.Core.Schedules;
 

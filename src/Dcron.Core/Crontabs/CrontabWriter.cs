@@ -1,4 +1,3 @@
-using System.Text;
 using Dcron.Core.Definitions;
 using Dcron.Core.Work;
 

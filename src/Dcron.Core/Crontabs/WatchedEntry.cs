@@ -1,5 +1,3 @@
-using System.Security.Cryptography;
-using System.Text;
 using Dcron.Core.Definitions;
 using Dcron.Core.Schedules;
 using Dcron.Core.Work;

@@ -1,4 +1,3 @@
-using System.Text;
 using Dcron.Core.Work;
 
 namespace Dcron.Core.Crontabs;

@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace Dcron.Core.Definitions;
 
 /// <summary>A label with its value.</summary>

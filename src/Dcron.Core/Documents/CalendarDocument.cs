@@ -1,7 +1,3 @@
-using System.Buffers;
-using System.Diagnostics.CodeAnalysis;
-using System.Text;
-using System.Text.Json;
 using Dcron.Core.Calendars;
 
 namespace Dcron.Core.Documents;

@@ -1,6 +1,3 @@
-using System.Buffers;
-using System.Globalization;
-using System.Text.Json;
 using Dcron.Core.Channels;
 
 namespace Dcron.Core.Documents;

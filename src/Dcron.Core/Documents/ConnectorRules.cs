@@ -1,5 +1,3 @@
-using System.Text;
-using System.Text.Json;
 using Dcron.Core.Connectors;
 using Dcron.Core.Definitions;
 

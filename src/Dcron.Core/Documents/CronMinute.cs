@@ -1,4 +1,3 @@
-using System.Globalization;
 using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Documents;

@@ -1,5 +1,3 @@
-using System.Text.Json.Nodes;
-
 namespace Dcron.Core.Documents;
 
 /// <summary>A field that differs between two versions of a document.</summary>

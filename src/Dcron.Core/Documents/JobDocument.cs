@@ -1,8 +1,4 @@
-using System.Buffers;
-using System.Diagnostics.CodeAnalysis;
-using System.Text;
 using System.Text.Encodings.Web;
-using System.Text.Json;
 using Dcron.Core.Definitions;
 
 namespace Dcron.Core.Documents;

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Dcron.Core.Connectors;
 
 namespace Dcron.Core.Documents;

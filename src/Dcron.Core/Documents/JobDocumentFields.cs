@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Dcron.Core.Calendars;
 using Dcron.Core.Definitions;
 using Dcron.Core.Schedules;

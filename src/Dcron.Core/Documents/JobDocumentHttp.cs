@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Dcron.Core.Work;
 using static Dcron.Core.Documents.JobDocumentWork;
 using static Dcron.Core.Documents.ValueFormats;

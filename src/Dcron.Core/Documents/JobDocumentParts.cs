@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Dcron.Core.Definitions;
 using Dcron.Core.Nodes;
 using Dcron.Core.Schedules;

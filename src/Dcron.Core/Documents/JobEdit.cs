@@ -1,5 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
-using System.Text.Json;
 using Dcron.Core.Definitions;
 using Dcron.Core.Schedules;
 

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using static Dcron.Core.Primitives.JsonText;
 
 namespace Dcron.Core.Documents;

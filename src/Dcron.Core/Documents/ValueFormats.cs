@@ -1,5 +1,3 @@
-using System.Text.Json;
-
 namespace Dcron.Core.Documents;
 
 /// <summary>How a field's value is read, validated and written. For a value type, use its nullable form.</summary>

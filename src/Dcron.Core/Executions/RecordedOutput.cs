@@ -1,6 +1,3 @@
-using System.Globalization;
-using System.Text;
-
 namespace Dcron.Core.Executions;
 
 /// <summary>Reads recorded output by byte offsets in the attempt's original output.</summary>

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Dcron.Core.Jobs;
 using Dcron.Core.Membership;
 using Dcron.Core.Nodes;

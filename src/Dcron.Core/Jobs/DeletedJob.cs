@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Dcron.Core.Definitions;
 
 namespace Dcron.Core.Jobs;

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Dcron.Core.Definitions;
 
 namespace Dcron.Core.Jobs;

@@ -1,4 +1,3 @@
-using System.Text;
 using Dcron.Core.Membership;
 using Dcron.Core.Nodes;
 

@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace Dcron.Core.Nodes;
 
 /// <summary>A node's state, as shown to users.</summary>

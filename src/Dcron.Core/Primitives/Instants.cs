@@ -1,6 +1,3 @@
-using System.Globalization;
-using System.Text.RegularExpressions;
-
 namespace Dcron.Core.Primitives;
 
 /// <summary>Parses RFC 3339 timestamps with any offset, and formats them in UTC.</summary>

@@ -1,5 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
-
 namespace Dcron.Core.Primitives;
 
 /// <summary>The only place that interprets reason texts. The history stores nothing else about why a run was skipped or

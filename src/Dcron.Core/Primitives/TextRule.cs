@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace Dcron.Core.Primitives;
 
 /// <summary>Validation rules for a text field of a document.</summary>

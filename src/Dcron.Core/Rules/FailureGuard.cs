@@ -1,6 +1,5 @@
 using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Rules;
 

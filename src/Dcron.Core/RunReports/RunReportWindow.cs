@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
 

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Stretch = (System.DateTimeOffset From, System.DateTimeOffset To);
 
 namespace Dcron.Core.RunReports;

@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace Dcron.Core.Schedules;
 
 /// <summary>Suggestions for text that is not a valid cron expression.</summary>

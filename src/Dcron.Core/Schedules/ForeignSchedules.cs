@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace Dcron.Core.Schedules;
 
 /// <summary>Recognizes other schedulers' expressions that Dcron rejects. <see cref="ScheduleWarnings"/> covers those it

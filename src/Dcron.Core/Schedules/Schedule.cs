@@ -1,5 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
-
 namespace Dcron.Core.Schedules;
 
 /// <summary>

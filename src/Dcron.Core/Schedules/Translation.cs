@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace Dcron.Core.Schedules;
 
 /// <summary>Another scheduler's expression in Dcron's syntax.</summary>

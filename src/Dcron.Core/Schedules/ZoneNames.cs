@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace Dcron.Core.Schedules;
 
 /// <summary>Validates time zone names, and suggests corrections for unknown ones.</summary>

@@ -1,5 +1,4 @@
 using System.IO.Enumeration;
-using System.Security.Cryptography.X509Certificates;
 
 namespace Dcron.Core.Trust;
 

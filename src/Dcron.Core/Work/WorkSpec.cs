@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace Dcron.Core.Work;
 
 /// <summary>What a job does when it runs. Each job type has its own record, and the type selects the runner.</summary>

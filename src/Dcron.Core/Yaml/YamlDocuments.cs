@@ -1,6 +1,3 @@
-using System.Text.Json;
-using YamlDotNet.Core;
-
 namespace Dcron.Core.Yaml;
 
 /// <summary>

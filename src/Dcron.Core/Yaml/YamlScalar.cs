@@ -1,8 +1,4 @@
-using System.Globalization;
 using System.Numerics;
-using System.Text.Json;
-using System.Text.RegularExpressions;
-using YamlDotNet.Core;
 using ScalarEvent = YamlDotNet.Core.Events.Scalar;
 
 namespace Dcron.Core.Yaml;

@@ -1,6 +1,3 @@
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
-
 namespace Dcron.Node.Certificates;
 
 /// <summary>The files of an externally renewed certificate, with its intermediates and its key.</summary>

@@ -1,5 +1,3 @@
-using System.Security.Cryptography.X509Certificates;
-
 namespace Dcron.Node.Certificates;
 
 /// <summary>Credentials from an external CA, in configured files that are reloaded when they change.</summary>

@@ -1,6 +1,3 @@
-using System.Security.Cryptography;
-using System.Text.Json;
-
 namespace Dcron.Node.Certificates;
 
 /// <summary>The HTTPS requests that a machine sends to a signing node when it cannot use remoting: before it joins, or

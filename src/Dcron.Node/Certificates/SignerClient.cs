@@ -1,7 +1,3 @@
-using System.Net;
-using System.Net.Sockets;
-using System.Security.Cryptography.X509Certificates;
-using System.Text.Json;
 using Dcron.HttpHandlers;
 using Dcron.Node.Hocon;
 

@@ -1,5 +1,3 @@
-using System.Security.Cryptography;
-using System.Text.Json;
 using Dcron.Core.Files;
 
 namespace Dcron.Node.Certificates;

@@ -1,7 +1,3 @@
-using System.Text.Json;
-using Dcron.Actors.Trust;
-using Dcron.Runners.Platform;
-
 namespace Dcron.Node.Certificates;
 
 /// <summary>

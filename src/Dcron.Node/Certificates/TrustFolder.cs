@@ -1,7 +1,3 @@
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
-using Dcron.Runners.Platform;
-
 namespace Dcron.Node.Certificates;
 
 /// <summary>The credentials from the built-in CA that <c>init</c> or <c>join</c> has written. A scheduler node also

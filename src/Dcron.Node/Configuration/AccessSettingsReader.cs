@@ -1,4 +1,3 @@
-using Dcron.Application.Access;
 using Dcron.Core.Access;
 using Dcron.Node.Hocon;
 

@@ -1,5 +1,3 @@
-using Dcron.Application.Alerts;
-
 namespace Dcron.Node.Configuration;
 
 /// <summary>The settings that must be equal on all nodes of a role, which each node advertises to the others.</summary>

@@ -1,7 +1,3 @@
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
-using System.Text;
-using Dcron.Application.Alerts;
 using Dcron.Application.Alerts.Channels;
 using Dcron.Application.Webhooks;
 using Dcron.Core.Alerts;

@@ -1,4 +1,3 @@
-using Dcron.Actors.Client;
 using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Configuration;

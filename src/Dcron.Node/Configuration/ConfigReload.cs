@@ -1,6 +1,4 @@
-using Akka.Configuration;
 using Akka.Configuration.Hocon;
-using Dcron.Application.Alerts;
 using Dcron.Core.Links;
 using Dcron.Node.Hocon;
 using Dcron.Runners.Limits;

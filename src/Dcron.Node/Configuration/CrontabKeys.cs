@@ -1,6 +1,4 @@
-using Dcron.Core.Crontabs;
 using Dcron.Node.Hocon;
-using Dcron.Runners.Platform;
 
 namespace Dcron.Node.Configuration;
 

@@ -1,8 +1,4 @@
 using System.Collections;
-using System.Net;
-using Akka.Configuration;
-using Dcron.Application.Access;
-using Dcron.Application.Alerts;
 using Dcron.Node.Certificates;
 using Dcron.Node.Hocon;
 

@@ -1,7 +1,3 @@
-using System.Security.Cryptography;
-using System.Text;
-using Dcron.Runners.Platform;
-
 namespace Dcron.Node.Configuration;
 
 /// <summary>

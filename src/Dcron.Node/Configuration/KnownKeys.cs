@@ -1,4 +1,3 @@
-using System.Net;
 using System.Reflection;
 using Dcron.Core.Access;
 using Dcron.Node.Hocon;

@@ -1,8 +1,4 @@
-using System.Security.Cryptography;
-using System.Text;
-using Dcron.Application.Alerts;
 using Dcron.Node.Hocon;
-using Dcron.Runners.Platform;
 
 namespace Dcron.Node.Configuration;
 

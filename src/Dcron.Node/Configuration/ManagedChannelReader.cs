@@ -1,4 +1,3 @@
-using Dcron.Application.Alerts;
 using Dcron.Application.Alerts.Channels;
 using Dcron.Core.Alerts;
 using Dcron.Core.Channels;

@@ -1,6 +1,4 @@
 using Dcron.Node.Hocon;
-using Dcron.Storage.EtcdMembers;
-using Dcron.Storage.Options;
 using static Dcron.Storage.EtcdMembers.ManagedEtcdKeys;
 
 namespace Dcron.Node.Configuration;

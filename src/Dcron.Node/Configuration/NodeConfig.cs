@@ -1,20 +1,11 @@
 using System.Collections;
-using System.Net;
-using Akka.Configuration;
-using Dcron.Actors.Settings;
 using Dcron.Actors.Telemetry;
-using Dcron.Actors.Trust;
 using Dcron.Api.SignIn;
-using Dcron.Application.Access;
-using Dcron.Application.Alerts;
 using Dcron.Application.Options;
 using Dcron.Application.Webhooks;
-using Dcron.Core.Crontabs;
 using Dcron.Node.Certificates;
 using Dcron.Node.Discovery;
 using Dcron.Node.Hocon;
-using Dcron.Storage.Managed;
-using Dcron.Storage.Options;
 
 namespace Dcron.Node.Configuration;
 

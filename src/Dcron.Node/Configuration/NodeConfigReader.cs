@@ -1,8 +1,5 @@
-using System.Globalization;
-using System.Net;
 using System.Text.RegularExpressions;
 using Akka.Cluster.SBR;
-using Akka.Configuration;
 using Dcron.Application.Webhooks;
 using Dcron.Core.Definitions;
 using Dcron.Node.Discovery;

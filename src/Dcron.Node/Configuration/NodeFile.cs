@@ -1,5 +1,4 @@
 using Dcron.Node.Hocon;
-using Dcron.Runners.Platform;
 
 namespace Dcron.Node.Configuration;
 

@@ -1,6 +1,3 @@
-using System.Net;
-using Dcron.Runners.Platform;
-
 namespace Dcron.Node.Configuration;
 
 internal static class NodePorts

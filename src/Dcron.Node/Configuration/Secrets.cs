@@ -1,4 +1,3 @@
-using Dcron.Application.Alerts;
 using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Configuration;

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Configuration;

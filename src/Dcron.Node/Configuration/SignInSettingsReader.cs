@@ -1,5 +1,3 @@
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using Dcron.Api.SignIn;
 using Dcron.Core.Definitions;
 using Dcron.Core.Identity;

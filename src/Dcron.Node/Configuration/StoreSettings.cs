@@ -1,6 +1,4 @@
-using Akka.Configuration;
 using Dcron.Node.Hocon;
-using Dcron.Storage.Options;
 
 namespace Dcron.Node.Configuration;
 

@@ -1,5 +1,4 @@
 using System.Collections;
-using System.Globalization;
 using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Configuration;

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Configuration;
 using Akka.Discovery;
 using Akka.Discovery.KubernetesApi;
 using Dcron.Node.Hocon;

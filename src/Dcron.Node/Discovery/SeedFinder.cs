@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Cluster;
 using Dcron.Actors.Remoting;
-using Dcron.Actors.Trust;
 using ILogger = Serilog.ILogger;
 
 namespace Dcron.Node.Discovery;

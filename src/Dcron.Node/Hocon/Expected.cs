@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace Dcron.Node.Hocon;
 
 /// <summary>The valid values of a setting: a description, an example and a validator.</summary>

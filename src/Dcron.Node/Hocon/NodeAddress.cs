@@ -1,5 +1,3 @@
-using System.Net;
-
 namespace Dcron.Node.Hocon;
 
 /// <summary>Helpers for a node's advertised address. A host is a name or an IP address, without brackets.</summary>

@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace Dcron.Node.Hocon;
 
 /// <summary>One value of the configuration and where it was written.</summary>

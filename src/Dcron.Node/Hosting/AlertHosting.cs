@@ -1,15 +1,7 @@
-using System.Net;
 using Akka.Actor;
-using Akka.Hosting;
 using Dcron.Actors.Alerts;
 using Dcron.Actors.Audit;
 using Dcron.Actors.Channels;
-using Dcron.Actors.Client;
-using Dcron.Actors.Primitives;
-using Dcron.Actors.Protocol;
-using Dcron.Actors.Settings;
-using Dcron.Application.Access;
-using Dcron.Application.Alerts;
 using Dcron.Application.Alerts.Channels;
 using Dcron.Application.Alerts.Managed;
 using Dcron.Application.RunReports;

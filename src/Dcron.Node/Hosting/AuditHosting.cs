@@ -1,9 +1,6 @@
 using Akka;
 using Akka.Actor;
 using Dcron.Actors.Audit;
-using Dcron.Actors.Nodes;
-using Dcron.Actors.Settings;
-using Dcron.Application.Access;
 using Dcron.Application.Audit;
 using Dcron.Node.Configuration;
 using Dcron.Storage.Factories;

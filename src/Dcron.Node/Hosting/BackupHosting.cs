@@ -1,10 +1,5 @@
-using Akka.Hosting;
 using Dcron.Actors.Backups;
 using Dcron.Actors.Channels;
-using Dcron.Actors.Client;
-using Dcron.Actors.Protocol;
-using Dcron.Actors.Settings;
-using Dcron.Application.Access;
 
 namespace Dcron.Node.Hosting;
 

@@ -1,12 +1,9 @@
 using Akka.Actor;
-using Akka.Hosting;
 using Dcron.Actors;
-using Dcron.Actors.Executor;
 using Dcron.Node.Configuration;
 using Dcron.Node.Logging;
 using Dcron.Node.Spool;
 using Dcron.Runners.Crontabs;
-using Microsoft.Extensions.Hosting.Systemd;
 using Serilog.Extensions.Logging;
 using ILogger = Serilog.ILogger;
 

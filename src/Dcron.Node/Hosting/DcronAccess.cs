@@ -1,9 +1,5 @@
 using Akka.Actor;
-using Akka.Hosting;
 using Dcron.Actors.Access;
-using Dcron.Actors.Protocol;
-using Dcron.Actors.Settings;
-using Dcron.Application.Access;
 using Dcron.Core.Access;
 using Dcron.Node.Configuration;
 

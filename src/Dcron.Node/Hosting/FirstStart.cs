@@ -1,11 +1,6 @@
-using Dcron.Actors.Client;
-using Dcron.Actors.Protocol;
-using Dcron.Application.Access;
-using Dcron.Core.Crontabs;
 using Dcron.Core.Files;
 using Dcron.Core.Jobs;
 using Dcron.Node.Configuration;
-using Dcron.Runners.Platform;
 
 namespace Dcron.Node.Hosting;
 

@@ -1,16 +1,10 @@
-using System.Net;
-using Akka.Hosting;
 using Dcron.Actors;
-using Dcron.Actors.Executor;
 using Dcron.Actors.Links;
-using Dcron.Actors.Primitives;
 using Dcron.Actors.Remoting;
 using Dcron.Node.Configuration;
 using Dcron.Node.Logging;
 using Dcron.Node.Telemetry;
 using Dcron.Node.Trust;
-using Dcron.Runners.Platform;
-using Microsoft.Extensions.Hosting.Systemd;
 using Serilog;
 using ILogger = Serilog.ILogger;
 

@@ -1,15 +1,10 @@
 using Akka.Actor;
 using Akka.Cluster;
-using Dcron.Actors.Executor;
-using Dcron.Actors.Nodes;
 using Dcron.Actors.Projection;
-using Dcron.Actors.Protocol;
-using Dcron.Application.Access;
 using Dcron.Node.Configuration;
 using Dcron.Node.Telemetry;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
-using Microsoft.Extensions.Hosting.Systemd;
 
 namespace Dcron.Node.Hosting;
 

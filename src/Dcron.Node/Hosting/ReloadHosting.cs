@@ -1,8 +1,3 @@
-using Akka.Hosting;
-using Dcron.Actors.Executor;
-using Dcron.Actors.Primitives;
-using Dcron.Actors.Settings;
-using Dcron.Application.Alerts;
 using Dcron.Node.Configuration;
 
 namespace Dcron.Node.Hosting;

@@ -1,4 +1,3 @@
-using Dcron.Actors.Primitives;
 using Dcron.Node.Configuration;
 using Dcron.Node.Hocon;
 using Dcron.Node.Logging;

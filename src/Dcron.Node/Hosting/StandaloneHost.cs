@@ -1,8 +1,4 @@
-using System.Net.Sockets;
-using Dcron.Actors.Primitives;
 using Dcron.Api;
-using Dcron.Application.Access;
-using Dcron.Application.Alerts;
 using Dcron.Application.Health;
 using Dcron.Node.Certificates;
 using Dcron.Node.Configuration;

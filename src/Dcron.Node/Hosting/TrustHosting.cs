@@ -1,4 +1,3 @@
-using Dcron.Actors.Trust;
 using Dcron.Node.Certificates;
 using Dcron.Node.Configuration;
 using Dcron.Node.Trust;

@@ -1,5 +1,3 @@
-using Akka.Hosting;
-using Dcron.Actors.Primitives;
 using Dcron.Node.Configuration;
 using Serilog.Events;
 using ILogger = Serilog.ILogger;

@@ -1,7 +1,5 @@
-using Dcron.Api.Ops;
 using Dcron.Api.SignIn;
 using Dcron.Node.Configuration;
-using Dcron.Runners.Platform;
 using Serilog;
 using Serilog.Core;
 using Serilog.Events;

@@ -1,6 +1,4 @@
-using Dcron.Application.Access;
 using Dcron.Node.Configuration;
-using Dcron.Runners.Platform;
 
 namespace Dcron.Node.Setup;
 

@@ -1,8 +1,5 @@
-using System.CommandLine;
-using System.Security.Cryptography.X509Certificates;
 using Dcron.Node.Certificates;
 using Dcron.Node.Hocon;
-using Dcron.Runners.Platform;
 
 namespace Dcron.Node.Setup;
 

@@ -1,10 +1,8 @@
 using System.Collections;
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using Dcron.Node.Certificates;
 using Dcron.Node.Configuration;
 using Dcron.Node.Hocon;
-using Dcron.Runners.Platform;
 
 namespace Dcron.Node.Setup;
 

@@ -1,4 +1,3 @@
-using System.CommandLine;
 using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Setup;

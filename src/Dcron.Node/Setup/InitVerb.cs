@@ -1,15 +1,7 @@
-using System.Net;
-using System.Net.Sockets;
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
-using Dcron.Application.Access;
 using Dcron.Node.Certificates;
 using Dcron.Node.Configuration;
 using Dcron.Node.Hocon;
 using Dcron.Storage;
-using Dcron.Storage.EtcdMembers;
-using Dcron.Storage.Managed;
-using Dcron.Storage.Sql;
 
 namespace Dcron.Node.Setup;
 

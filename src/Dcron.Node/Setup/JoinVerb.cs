@@ -1,12 +1,6 @@
-using System.Net;
-using System.Security.Cryptography;
 using Dcron.Node.Certificates;
 using Dcron.Node.Configuration;
 using Dcron.Node.Hocon;
-using Dcron.Runners.Platform;
-using Dcron.Storage.EtcdMembers;
-using Dcron.Storage.Managed;
-using Dcron.Storage.Sql;
 
 namespace Dcron.Node.Setup;
 

@@ -1,13 +1,8 @@
 using System.Collections;
-using System.Net;
-using System.Net.Sockets;
-using System.Security.Cryptography;
 using Dcron.Node.Certificates;
 using Dcron.Node.Configuration;
 using Dcron.Node.Hocon;
-using Dcron.Runners.Platform;
 using Dcron.Runners.Policy;
-using Dcron.Storage.Managed;
 
 namespace Dcron.Node.Setup;
 

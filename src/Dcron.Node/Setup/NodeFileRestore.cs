@@ -1,8 +1,6 @@
 using Dcron.Node.Certificates;
 using Dcron.Node.Configuration;
 using Dcron.Node.Hocon;
-using Dcron.Storage.EtcdMembers;
-using Dcron.Storage.Options;
 
 namespace Dcron.Node.Setup;
 

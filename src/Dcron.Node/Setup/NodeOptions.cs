@@ -1,4 +1,3 @@
-using System.CommandLine;
 using Dcron.Node.Configuration;
 using Dcron.Node.Hocon;
 

@@ -1,6 +1,4 @@
-using System.CommandLine;
 using System.ComponentModel;
-using System.Runtime.Versioning;
 using Dcron.Node.Configuration;
 using Dcron.Node.Hocon;
 using Dcron.Node.Logging;

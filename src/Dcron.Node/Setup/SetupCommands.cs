@@ -1,9 +1,7 @@
 using System.Collections;
-using System.CommandLine;
 using Dcron.Node.Certificates;
 using Dcron.Node.Configuration;
 using Dcron.Node.Hocon;
-using Dcron.Runners.Platform;
 
 namespace Dcron.Node.Setup;
 

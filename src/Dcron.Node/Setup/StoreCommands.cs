@@ -1,13 +1,8 @@
 using System.Collections;
-using System.CommandLine;
 using Dcron.Node.Certificates;
 using Dcron.Node.Configuration;
 using Dcron.Node.Hocon;
 using Dcron.Storage;
-using Dcron.Storage.EtcdMembers;
-using Dcron.Storage.Managed;
-using Dcron.Storage.Options;
-using Dcron.Storage.Sql;
 
 namespace Dcron.Node.Setup;
 

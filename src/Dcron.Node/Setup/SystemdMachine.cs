@@ -1,7 +1,5 @@
 using System.ComponentModel;
 using System.Diagnostics;
-using System.Runtime.Versioning;
-using Dcron.Runners.Platform;
 
 namespace Dcron.Node.Setup;
 

@@ -1,7 +1,3 @@
-using System.Text;
-using Dcron.Core.Crontabs;
-using Dcron.Runners.Platform;
-
 namespace Dcron.Node.Spool;
 
 /// <summary>The bytes of a user's crontab. They are never re-encoded.</summary>

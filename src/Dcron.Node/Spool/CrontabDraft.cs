@@ -1,6 +1,3 @@
-using System.Runtime.Versioning;
-using Dcron.Runners.Platform;
-
 namespace Dcron.Node.Spool;
 
 /// <summary>

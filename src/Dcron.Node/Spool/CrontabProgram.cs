@@ -1,7 +1,3 @@
-using System.Runtime.Versioning;
-using System.Text;
-using Dcron.Runners.Platform;
-
 namespace Dcron.Node.Spool;
 
 /// <summary>

@@ -1,5 +1,3 @@
-using System.Net.Sockets;
-
 namespace Dcron.Node.Spool;
 
 /// <summary>Sends an ordinary user's requests to the node.</summary>

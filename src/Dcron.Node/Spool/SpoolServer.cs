@@ -1,7 +1,3 @@
-using System.Net.Sockets;
-using System.Runtime.Versioning;
-using Dcron.Core.Crontabs;
-using Dcron.Runners.Platform;
 using ILogger = Serilog.ILogger;
 
 namespace Dcron.Node.Spool;

@@ -1,6 +1,3 @@
-using System.Text;
-using Dcron.Runners.Platform;
-
 namespace Dcron.Node.Spool;
 
 /// <summary>

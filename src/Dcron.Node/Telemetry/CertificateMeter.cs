@@ -1,5 +1,4 @@
 using System.Diagnostics.Metrics;
-using Dcron.Actors.Trust;
 
 namespace Dcron.Node.Telemetry;
 

@@ -1,5 +1,4 @@
 using System.Diagnostics.Tracing;
-using System.Globalization;
 using ILogger = Serilog.ILogger;
 
 namespace Dcron.Node.Telemetry;

@@ -1,8 +1,5 @@
-using System.Net;
-using Dcron.Actors.Executor;
 using Dcron.Api.Metrics;
 using Dcron.Node.Configuration;
-using Dcron.Runners.Platform;
 
 namespace Dcron.Node.Telemetry;
 

@@ -1,5 +1,4 @@
 using System.Net.Security;
-using Dcron.Actors.Trust;
 using Dcron.Node.Certificates;
 using Dcron.Node.Configuration;
 using Microsoft.AspNetCore.Server.Kestrel.Core;

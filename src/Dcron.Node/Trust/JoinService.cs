@@ -1,8 +1,4 @@
-using System.Text.Json;
 using Dcron.Actors.Audit;
-using Dcron.Actors.Primitives;
-using Dcron.Actors.Protocol;
-using Dcron.Actors.Trust;
 using Dcron.Api.Authentication;
 using Dcron.Api.Http;
 using Dcron.Application.Errors;
@@ -11,7 +7,6 @@ using Dcron.Core.Audit;
 using Dcron.Node.Certificates;
 using Dcron.Node.Configuration;
 using Dcron.Node.Hocon;
-using Dcron.Storage.Managed;
 using Microsoft.AspNetCore.Http.Features;
 
 namespace Dcron.Node.Trust;

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Dcron.Actors.Nodes;
 using Dcron.Node.Certificates;
 using Dcron.Node.Configuration;
 

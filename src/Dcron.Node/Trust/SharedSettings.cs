@@ -1,7 +1,6 @@
 using System.Data.Common;
 using Dcron.Node.Configuration;
 using Dcron.Node.Hocon;
-using Dcron.Storage.EtcdMembers;
 
 namespace Dcron.Node.Trust;
 

@@ -1,9 +1,5 @@
-using System.Security.Cryptography;
 using Akka.Actor;
 using Akka.Cluster;
-using Dcron.Actors.Nodes;
-using Dcron.Actors.Protocol;
-using Dcron.Actors.Trust;
 using Dcron.Node.Certificates;
 using Dcron.Node.Configuration;
 using Dcron.Node.Hocon;

@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using System.Diagnostics;
-using System.Runtime.Versioning;
 using System.ServiceProcess;
 
 namespace Dcron.Node.Windows;

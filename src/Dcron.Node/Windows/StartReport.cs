@@ -1,8 +1,6 @@
 using System.IO.Pipes;
-using System.Runtime.Versioning;
 using System.Security.AccessControl;
 using System.Security.Principal;
-using System.Text;
 
 namespace Dcron.Node.Windows;
 

@@ -1,8 +1,5 @@
-using System.Collections.Concurrent;
 using System.Reflection;
-using System.Runtime.InteropServices;
 using System.Runtime.Loader;
-using Dcron.Core.Connectors;
 
 namespace Dcron.Runners.Connectors;
 

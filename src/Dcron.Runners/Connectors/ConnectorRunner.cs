@@ -1,4 +1,3 @@
-using Dcron.Core.Connectors;
 using Dcron.Core.Documents;
 using Dcron.Runners.Attempts;
 using Dcron.Runners.Http;

@@ -1,6 +1,4 @@
-using System.Runtime.InteropServices;
 using Dcron.Runners.Platform;
-using Microsoft.Win32.SafeHandles;
 
 namespace Dcron.Runners.Crontabs;
 

@@ -1,4 +1,3 @@
-using Dcron.Core.Crontabs;
 using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Crontabs;

@@ -1,4 +1,3 @@
-using Dcron.Core.Crontabs;
 using Dcron.Core.Jobs;
 using Dcron.Core.Schedules;
 using Dcron.Runners.Platform;

@@ -1,5 +1,3 @@
-using Dcron.Core.Crontabs;
-
 namespace Dcron.Runners.Crontabs;
 
 /// <summary>

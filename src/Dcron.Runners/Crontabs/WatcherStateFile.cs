@@ -1,6 +1,5 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Dcron.Core.Crontabs;
 using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Crontabs;

@@ -1,5 +1,3 @@
-using System.Buffers;
-using System.Text;
 using Dcron.Runners.Output;
 
 namespace Dcron.Runners.Http;

@@ -1,9 +1,6 @@
-using System.Net;
 using System.Net.Security;
-using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using System.Text;
 using Dcron.Runners.Attempts;
 using Dcron.Runners.Policy;
 

@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using Dcron.HttpHandlers;
 
 namespace Dcron.Runners.Http;

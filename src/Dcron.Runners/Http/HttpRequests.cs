@@ -1,7 +1,4 @@
-using System.Buffers;
-using System.Globalization;
 using System.Net.Http.Headers;
-using System.Text;
 using Dcron.Runners.Attempts;
 using Dcron.Runners.Shell;
 

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text.RegularExpressions;
 using Dcron.Runners.Attempts;
 using Dcron.Runners.Output;

@@ -1,4 +1,3 @@
-using System.Net;
 using Dcron.Runners.Attempts;
 
 namespace Dcron.Runners.Http;

@@ -1,5 +1,3 @@
-using System.Buffers;
-using System.Text;
 using Dcron.Runners.Secrets;
 
 namespace Dcron.Runners.Output;

@@ -1,5 +1,3 @@
-using System.Buffers;
-using System.Text;
 using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Output;

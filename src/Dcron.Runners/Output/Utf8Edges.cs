@@ -1,6 +1,3 @@
-using System.Buffers;
-using System.Text;
-
 namespace Dcron.Runners.Output;
 
 /// <summary>Trims partial characters from the edges of truncated UTF-8.</summary>

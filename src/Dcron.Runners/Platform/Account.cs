@@ -1,6 +1,3 @@
-using System.Globalization;
-using System.Runtime.InteropServices;
-
 namespace Dcron.Runners.Platform;
 
 /// <summary>An operating system user, from any account database (files, LDAP and so on).</summary>

@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace Dcron.Runners.Platform;
 
 /// <summary>

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Dcron.Core.Executor;
 
 namespace Dcron.Runners.Platform;

@@ -1,6 +1,3 @@
-using System.Runtime.InteropServices;
-using Microsoft.Win32.SafeHandles;
-
 namespace Dcron.Runners.Platform;
 
 /// <summary>The result of stat(2). .NET exposes neither owner, inode nor link count.</summary>

@@ -1,7 +1,3 @@
-using System.Net.Sockets;
-using System.Runtime.InteropServices;
-using Microsoft.Win32.SafeHandles;
-
 namespace Dcron.Runners.Platform;
 
 /// <summary>

@@ -1,5 +1,3 @@
-using System.Net.Sockets;
-
 namespace Dcron.Runners.Platform;
 
 public static class PeerCredentials

@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace Dcron.Runners.Platform;
 
 /// <summary>A pid with its start time, which distinguishes a process from a later one that reuses the pid.</summary>

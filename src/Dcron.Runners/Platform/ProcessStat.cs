@@ -1,6 +1,3 @@
-using System.Globalization;
-using System.Text;
-
 namespace Dcron.Runners.Platform;
 
 /// <summary>A process's entry in <c>/proc/PID/stat</c> on Linux.</summary>

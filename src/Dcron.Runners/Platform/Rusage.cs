@@ -1,5 +1,3 @@
-using System.Runtime.InteropServices;
-
 namespace Dcron.Runners.Platform;
 
 /// <summary>

@@ -1,6 +1,3 @@
-using System.Runtime.InteropServices;
-using Microsoft.Win32.SafeHandles;
-
 namespace Dcron.Runners.Platform;
 
 /// <summary>Reads a regular file of bounded size, and never waits for a pipe or a device.</summary>

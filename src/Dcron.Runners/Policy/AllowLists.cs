@@ -1,4 +1,3 @@
-using Dcron.Core.Connectors;
 using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Policy;

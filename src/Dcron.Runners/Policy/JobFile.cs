@@ -1,5 +1,3 @@
-using Dcron.Core.Connectors;
-
 namespace Dcron.Runners.Policy;
 
 /// <summary>A file that a job names and the node reads with its own account, such as a certificate or a key.</summary>

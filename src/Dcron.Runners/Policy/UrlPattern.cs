@@ -1,5 +1,3 @@
-using Dcron.Core.Connectors;
-
 namespace Dcron.Runners.Policy;
 
 /// <summary>Matches a URL against an entry of <c>allow.urls</c>.</summary>

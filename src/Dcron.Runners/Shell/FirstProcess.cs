@@ -1,6 +1,3 @@
-using System.Diagnostics;
-using System.Runtime.InteropServices;
-using System.Runtime.Versioning;
 using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell;

@@ -1,6 +1,3 @@
-using System.Globalization;
-using System.Runtime.InteropServices;
-using System.Text;
 using Dcron.Runners.Attempts;
 using Dcron.Runners.Limits;
 using Dcron.Runners.Platform;

@@ -1,5 +1,3 @@
-using Dcron.Core.Primitives;
-
 namespace Dcron.Runners.Shell;
 
 /// <summary>

@@ -1,7 +1,5 @@
-using System.Runtime.InteropServices;
 using Dcron.Runners.Platform;
 using Dcron.Runners.Shell.Pam;
-using Microsoft.Win32.SafeHandles;
 
 namespace Dcron.Runners.Shell;
 

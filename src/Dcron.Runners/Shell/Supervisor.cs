@@ -1,4 +1,3 @@
-using System.Text;
 using Dcron.Runners.Attempts;
 using Dcron.Runners.Limits;
 using Dcron.Runners.Output;

@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace Dcron.Runners.Shell;
 
 /// <summary>Encodes arguments or variables as a Unix process receives them: NUL-terminated UTF-8 strings.</summary>

@@ -1,5 +1,4 @@
 using System.IO.Pipes;
-using System.Runtime.Versioning;
 using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell;

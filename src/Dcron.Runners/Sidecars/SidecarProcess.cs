@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using System.Diagnostics;
 using Dcron.Runners.Platform;
 using Dcron.Runners.Shell;
 

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Dcron.Actors.Audit;
 using Dcron.Storage.Factories;
 using Dcron.Storage.Options;

@@ -1,9 +1,7 @@
-using Akka.Persistence.Etcd.Client;
 using Dcron.Storage.Etcd;
 using Dcron.Storage.Options;
 using Dcron.Storage.Sql;
 using Etcdserverpb;
-using Google.Protobuf;
 
 namespace Dcron.Storage.Copy;
 

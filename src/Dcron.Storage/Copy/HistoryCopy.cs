@@ -1,12 +1,9 @@
-using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
-using Dcron.Actors.History.Packs;
 using Dcron.Storage.Etcd;
 using Dcron.Storage.Factories;
 using Dcron.Storage.Formats;
 using Dcron.Storage.Options;
 using Dcron.Storage.Sql;
-using LinqToDB;
 
 namespace Dcron.Storage.Copy;
 

@@ -1,5 +1,3 @@
-using Dcron.Actors.Protocol;
-
 namespace Dcron.Storage.Copy;
 
 /// <summary>One category of data that a store copy transfers.</summary>

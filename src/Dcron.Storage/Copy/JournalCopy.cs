@@ -1,8 +1,6 @@
 using Akka.Persistence;
-using Dcron.Actors.Protocol;
 using Dcron.Actors.Wire;
 using Dcron.Storage.Options;
-using Microsoft.Data.Sqlite;
 
 namespace Dcron.Storage.Copy;
 

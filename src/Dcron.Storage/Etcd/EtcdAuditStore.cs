@@ -1,9 +1,6 @@
-using System.Text;
-using Akka.Persistence.Etcd.Client;
 using Dcron.Actors.Audit;
 using Dcron.Core.Audit;
 using Etcdserverpb;
-using Google.Protobuf;
 
 namespace Dcron.Storage.Etcd;
 

@@ -1,10 +1,3 @@
-using System.Globalization;
-using Akka.Persistence.Etcd.Client;
-using Dcron.Actors.History;
-using Dcron.Actors.History.Packs;
-using Dcron.Actors.Protocol;
-using Dcron.Core.Definitions;
-using Dcron.Core.Nodes;
 using Dcron.Storage.Sql;
 using Etcdserverpb;
 using Mvccpb;

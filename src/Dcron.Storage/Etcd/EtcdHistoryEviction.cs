@@ -1,6 +1,4 @@
-using Akka.Persistence.Etcd.Client;
 using Etcdserverpb;
-using Google.Protobuf;
 
 namespace Dcron.Storage.Etcd;
 

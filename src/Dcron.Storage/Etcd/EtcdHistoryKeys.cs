@@ -1,8 +1,4 @@
-using System.Globalization;
-using System.Text;
-using Dcron.Actors.History.Packs;
 using Dcron.Storage.Sql;
-using Google.Protobuf;
 
 namespace Dcron.Storage.Etcd;
 

@@ -1,9 +1,5 @@
-using System.Globalization;
-using System.Runtime.CompilerServices;
-using Akka.Persistence.Etcd.Client;
 using Dcron.Storage.Sql;
 using Etcdserverpb;
-using Google.Protobuf;
 using Mvccpb;
 using static Etcdserverpb.RangeRequest.Types;
 

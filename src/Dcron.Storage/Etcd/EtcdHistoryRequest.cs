@@ -1,5 +1,4 @@
 using Etcdserverpb;
-using Google.Protobuf;
 
 namespace Dcron.Storage.Etcd;
 

@@ -1,11 +1,5 @@
-using System.Globalization;
-using System.Runtime.CompilerServices;
-using System.Text;
-using Akka.Persistence.Etcd.Client;
-using Dcron.Actors.Protocol;
 using Dcron.Storage.Sql;
 using Etcdserverpb;
-using Google.Protobuf;
 using Mvccpb;
 
 namespace Dcron.Storage.Etcd;

@@ -1,5 +1,3 @@
-using System.Runtime.CompilerServices;
-using Dcron.Actors.Protocol;
 using Dcron.Storage.Sql;
 
 namespace Dcron.Storage.Etcd;

@@ -1,10 +1,5 @@
-using System.Globalization;
-using Akka.Persistence.Etcd.Client;
-using Dcron.Actors.Protocol;
-using Dcron.Core.Definitions;
 using Dcron.Storage.Sql;
 using Etcdserverpb;
-using Google.Protobuf;
 
 namespace Dcron.Storage.Etcd;
 

@@ -1,9 +1,5 @@
-using System.Globalization;
-using System.Text;
-using System.Text.Json;
 using Dcron.Storage.Formats;
 using Dcron.Storage.Sql;
-using Google.Protobuf;
 
 namespace Dcron.Storage.Etcd;
 

@@ -1,8 +1,5 @@
-using Akka.Persistence.Etcd.Client;
-using Dcron.Actors.Protocol;
 using Dcron.Storage.Sql;
 using Etcdserverpb;
-using Google.Protobuf;
 
 namespace Dcron.Storage.Etcd;
 

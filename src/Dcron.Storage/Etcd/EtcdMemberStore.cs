@@ -1,8 +1,5 @@
-using Akka.Persistence.Etcd.Client;
-using Dcron.Core.Membership;
 using Dcron.Storage.Formats;
 using Etcdserverpb;
-using Google.Protobuf;
 
 namespace Dcron.Storage.Etcd;
 

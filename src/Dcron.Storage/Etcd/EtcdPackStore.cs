@@ -1,9 +1,4 @@
-using System.Runtime.CompilerServices;
-using Akka.Persistence.Etcd.Client;
-using Dcron.Actors.History.Packs;
-using Dcron.Core.Nodes;
 using Etcdserverpb;
-using Google.Protobuf;
 using Mvccpb;
 using static Dcron.Storage.Etcd.EtcdExecutionStore;
 

@@ -1,8 +1,4 @@
-using System.Globalization;
-using Akka.Persistence.Etcd.Client;
-using Dcron.Core.Nodes;
 using Etcdserverpb;
-using Google.Protobuf;
 
 namespace Dcron.Storage.Etcd;
 

@@ -1,5 +1,3 @@
-using System.Text.Json;
-
 namespace Dcron.Storage.EtcdMembers;
 
 /// <summary>The last known etcd members, saved so that the node can reconnect to the store.</summary>

@@ -1,6 +1,3 @@
-using System.Text;
-using Dcron.Runners.Platform;
-
 namespace Dcron.Storage.EtcdMembers;
 
 /// <summary>The files of the node's etcd member, in the <c>store</c> subdirectory of the data directory.</summary>

@@ -1,9 +1,6 @@
 using Akka.Actor;
 using Akka.Cluster;
-using Dcron.Actors.History.Packs;
-using Dcron.Actors.Protocol;
 using Dcron.Actors.Upgrades;
-using Dcron.Core.Nodes;
 using Dcron.Storage.Etcd;
 using Dcron.Storage.Options;
 using Dcron.Storage.Sql;

@@ -1,4 +1,3 @@
-using Dcron.Core.Membership;
 using Dcron.Storage.Etcd;
 using Dcron.Storage.Options;
 using Dcron.Storage.Sql;

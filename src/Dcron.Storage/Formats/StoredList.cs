@@ -1,7 +1,4 @@
-using System.Text.Json;
 using System.Text.Json.Serialization;
-using Dcron.Core.Membership;
-using Dcron.Core.Nodes;
 
 namespace Dcron.Storage.Formats;
 

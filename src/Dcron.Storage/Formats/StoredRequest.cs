@@ -1,5 +1,3 @@
-using System.Text.Json;
-
 namespace Dcron.Storage.Formats;
 
 /// <summary>The JSON form of a manual run request in the history. Properties may only be added.</summary>

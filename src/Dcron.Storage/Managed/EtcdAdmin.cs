@@ -3,7 +3,6 @@ using System.Security.Authentication;
 using Dcron.Storage.EtcdMembers;
 using Dcron.Storage.Options;
 using Etcdserverpb;
-using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Net.Client;
 

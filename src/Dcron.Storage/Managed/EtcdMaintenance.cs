@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using Dcron.Runners.Platform;
 using Dcron.Storage.EtcdMembers;
 using Dcron.Storage.Options;
 using Etcdserverpb;

@@ -1,7 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using System.Text.Json;
-using Dcron.Runners.Platform;
 using Dcron.Runners.Sidecars;
 using Dcron.Storage.EtcdMembers;
 using Dcron.Storage.Options;

@@ -1,4 +1,3 @@
-using Akka.Persistence.Etcd.Client;
 using Dcron.Storage.EtcdMembers;
 using Dcron.Storage.Options;
 using Grpc.Core;

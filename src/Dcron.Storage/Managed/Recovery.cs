@@ -1,5 +1,4 @@
 using System.Net.Sockets;
-using Dcron.Runners.Platform;
 using Dcron.Storage.EtcdMembers;
 using Dcron.Storage.Options;
 using Grpc.Core;

@@ -1,5 +1,3 @@
-using System.Text.Json;
-using Dcron.Runners.Platform;
 using Dcron.Storage.EtcdMembers;
 using Dcron.Storage.Options;
 using Dcron.Storage.Sql;

@@ -1,6 +1,5 @@
 using Akka.Configuration;
 using Akka.Persistence.Etcd;
-using Akka.Persistence.Etcd.Client;
 
 namespace Dcron.Storage.Options;
 

@@ -1,4 +1,3 @@
-using System.Data.Common;
 using Dcron.Storage.Options;
 using Npgsql;
 using ILogger = Serilog.ILogger;

@@ -1,6 +1,3 @@
-using System.Globalization;
-using Dcron.Actors.Protocol;
-
 namespace Dcron.Storage.Sql;
 
 /// <summary>

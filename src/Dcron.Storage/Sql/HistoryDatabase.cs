@@ -1,8 +1,3 @@
-using System.Data.Common;
-using Dcron.Actors.History;
-using Dcron.Actors.Protocol;
-using LinqToDB.Data;
-
 namespace Dcron.Storage.Sql;
 
 /// <summary>

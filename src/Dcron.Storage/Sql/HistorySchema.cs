@@ -1,7 +1,3 @@
-using System.Data.Common;
-using Dcron.Actors.Protocol;
-using Dcron.Core.Nodes;
-
 namespace Dcron.Storage.Sql;
 
 /// <summary>The history's schema migrations. Append new versions, and never change existing ones.</summary>

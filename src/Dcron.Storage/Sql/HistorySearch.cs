@@ -1,6 +1,4 @@
-using LinqToDB;
 using LinqToDB.Async;
-using LinqToDB.Data;
 
 namespace Dcron.Storage.Sql;
 

@@ -1,7 +1,3 @@
-using System.Data.Common;
-using System.Globalization;
-using System.Text.Json;
-
 namespace Dcron.Storage.Sql;
 
 /// <summary>Reads the due times of all jobs for a <see cref="SummaryBuilder"/>.</summary>

@@ -1,5 +1,3 @@
-using System.Data.Common;
-using Dcron.Core.Definitions;
 using Dcron.Core.Work;
 using Dcron.Storage.Formats;
 using LinqToDB.Mapping;

@@ -1,6 +1,3 @@
-using System.Text.Json;
-using Dcron.Core.Definitions;
-
 namespace Dcron.Storage.Sql;
 
 /// <summary>Deletes old history in small batches, oldest first, and records each job's last deleted due time.</summary>

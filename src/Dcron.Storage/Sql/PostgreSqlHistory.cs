@@ -1,8 +1,4 @@
-using System.Data.Common;
 using System.Net.Sockets;
-using Dcron.Actors.Protocol;
-using LinqToDB;
-using LinqToDB.Data;
 using LinqToDB.DataProvider;
 using LinqToDB.DataProvider.PostgreSQL;
 using Npgsql;

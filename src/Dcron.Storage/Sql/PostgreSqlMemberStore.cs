@@ -1,4 +1,3 @@
-using Dcron.Core.Membership;
 using Dcron.Storage.Formats;
 using Npgsql;
 

@@ -1,5 +1,3 @@
-using System.Data.Common;
-using System.Text.Json;
 using Akka.Configuration;
 using Dcron.Storage.Options;
 using Npgsql;

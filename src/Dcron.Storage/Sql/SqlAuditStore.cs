@@ -1,10 +1,6 @@
-using System.Data.Common;
 using System.Net.Sockets;
 using Dcron.Actors.Audit;
-using Dcron.Actors.Protocol;
 using Dcron.Core.Audit;
-using Dcron.Runners.Platform;
-using Microsoft.Data.Sqlite;
 using Npgsql;
 
 namespace Dcron.Storage.Sql;

@@ -1,5 +1,3 @@
-using System.Data.Common;
-
 namespace Dcron.Storage.Sql;
 
 /// <summary>Helpers that run parameterized SQL on both SQLite and PostgreSQL.</summary>

@@ -1,12 +1,4 @@
-using System.Data.Common;
-using Dcron.Actors.History;
-using Dcron.Actors.History.Packs;
-using Dcron.Actors.Protocol;
-using Dcron.Core.Definitions;
-using Dcron.Core.Nodes;
-using LinqToDB;
 using LinqToDB.Async;
-using LinqToDB.Data;
 
 namespace Dcron.Storage.Sql;
 

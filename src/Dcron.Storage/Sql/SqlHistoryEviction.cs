@@ -1,5 +1,3 @@
-using Dcron.Actors.History;
-
 namespace Dcron.Storage.Sql;
 
 /// <summary>

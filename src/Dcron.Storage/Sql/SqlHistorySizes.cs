@@ -1,6 +1,3 @@
-using System.Runtime.CompilerServices;
-using System.Text;
-
 namespace Dcron.Storage.Sql;
 
 /// <summary>The measured size of one job's rows. Due times are in Unix milliseconds.</summary>

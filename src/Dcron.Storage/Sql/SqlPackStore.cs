@@ -1,7 +1,3 @@
-using System.Data.Common;
-using System.Runtime.CompilerServices;
-using Dcron.Actors.History.Packs;
-
 namespace Dcron.Storage.Sql;
 
 /// <summary>

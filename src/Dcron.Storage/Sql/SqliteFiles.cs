@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using Dcron.Runners.Platform;
 
 namespace Dcron.Storage.Sql;
 

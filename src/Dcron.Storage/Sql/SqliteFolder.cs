@@ -1,8 +1,6 @@
 using Dcron.Core.Health;
-using Dcron.Runners.Platform;
 using Dcron.Storage.EtcdMembers;
 using Dcron.Storage.Options;
-using Microsoft.Data.Sqlite;
 
 namespace Dcron.Storage.Sql;
 

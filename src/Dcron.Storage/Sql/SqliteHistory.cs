@@ -1,9 +1,5 @@
-using System.Data.Common;
-using LinqToDB;
-using LinqToDB.Data;
 using LinqToDB.DataProvider;
 using LinqToDB.DataProvider.SQLite;
-using Microsoft.Data.Sqlite;
 
 namespace Dcron.Storage.Sql;
 

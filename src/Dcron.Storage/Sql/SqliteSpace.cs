@@ -1,5 +1,3 @@
-using System.Data.Common;
-
 namespace Dcron.Storage.Sql;
 
 /// <summary>Returns free pages to the file system. SQLite would otherwise keep them for reuse.</summary>

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Web;
 using Dcron.Core.Audit;
 using Dcron.Ui.Live;

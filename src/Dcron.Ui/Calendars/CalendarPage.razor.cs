@@ -1,16 +1,11 @@
-using System.Globalization;
-using System.Text.Json;
 using Dcron.Application.Calendars;
 using Dcron.Core.Calendars;
-using Dcron.Core.Changes;
 using Dcron.Ui.Access;
 using Dcron.Ui.Changes;
 using Dcron.Ui.Live;
 using Dcron.Ui.Parts;
-using Microsoft.AspNetCore.Components;
 using Microsoft.AspNetCore.Components.Forms;
 using Microsoft.AspNetCore.Components.Routing;
-using Microsoft.JSInterop;
 using MudBlazor;
 
 namespace Dcron.Ui.Calendars;

@@ -1,4 +1,3 @@
-using Dcron.Core.Changes;
 using Dcron.Ui.Parts;
 
 namespace Dcron.Ui.Changes;

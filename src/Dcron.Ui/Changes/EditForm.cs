@@ -1,7 +1,3 @@
-using System.Text.Json;
-using System.Text.Json.Nodes;
-using Dcron.Core.Changes;
-
 namespace Dcron.Ui.Changes;
 
 /// <summary>The raw form values of a bulk edit, one line per field.</summary>

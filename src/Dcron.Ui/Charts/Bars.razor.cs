@@ -1,7 +1,5 @@
-using System.Globalization;
 using Dcron.Ui.Live;
 using Dcron.Ui.Parts;
-using Microsoft.AspNetCore.Components;
 
 namespace Dcron.Ui.Charts;
 

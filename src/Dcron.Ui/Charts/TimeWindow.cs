@@ -1,4 +1,3 @@
-using System.Globalization;
 using Dcron.Ui.Live;
 using Dcron.Ui.Parts;
 

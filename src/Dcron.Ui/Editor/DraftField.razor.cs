@@ -1,5 +1,3 @@
-using Microsoft.AspNetCore.Components;
-
 namespace Dcron.Ui.Editor;
 
 /// <summary>How a form field's text maps to a value in the job document.</summary>

@@ -1,8 +1,5 @@
-using System.Text.Json.Nodes;
 using Dcron.Ui.Access;
-using Dcron.Ui.Live;
 using Dcron.Ui.Parts;
-using Microsoft.AspNetCore.Components;
 
 namespace Dcron.Ui.Editor;
 

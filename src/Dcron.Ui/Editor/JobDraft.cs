@@ -1,9 +1,4 @@
-using System.Globalization;
-using System.Text.Json;
-using System.Text.Json.Nodes;
-using Dcron.Core.Nodes;
 using Dcron.Core.Rules;
-using Dcron.Core.Work;
 using Dcron.Core.Yaml;
 using Dcron.Ui.Parts;
 

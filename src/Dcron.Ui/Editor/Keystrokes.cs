@@ -1,5 +1,3 @@
-using Microsoft.AspNetCore.Components;
-
 namespace Dcron.Ui.Editor;
 
 /// <summary>Reads keystrokes from the browser's input event, because MudTextField can lose input: a render just after

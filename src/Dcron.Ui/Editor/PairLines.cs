@@ -1,6 +1,3 @@
-using System.Text.Json.Nodes;
-using Dcron.Core.Primitives;
-
 namespace Dcron.Ui.Editor;
 
 /// <summary>Converts a map to and from text with one <c>name=value</c> or <c>name: value</c> per line.</summary>

@@ -1,5 +1,4 @@
 using Dcron.Core.Crontabs;
-using Dcron.Core.Work;
 
 namespace Dcron.Ui.Editor;
 

@@ -1,7 +1,5 @@
-using System.Globalization;
 using Dcron.Core.Calendars;
 using Dcron.Ui.Live;
-using Microsoft.AspNetCore.Components;
 
 namespace Dcron.Ui.Editor;
 

@@ -1,9 +1,6 @@
-using Dcron.Application.Jobs;
 using Dcron.Core.Crontabs;
 using Dcron.Ui.Live;
 using Dcron.Ui.Parts;
-using Microsoft.AspNetCore.Components;
-using Microsoft.JSInterop;
 using MudBlazor;
 
 namespace Dcron.Ui.Import;

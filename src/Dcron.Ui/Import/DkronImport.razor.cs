@@ -1,7 +1,6 @@
 using Dcron.Application.Dkron;
 using Dcron.Application.Migration;
 using Dcron.Ui.Parts;
-using Microsoft.AspNetCore.Components;
 using MudBlazor;
 
 namespace Dcron.Ui.Import;

@@ -1,7 +1,5 @@
-using Dcron.Core.Changes;
 using Dcron.Ui.Live;
 using Dcron.Ui.Parts;
-using Microsoft.AspNetCore.Components;
 
 namespace Dcron.Ui.Jobs;
 

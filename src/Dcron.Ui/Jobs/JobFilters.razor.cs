@@ -1,8 +1,4 @@
-using System.Globalization;
-using Dcron.Core.Nodes;
-using Dcron.Ui.Live;
 using Dcron.Ui.Parts;
-using Microsoft.AspNetCore.Components;
 
 namespace Dcron.Ui.Jobs;
 

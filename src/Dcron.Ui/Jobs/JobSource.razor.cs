@@ -1,5 +1,4 @@
 using System.Text;
-using Microsoft.AspNetCore.Components;
 
 namespace Dcron.Ui.Jobs;
 

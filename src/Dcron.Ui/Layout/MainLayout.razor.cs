@@ -1,9 +1,6 @@
 using Dcron.Ui.Live;
 using Dcron.Ui.Parts;
-using Microsoft.AspNetCore.Components;
 using Microsoft.AspNetCore.Components.Web;
-using Microsoft.JSInterop;
-using MudBlazor;
 
 namespace Dcron.Ui.Layout;
 

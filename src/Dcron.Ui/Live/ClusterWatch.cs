@@ -1,5 +1,4 @@
 using Dcron.Application.Events;
-using Dcron.Core.Findings;
 using Dcron.Core.Health;
 using Dcron.Core.Rules;
 using Dcron.Core.Updates;

@@ -1,5 +1,4 @@
 using Dcron.Core.Health;
-using Dcron.Core.Nodes;
 
 namespace Dcron.Ui.Nodes;
 

@@ -1,5 +1,3 @@
-using Dcron.Core.Nodes;
-
 namespace Dcron.Ui.Nodes;
 
 /// <summary>The label and colour of a node's state, shared by all pages.</summary>

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Dcron.Core.Findings;
 using Dcron.Ui.Live;
 using Dcron.Ui.Parts;
 

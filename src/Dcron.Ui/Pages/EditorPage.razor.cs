@@ -1,15 +1,9 @@
-using System.Text.Json;
-using System.Text.Json.Nodes;
 using Dcron.Application.Changes;
-using Dcron.Core.Changes;
 using Dcron.Ui.Changes;
 using Dcron.Ui.Editor;
 using Dcron.Ui.Live;
 using Dcron.Ui.Parts;
-using Microsoft.AspNetCore.Components;
 using Microsoft.AspNetCore.Components.Routing;
-using Microsoft.JSInterop;
-using MudBlazor;
 
 namespace Dcron.Ui.Pages;
 

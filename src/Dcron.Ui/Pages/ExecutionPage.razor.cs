@@ -2,7 +2,6 @@ using Dcron.Core.RunReports;
 using Dcron.Ui.Live;
 using Dcron.Ui.Parts;
 using Dcron.Ui.Runs;
-using Microsoft.AspNetCore.Components;
 using MudBlazor;
 
 namespace Dcron.Ui.Pages;

@@ -1,10 +1,8 @@
-using Dcron.Application.Audit;
 using Dcron.Core.Rules;
 using Dcron.Ui.Jobs;
 using Dcron.Ui.Live;
 using Dcron.Ui.Parts;
 using Dcron.Ui.Runs;
-using Microsoft.AspNetCore.Components;
 using MudBlazor;
 
 namespace Dcron.Ui.Pages;

@@ -1,11 +1,8 @@
-using System.Globalization;
 using Dcron.Core.Rules;
 using Dcron.Ui.Jobs;
 using Dcron.Ui.Live;
-using Dcron.Ui.Now;
 using Dcron.Ui.Parts;
 using Dcron.Ui.Pausing;
-using Microsoft.AspNetCore.Components;
 using Microsoft.AspNetCore.Components.Web.Virtualization;
 using MudBlazor;
 

@@ -1,8 +1,5 @@
-using Dcron.Application.Nodes;
-using Dcron.Core.Nodes;
 using Dcron.Ui.Live;
 using Dcron.Ui.Nodes;
-using Microsoft.AspNetCore.Components;
 using MudBlazor;
 
 namespace Dcron.Ui.Pages;

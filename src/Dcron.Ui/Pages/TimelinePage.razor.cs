@@ -1,7 +1,6 @@
 using Dcron.Core.History;
 using Dcron.Ui.Charts;
 using Dcron.Ui.Live;
-using Microsoft.AspNetCore.Components;
 
 namespace Dcron.Ui.Pages;
 

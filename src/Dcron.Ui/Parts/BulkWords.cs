@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace Dcron.Ui.Parts;
 
 /// <summary>An action that can be applied to several jobs at once.</summary>

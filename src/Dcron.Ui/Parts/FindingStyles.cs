@@ -1,5 +1,3 @@
-using Dcron.Core.Findings;
-
 namespace Dcron.Ui.Parts;
 
 internal static class FindingStyles

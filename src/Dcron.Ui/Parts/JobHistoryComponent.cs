@@ -1,6 +1,5 @@
 using Dcron.Core.History;
 using Dcron.Ui.Live;
-using Microsoft.AspNetCore.Components;
 
 namespace Dcron.Ui.Parts;
 

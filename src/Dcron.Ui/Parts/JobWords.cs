@@ -1,5 +1,4 @@
 using Dcron.Core.Crontabs;
-using Dcron.Core.Findings;
 
 namespace Dcron.Ui.Parts;
 

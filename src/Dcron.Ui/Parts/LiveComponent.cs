@@ -1,5 +1,4 @@
 using Dcron.Ui.Live;
-using Microsoft.AspNetCore.Components;
 
 namespace Dcron.Ui.Parts;
 

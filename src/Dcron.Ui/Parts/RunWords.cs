@@ -1,5 +1,3 @@
-using Dcron.Core.Work;
-
 namespace Dcron.Ui.Parts;
 
 /// <summary>Display helpers for executions.</summary>

@@ -1,10 +1,6 @@
-using Dcron.Actors.Alerts;
-using Dcron.Application.Audit;
 using Dcron.Application.RunReports;
 using Dcron.Core.RunReports;
 using Dcron.Ui.Live;
-using Dcron.Ui.Parts;
-using Microsoft.AspNetCore.Components;
 
 namespace Dcron.Ui.RunReports;
 

@@ -1,5 +1,3 @@
-using Dcron.Core.Work;
-
 namespace Dcron.Ui.Runs;
 
 /// <summary>The retained lines of an attempt's output, and an estimate of its total line count.</summary>

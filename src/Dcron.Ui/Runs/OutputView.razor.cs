@@ -1,7 +1,3 @@
-using System.Globalization;
-using Microsoft.AspNetCore.Components;
-using Microsoft.JSInterop;
-
 namespace Dcron.Ui.Runs;
 
 /// <summary>Streams an attempt's output live.</summary>

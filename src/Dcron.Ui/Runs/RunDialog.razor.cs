@@ -1,9 +1,7 @@
 using Dcron.Application.Changes;
 using Dcron.Application.Jobs;
-using Dcron.Core.Work;
 using Dcron.Ui.Live;
 using Dcron.Ui.Parts;
-using Microsoft.AspNetCore.Components;
 using MudBlazor;
 
 namespace Dcron.Ui.Runs;

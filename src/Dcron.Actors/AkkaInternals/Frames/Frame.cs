@@ -1,4 +1,3 @@
-using Akka.Actor;
 using Dcron.Actors.Wire;
 
 namespace Dcron.Actors.AkkaInternals.Frames;

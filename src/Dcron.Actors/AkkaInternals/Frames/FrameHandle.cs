@@ -1,6 +1,4 @@
-using Akka.Actor;
 using Akka.Remote.Transport;
-using Google.Protobuf;
 
 namespace Dcron.Actors.AkkaInternals.Frames;
 

@@ -1,6 +1,4 @@
-using Akka.Actor;
 using Dcron.Actors.Wire;
-using Google.Protobuf;
 
 namespace Dcron.Actors.AkkaInternals.Frames;
 

@@ -1,9 +1,3 @@
-using System.Globalization;
-using System.Net.Sockets;
-using System.Text;
-using Dcron.Runners.Output;
-using Dcron.Runners.Platform;
-
 namespace Dcron.Actors.Executor.Copies;
 
 /// <summary>Writes to the local syslog with the cron facility, one message per line.</summary>

@@ -1,5 +1,4 @@
 using Dcron.Actors.Settings;
-using Dcron.Runners.Platform;
 using Dcron.Runners.Shell;
 using Dcron.Runners.Shell.Windows;
 

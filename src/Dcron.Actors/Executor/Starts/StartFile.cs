@@ -1,7 +1,3 @@
-using System.Globalization;
-using System.Text;
-using Dcron.Runners.Platform;
-
 namespace Dcron.Actors.Executor.Starts;
 
 /// <summary>

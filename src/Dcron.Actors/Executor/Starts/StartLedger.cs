@@ -1,8 +1,3 @@
-using System.Runtime.CompilerServices;
-using System.Runtime.InteropServices;
-using Akka.Event;
-using Dcron.Runners.Platform;
-
 namespace Dcron.Actors.Executor.Starts;
 
 /// <summary>

@@ -1,6 +1,3 @@
-using System.Globalization;
-using Dcron.Runners.Platform;
-
 namespace Dcron.Actors.Executor.Starts;
 
 /// <summary>Parses the lines of the start ledger. Fields are tab-separated, and only complete lines count.</summary>

@@ -1,7 +1,4 @@
-using System.Buffers;
 using System.Buffers.Text;
-using System.Text;
-using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Executor.Starts;
 

@@ -1,5 +1,3 @@
-using Dcron.Runners.Platform;
-
 namespace Dcron.Actors.Executor.Starts;
 
 /// <summary>An attempt as recorded in the start ledger.</summary>

@@ -1,5 +1,3 @@
-using System.Buffers;
-
 namespace Dcron.Actors.History.Packs;
 
 /// <summary>

@@ -1,6 +1,3 @@
-using System.Buffers.Binary;
-using System.Text;
-
 namespace Dcron.Actors.History.Packs;
 
 /// <summary>

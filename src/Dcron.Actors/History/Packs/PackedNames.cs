@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace Dcron.Actors.History.Packs;
 
 /// <summary>Filters pack entries by job, and interns their job and node names. Not thread-safe.</summary>

@@ -1,11 +1,6 @@
-using System.Net;
-using Akka.Actor;
-using Akka.Cluster;
 using Dcron.Actors.Nodes;
-using Dcron.Actors.Protocol;
 using Dcron.Actors.Remoting;
 using Dcron.Actors.Settings;
-using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Links.Gateway;
 

@@ -1,5 +1,3 @@
-using System.Net;
-using Akka.Actor;
 using Dcron.Actors.AkkaInternals;
 using Dcron.Actors.Remoting;
 

@@ -1,13 +1,9 @@
-using Akka.Actor;
-using Akka.Cluster;
-using Akka.Event;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Remoting;
 using Dcron.Actors.Settings;
 using Dcron.Actors.Trust;
-using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Links.Gateway;
 

@@ -1,4 +1,3 @@
-using Akka.Cluster;
 using Dcron.Actors.Nodes;
 
 namespace Dcron.Actors.Links.Gateway;

@@ -1,8 +1,5 @@
-using Akka.Actor;
-using Akka.Event;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Protocol;
-using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Links.Gateway;
 

@@ -1,4 +1,3 @@
-using Dcron.Actors.Nodes;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Settings;
 

@@ -1,5 +1,3 @@
-using Dcron.Actors.Protocol;
-
 namespace Dcron.Actors.Links.Gateway;
 
 /// <summary>A gateway's copy of the executor registry, with the term of the scheduler that sent it.</summary>

@@ -1,4 +1,3 @@
-using Akka.Actor;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Remoting;
 using Dcron.Actors.Trust;

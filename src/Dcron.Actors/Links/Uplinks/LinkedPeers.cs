@@ -1,4 +1,3 @@
-using Akka.Actor;
 using Dcron.Actors.Nodes;
 
 namespace Dcron.Actors.Links.Uplinks;

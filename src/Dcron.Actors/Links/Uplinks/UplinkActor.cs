@@ -1,6 +1,4 @@
 using Akka;
-using Akka.Actor;
-using Akka.Event;
 using Dcron.Actors.Executor;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Primitives;

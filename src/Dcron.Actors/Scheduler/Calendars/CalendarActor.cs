@@ -1,4 +1,3 @@
-using Akka.Actor;
 using Dcron.Actors.ClusterState;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;

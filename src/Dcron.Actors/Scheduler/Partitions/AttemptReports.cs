@@ -1,4 +1,3 @@
-using Akka.Event;
 using Dcron.Actors.History;
 
 namespace Dcron.Actors.Scheduler.Partitions;

@@ -1,5 +1,3 @@
-using Akka.Actor;
-
 namespace Dcron.Actors.Scheduler.Partitions;
 
 /// <summary>

@@ -1,5 +1,3 @@
-using Akka.Actor;
-using Akka.Event;
 using Dcron.Actors.AkkaInternals;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Wire;

@@ -1,4 +1,3 @@
-using Akka.Event;
 using Dcron.Actors.Executor;
 using Dcron.Actors.History;
 using Dcron.Actors.Notices;

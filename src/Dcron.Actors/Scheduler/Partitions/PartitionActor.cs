@@ -1,7 +1,3 @@
-using Akka.Actor;
-using Akka.Cluster.Tools.PublishSubscribe;
-using Akka.Event;
-using Akka.Persistence;
 using Dcron.Actors.History;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Primitives;

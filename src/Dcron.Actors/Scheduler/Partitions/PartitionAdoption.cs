@@ -1,4 +1,3 @@
-using Akka.Event;
 using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.Scheduler.Partitions;

@@ -1,5 +1,3 @@
-using Akka.Event;
-
 namespace Dcron.Actors.Scheduler.Partitions;
 
 /// <summary>

@@ -1,4 +1,3 @@
-using Dcron.Core.Changes;
 using static Dcron.Actors.Wire.Values;
 
 namespace Dcron.Actors.Wire;

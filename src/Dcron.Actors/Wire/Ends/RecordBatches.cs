@@ -1,4 +1,3 @@
-using Google.Protobuf;
 using static Dcron.Actors.Wire.Values;
 
 namespace Dcron.Actors.Wire.Ends;

@@ -1,8 +1,6 @@
-using System.Buffers.Binary;
 using System.IO.Compression;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Upgrades;
-using Google.Protobuf;
 
 namespace Dcron.Actors.Wire.Journal;
 

@@ -1,7 +1,4 @@
 using System.Buffers;
-using System.Text.Json;
-using Dcron.Application.Jobs;
-using Dcron.Core.Calendars;
 
 namespace Dcron.Api.Native.Bulk;
 

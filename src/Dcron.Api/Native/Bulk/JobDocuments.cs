@@ -1,7 +1,5 @@
 using System.Runtime.CompilerServices;
-using System.Text.Json;
 using Dcron.Api.Http;
-using Dcron.Application.Errors;
 
 namespace Dcron.Api.Native.Bulk;
 

@@ -1,11 +1,5 @@
-using Dcron.Actors.Client;
-using Dcron.Actors.Projection;
 using Dcron.Api.Description;
 using Dcron.Api.Http;
-using Dcron.Application.Access;
-using Dcron.Application.Jobs;
-using Microsoft.AspNetCore.Http.Features;
-using Microsoft.Net.Http.Headers;
 
 namespace Dcron.Api.Native.Bulk;
 

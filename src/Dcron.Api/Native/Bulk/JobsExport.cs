@@ -1,5 +1,3 @@
-using Dcron.Actors.Client;
-using Dcron.Application.Access;
 using static Dcron.Core.Primitives.DisplayText;
 
 namespace Dcron.Api.Native.Bulk;

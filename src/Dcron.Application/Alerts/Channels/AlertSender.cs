@@ -1,5 +1,3 @@
-using Dcron.Actors.Alerts;
-using Dcron.Actors.Protocol;
 using Dcron.Application.RunReports;
 
 namespace Dcron.Application.Alerts.Channels;

@@ -1,7 +1,5 @@
-using System.Globalization;
 using System.Net.Sockets;
 using System.Security.Cryptography;
-using System.Text;
 using Dcron.Application.Notifications;
 using Dcron.Application.Webhooks;
 

@@ -1,5 +1,3 @@
-using System.Globalization;
-using System.Text.Json;
 using Dcron.Application.Notifications;
 
 namespace Dcron.Application.Alerts.Channels;

@@ -1,6 +1,3 @@
-using System.Text;
-using System.Text.Json;
-
 namespace Dcron.Application.Alerts.Channels;
 
 /// <summary>Renders the body template of an <c>http</c> channel.</summary>

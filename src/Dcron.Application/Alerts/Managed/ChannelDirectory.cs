@@ -1,7 +1,6 @@
 using Dcron.Actors.Channels;
 using Dcron.Actors.Primitives;
 using Dcron.Core.Channels;
-using Microsoft.Extensions.Logging;
 
 namespace Dcron.Application.Alerts.Managed;
 

@@ -1,4 +1,3 @@
-using Dcron.Actors.Alerts;
 using Dcron.Actors.Channels;
 using Dcron.Core.Channels;
 

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell.Cron;

@@ -1,5 +1,3 @@
-using System.Net;
-using Dcron.Core.Crontabs;
 using Dcron.Runners.Attempts;
 using Dcron.Runners.Platform;
 

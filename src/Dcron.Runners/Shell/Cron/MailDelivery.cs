@@ -1,4 +1,3 @@
-using System.Text;
 using Dcron.Runners.Output;
 
 namespace Dcron.Runners.Shell.Cron;

@@ -1,6 +1,4 @@
 using System.Runtime.CompilerServices;
-using System.Runtime.InteropServices;
-using System.Runtime.Versioning;
 using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell.Pam;

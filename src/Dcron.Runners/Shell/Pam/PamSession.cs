@@ -1,7 +1,5 @@
-using System.Globalization;
 using System.Reflection;
 using System.Runtime.CompilerServices;
-using System.Runtime.InteropServices;
 using Dcron.Runners.Platform;
 using static Dcron.Runners.Shell.Pam.NativeFunction;
 

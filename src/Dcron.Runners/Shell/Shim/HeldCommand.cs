@@ -3,7 +3,6 @@ using Dcron.Runners.Limits;
 using Dcron.Runners.Output;
 using Dcron.Runners.Platform;
 using Dcron.Runners.Shell.Shim.Proto;
-using Google.Protobuf;
 
 namespace Dcron.Runners.Shell.Shim;
 

@@ -1,8 +1,5 @@
-using System.Buffers;
 using System.Buffers.Binary;
-using System.Net.Sockets;
 using Dcron.Runners.Shell.Shim.Proto;
-using Google.Protobuf;
 
 namespace Dcron.Runners.Shell.Shim;
 

@@ -1,4 +1,3 @@
-using System.Text;
 using Dcron.Runners.Platform;
 using Dcron.Runners.Shell.Shim.Proto;
 

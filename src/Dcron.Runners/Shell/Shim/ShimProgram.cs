@@ -1,9 +1,5 @@
 using System.Reflection;
-using System.Runtime.InteropServices;
-using System.Runtime.Versioning;
 using Dcron.Runners.Platform;
-using Google.Protobuf;
-using Microsoft.Win32.SafeHandles;
 
 namespace Dcron.Runners.Shell.Shim;
 

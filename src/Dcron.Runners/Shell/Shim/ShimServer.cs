@@ -1,6 +1,3 @@
-using System.Collections.Concurrent;
-using System.Net.Sockets;
-using System.Runtime.Versioning;
 using Dcron.Runners.Limits;
 using Dcron.Runners.Platform;
 using Dcron.Runners.Shell.Shim.Proto;

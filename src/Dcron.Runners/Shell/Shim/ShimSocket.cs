@@ -1,7 +1,3 @@
-using System.Globalization;
-using System.Net.Sockets;
-using System.Runtime.Versioning;
-using System.Text;
 using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell.Shim;

@@ -1,4 +1,3 @@
-using System.Text;
 using Dcron.Runners.Attempts;
 using Dcron.Runners.Limits;
 using Dcron.Runners.Output;
@@ -6,7 +5,6 @@ using Dcron.Runners.Platform;
 using Dcron.Runners.Secrets;
 using Dcron.Runners.Shell.Cron;
 using Dcron.Runners.Shell.Pam;
-using Google.Protobuf;
 
 namespace Dcron.Runners.Shell.Shim;
 

@@ -1,10 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Net.Sockets;
-using Dcron.Core.Primitives;
 using Dcron.Runners.Attempts;
 using Dcron.Runners.Platform;
 using Dcron.Runners.Shell.Shim.Proto;
-using Google.Protobuf;
 
 namespace Dcron.Runners.Shell.Shim;
 

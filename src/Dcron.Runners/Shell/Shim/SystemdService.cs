@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell.Shim;

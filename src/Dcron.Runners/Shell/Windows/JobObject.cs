@@ -1,6 +1,4 @@
 using System.ComponentModel;
-using System.Diagnostics;
-using System.Runtime.InteropServices;
 using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell.Windows;

@@ -1,7 +1,6 @@
 using System.ComponentModel;
 using System.IO.Pipes;
 using Dcron.Runners.Platform;
-using Microsoft.Win32.SafeHandles;
 
 namespace Dcron.Runners.Shell.Windows;
 
